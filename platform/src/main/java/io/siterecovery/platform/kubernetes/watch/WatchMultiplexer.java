@@ -1,8 +1,6 @@
 package io.siterecovery.platform.kubernetes.watch;
 
 import io.siterecovery.model.ResourceKind;
-import io.siterecovery.platform.KubernetesFailure.Reason;
-import io.siterecovery.platform.kubernetes.http.ApiAnswers;
 import io.siterecovery.platform.kubernetes.http.ApiConnection;
 import io.siterecovery.platform.kubernetes.http.ApiPath;
 import io.siterecovery.platform.kubernetes.http.WatchSource;
@@ -221,9 +219,9 @@ public final class WatchMultiplexer {
                     return;
                 }
                 stream = null;
-                if (ApiAnswers.ofThrown(failure).reason() == Reason.EXPIRED) {
-                    forget();
-                }
+                // All subscribers list again. If etcd is being restored, they start at lower
+                // versions, and the kept events will never have happened.
+                forget();
                 opened.completeExceptionally(failure);
             }
 

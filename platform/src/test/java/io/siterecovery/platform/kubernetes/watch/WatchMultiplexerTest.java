@@ -83,6 +83,29 @@ class WatchMultiplexerTest {
         await().atMost(PATIENCE).until(reader::isUpToDate);
     }
 
+    @Test
+    void after_a_restore_of_etcd_readers_get_the_new_events_and_none_of_the_lost_ones() {
+        Reader before = new Reader("a");
+        await().atMost(PATIENCE).until(before::isStreaming);
+        long snapshot = api.version();
+        for (int i = 0; i < 10; i++) {
+            api.put("a", "lost", "x" + i);
+        }
+        await().atMost(PATIENCE).until(before::isUpToDate);
+        before.stopWatching();
+        api.away = true;
+        api.end(new KubernetesFailure(Reason.UNREACHABLE, 0, "broken"));
+        await().atMost(PATIENCE).until(before::hasEnded);
+        assertThat(reason(open("a", api.version()))).isEqualTo(Reason.UNREACHABLE);
+        api.restoreEmpty(snapshot);
+
+        Reader after = new Reader("a");
+        await().atMost(PATIENCE).until(after::isStreaming);
+        api.put("a", "new", "1");
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(after.heard).containsExactly("a/new"));
+    }
+
     /** Random actions of the API server and of readers, in any order. */
     @Test
     void readers_miss_no_change_in_random_failures() {
@@ -237,6 +260,15 @@ class WatchMultiplexerTest {
             return stream != null && state.equals(api.list(namespace).objects());
         }
 
+        /** Keeps the present stream, but opens no further one. */
+        synchronized void stopWatching() {
+            closed = true;
+        }
+
+        synchronized boolean hasEnded() {
+            return stream != null && stream.ended().isDone();
+        }
+
         synchronized void close() {
             closed = true;
             if (stream != null) {
@@ -302,6 +334,14 @@ class WatchMultiplexerTest {
         private final List<Open> streams = new ArrayList<>();
         private long version = 100;
         volatile long forgotten;
+        volatile boolean away;
+
+        synchronized void restoreEmpty(long snapshot) {
+            events.clear();
+            objects.clear();
+            version = snapshot;
+            away = false;
+        }
 
         synchronized long version() {
             return version;
@@ -353,6 +393,10 @@ class WatchMultiplexerTest {
             return (from, seconds, reader) -> {
                 synchronized (this) {
                     opened.add(path.path());
+                    if (away) {
+                        return CompletableFuture.failedFuture(
+                                new KubernetesFailure(Reason.UNREACHABLE, 0, "away"));
+                    }
                     long since = Long.parseLong(from);
                     if (since < forgotten) {
                         return CompletableFuture.failedFuture(
