@@ -24,6 +24,7 @@ import io.siterecovery.failover.groups.InvalidGroupReports;
 import io.siterecovery.failover.groups.ProtectionGroups;
 import io.siterecovery.failover.protection.ProtectionRequests;
 import io.siterecovery.failover.requests.Requests;
+import io.siterecovery.failover.restores.RestoredClusters;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.runtime.ReconcileLoop;
 import io.siterecovery.failover.runtime.ReconcileQueue;
@@ -134,7 +135,8 @@ public final class TenantWork {
                         new TestFailovers(services),
                         new ProtectionRequests(services),
                         new ScheduledTests(services),
-                        new InvalidGroupReports(services));
+                        new InvalidGroupReports(services),
+                        new RestoredClusters(services));
         policyQueue = runtime.queue(_ -> Urgency.NORMAL, this::installPolicies);
         beginning = runtime.loop("beginning", this::whoActedUntilNow);
     }
@@ -295,6 +297,7 @@ public final class TenantWork {
             case Change.Everything _,
                     Change.Rewritten _,
                     Change.Operation _,
+                    Change.Overtaken _,
                     Change.Beats _,
                     Change.Test _,
                     Change.Protection _,

@@ -96,7 +96,7 @@ public final class ResponseFacts {
             TenantView view, FactKey key, GenericKubernetesResource answer) {
         CustomResourceFact fact = customResource(answer);
         if (fact.meta().deleting() && fact.finalizers().isEmpty()) {
-            view.apply(key, null);
+            view.deleted(key);
         } else {
             view.answered(key, fact);
         }

@@ -59,6 +59,7 @@ public final class InvalidGroupReports implements Capability {
                     Change.Running _,
                     Change.Rewritten _,
                     Change.Machines _,
+                    Change.Overtaken _,
                     Change.Beats _ ->
                     false;
         };

@@ -120,6 +120,7 @@ public final class ProtectionRequests implements Capability {
                     Change.Group _,
                     Change.Told _,
                     Change.Operation _,
+                    Change.Overtaken _,
                     Change.Beats _,
                     Change.Test _,
                     Change.Edge _ ->

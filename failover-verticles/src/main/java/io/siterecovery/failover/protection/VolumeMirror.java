@@ -142,7 +142,7 @@ final class VolumeMirror {
             }
         }
         written.remove(name);
-        view.apply(VolumeObjects.key(FactKey.QUORUM, namespace(), name), null);
+        view.deleted(VolumeObjects.key(FactKey.QUORUM, namespace(), name));
     }
 
     private CustomResourceFact told(String name, Future<GenericKubernetesResource> write) {

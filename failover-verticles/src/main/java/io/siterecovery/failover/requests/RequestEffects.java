@@ -116,7 +116,7 @@ public final class RequestEffects {
     private Future<Void> delete(Place at, String uid) {
         return cluster(at)
                 .delete(at.kind(), at.namespace(), at.name(), uid)
-                .onSuccess(_ -> view.apply(key(at), null))
+                .onSuccess(_ -> view.deleted(key(at)))
                 .recover(e -> lookAgain(at, e));
     }
 
@@ -169,7 +169,7 @@ public final class RequestEffects {
                                 found ->
                                         found.ifPresentOrElse(
                                                 object -> isNow(at, object),
-                                                () -> view.apply(key(at), null)))
+                                                () -> view.deleted(key(at))))
                         .mapEmpty()
                 : Future.failedFuture(failed);
     }

@@ -111,6 +111,7 @@ public final class Requests implements Capability {
             case Change.Machines _,
                     Change.Running _,
                     Change.Rewritten _,
+                    Change.Overtaken _,
                     Change.Beats _,
                     Change.Test _ -> {}
         }

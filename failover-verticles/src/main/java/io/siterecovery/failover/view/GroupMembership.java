@@ -119,6 +119,7 @@ final class GroupMembership {
                     Change.Rewritten _,
                     Change.Told _,
                     Change.Operation _,
+                    Change.Overtaken _,
                     Change.Beats _,
                     Change.Test _,
                     Change.Protection _,
@@ -142,6 +143,7 @@ final class GroupMembership {
             case Change.Operation(_, var group) -> group.map(List::of).orElse(List.of());
             case Change.Rewritten _,
                     Change.Told _,
+                    Change.Overtaken _,
                     Change.Beats _,
                     Change.Test _,
                     Change.Protection _,

@@ -101,7 +101,7 @@ public final class FailoverStore {
     }
 
     private void gone(String name) {
-        view.apply(key(name), null);
+        view.deleted(key(name));
     }
 
     private FactKey key(String name) {

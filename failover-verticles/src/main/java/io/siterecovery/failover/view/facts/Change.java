@@ -46,6 +46,9 @@ public sealed interface Change {
      */
     record Operation(String name, Optional<GroupId> group) implements Change {}
 
+    /** The view may know states of these objects that their cluster has lost. */
+    record Overtaken(Shelf shelf) implements Change {}
+
     /** New heartbeats arrived, for which an operation waits. */
     record Beats() implements Change {}
 

@@ -26,13 +26,6 @@ final class FactStore {
      */
     private static final int BURIED = 1_000;
 
-    record Shelf(String cluster, String kind, String namespace) {
-
-        private FactKey key(String name) {
-            return new FactKey(cluster, kind, namespace, name);
-        }
-    }
-
     final Map<Shelf, Map<String, ClusterFact>> shelves = new LinkedHashMap<>();
 
     /** DRBD states by resource, then by cluster and node. */
@@ -91,8 +84,7 @@ final class FactStore {
     }
 
     @Nullable ClusterFact get(FactKey key) {
-        Map<String, ClusterFact> shelf =
-                shelves.get(new Shelf(key.cluster(), key.kind(), key.namespace()));
+        Map<String, ClusterFact> shelf = shelves.get(Shelf.of(key));
         return shelf == null ? null : shelf.get(key.name());
     }
 
@@ -103,9 +95,7 @@ final class FactStore {
 
     private void store(FactKey key, @Nullable ClusterFact fact) {
         Map<String, ClusterFact> shelf =
-                shelves.computeIfAbsent(
-                        new Shelf(key.cluster(), key.kind(), key.namespace()),
-                        _ -> new TreeMap<>());
+                shelves.computeIfAbsent(Shelf.of(key), _ -> new TreeMap<>());
         ClusterFact before = fact == null ? shelf.remove(key.name()) : shelf.put(key.name(), fact);
         derive(key, before, fact);
         if (fact == null && before != null) {

@@ -39,11 +39,15 @@ public final class Facts {
     /** The resourceVersion as a number; -1 if it is none. */
     static long version(ClusterFact fact) {
         ObjectMeta meta = meta(fact);
-        if (meta == null || meta.resourceVersion().isEmpty()) {
+        return meta == null ? -1 : version(meta.resourceVersion());
+    }
+
+    static long version(String resourceVersion) {
+        if (resourceVersion.isEmpty()) {
             return -1;
         }
         try {
-            return Long.parseLong(meta.resourceVersion());
+            return Long.parseLong(resourceVersion);
         } catch (NumberFormatException opaque) {
             return -1;
         }

@@ -13,7 +13,6 @@ import io.siterecovery.failover.core.definition.DefinitionPair.Named;
 import io.siterecovery.failover.core.group.PastMoves;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.view.facts.FactStore.Shelf;
 import io.siterecovery.model.ProtectionGroupStatus.LastTest;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.compact.HibernatingState;
@@ -23,6 +22,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * The facts of one deployment: the latest state of each object and each DRBD resource.
  *
  * <p>Facts arrive from the topics, and as answers to our own writes, which may overtake them. Of
- * two facts about one object, the one with the higher resourceVersion is kept. Used from one Vert.x
- * context only.
+ * two facts about one object, the one with the higher resourceVersion is kept, unless the API
+ * server shows that it has lost that version ({@link #rewind}). Used from one Vert.x context only.
  */
 public final class TenantView {
 
@@ -45,6 +45,7 @@ public final class TenantView {
                     FactStore::heard,
                     heard -> FactStore.of((FactStore.Heard) heard));
     private final Map<String, ReachabilityFact> reachability = new HashMap<>();
+    private final OvertakenRecords overtaken = new OvertakenRecords();
     private final ConnectionOutages cuts = new ConnectionOutages();
     private final Map<String, RoutedBeats> beats = new HashMap<>();
     private final Map<String, Long> seenThrough = new HashMap<>();
@@ -71,20 +72,47 @@ public final class TenantView {
         return disksVersion;
     }
 
-    /** Stores a fact. Null: the object is deleted. */
+    /** Stores a record of the topic. Null: the object is deleted. */
     public void apply(FactKey key, @Nullable ClusterFact fact) {
         if (key.isReachability()) {
-            if (fact instanceof ReachabilityFact r
-                    && !r.equals(reachability.put(key.cluster(), r))) {
-                version++;
-                changed.accept(new Change.Everything());
+            if (fact instanceof ReachabilityFact now) {
+                reached(key.cluster(), now);
             }
             return;
         }
         ClusterFact before = archive.read().get(key);
+        if (!isOlder(fact, before)) {
+            overtaken.caughtUp(key);
+            store(key, before, fact);
+        } else if (overtaken.passOver(key, Objects.requireNonNull(fact))) {
+            changed.accept(new Change.Overtaken(Shelf.of(key)));
+        }
+    }
+
+    private void reached(String cluster, ReachabilityFact now) {
+        if (now.equals(reachability.put(cluster, now))) {
+            return;
+        }
+        version++;
+        changed.accept(new Change.Everything());
+        if (now.reachable() && now.complete()) {
+            // The lists are in the topic, so it should have caught up.
+            overtaken.shelves(cluster).forEach(s -> changed.accept(new Change.Overtaken(s)));
+        }
+    }
+
+    /** Stores what a call has shown before the topic does. */
+    private void overtake(FactKey key, @Nullable ClusterFact fact) {
+        ClusterFact before = archive.read().get(key);
+        if (!isOlder(fact, before) && !Objects.equals(fact, before)) {
+            overtaken.overtake(key, before, fact);
+            store(key, before, fact);
+        }
+    }
+
+    private void store(FactKey key, @Nullable ClusterFact before, @Nullable ClusterFact fact) {
         // The watch reports our own write again. It is already known.
-        boolean news = fact == null ? before != null : !fact.equals(before);
-        if (!news || (fact != null && before != null && isOlder(fact, before))) {
+        if (Objects.equals(fact, before)) {
             return;
         }
         version++;
@@ -112,7 +140,7 @@ public final class TenantView {
         FactStore known = archive.read();
         Long last = known.buried.get(key);
         if (last == null || known.get(key) != null || Facts.version(answer) > last) {
-            apply(key, answer);
+            overtake(key, answer);
         }
     }
 
@@ -122,14 +150,34 @@ public final class TenantView {
      */
     public void patched(FactKey key, ClusterFact answer) {
         if (archive.read().get(key) != null) {
-            apply(key, answer);
+            overtake(key, answer);
         }
     }
 
     /** A call did not find the object. It is removed unless the view has a newer version. */
     public void notFound(FactKey key, ClusterFact seen) {
         if (seen.equals(archive.read().get(key))) {
-            apply(key, null);
+            deleted(key);
+        }
+    }
+
+    /** A call has deleted the object, or has shown that it is gone. */
+    public void deleted(FactKey key) {
+        overtake(key, null);
+    }
+
+    /** The records of a shelf to which the view prefers a later state. */
+    public List<OvertakenRecord> overtaken(Shelf shelf) {
+        return overtaken.of(shelf, key -> archive.read().get(key));
+    }
+
+    /**
+     * Goes back to the topic's last record, unless the view has learnt more of the object since.
+     */
+    public void rewind(OvertakenRecord record) {
+        FactKey key = record.key();
+        if (Objects.equals(record.known(), archive.read().get(key)) && overtaken.has(key)) {
+            store(key, record.known(), overtaken.caughtUp(key));
         }
     }
 
@@ -403,8 +451,8 @@ public final class TenantView {
         return archive.isPacked();
     }
 
-    private static boolean isOlder(ClusterFact fact, ClusterFact known) {
-        return Facts.version(fact) < Facts.version(known);
+    private static boolean isOlder(@Nullable ClusterFact fact, @Nullable ClusterFact known) {
+        return fact != null && known != null && Facts.version(fact) < Facts.version(known);
     }
 
     /**

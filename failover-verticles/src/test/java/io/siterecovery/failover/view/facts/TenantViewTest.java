@@ -41,7 +41,7 @@ class TenantViewTest {
 
     @Test
     void an_older_fact_does_not_overwrite_the_answer_to_our_own_write() {
-        view.apply(VM, vm("9", false));
+        view.answered(VM, vm("9", false));
         view.apply(VM, vm("8", true));
         assertThat(seen().halted()).isTrue();
         view.apply(VM, vm("10", true));
