@@ -70,6 +70,10 @@ rules:
   - apiGroups: [subresources.kubevirt.io]
     resources: [virtualmachineinstances/freeze, virtualmachineinstances/unfreeze]
     verbs: [update]
+  # Starts VMs with runStrategy: Manual. Without it they have Always until they run.
+  - apiGroups: [subresources.kubevirt.io]
+    resources: [virtualmachines/start]
+    verbs: [update]
   - apiGroups: [storage.k8s.io]
     resources: [storageclasses, volumeattachments]
     verbs: [list, watch]

@@ -3,6 +3,7 @@ package io.siterecovery.failover.groups;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.adapter.FenceWrites;
@@ -10,6 +11,7 @@ import io.siterecovery.failover.adapter.GroupObjects;
 import io.siterecovery.failover.adapter.OwnershipStore;
 import io.siterecovery.failover.adapter.ResponseFacts;
 import io.siterecovery.failover.core.group.GroupEffect;
+import io.siterecovery.failover.core.group.GroupEffect.Means;
 import io.siterecovery.failover.core.group.GroupEffect.PatchVm;
 import io.siterecovery.failover.core.group.GroupEffect.Power;
 import io.siterecovery.failover.core.group.PowerSwitch;
@@ -54,7 +56,7 @@ public final class GroupEffects {
             case GroupEffect.CreateOwnership e -> ownerships.create(group, e.first());
             case GroupEffect.WriteOwnership e -> ownerships.write(group, e.seen(), e.next());
             case PatchVm e when starts(e) && !e.switchedBack().isEmpty() -> startAgain(group, e);
-            case PatchVm e when e.quiesce() ->
+            case PatchVm e when e.means() == Means.QUIESCE ->
                     QuiescedGuests.stop(
                             tenant.cluster(e.cluster().name()),
                             group.namespace(),
@@ -158,17 +160,33 @@ public final class GroupEffects {
         ObjectNode metadata = patch.putObject("metadata");
         metadata.put("resourceVersion", seen.meta().resourceVersion());
         metadata.putObject("annotations").put(ApiGroups.CLAIM, e.claim().toString());
-        PowerSwitch.write(patch, seen, e.power());
+        if (e.means() == Means.START_REQUEST) {
+            PowerSwitch.prepareRequest(patch);
+        } else {
+            PowerSwitch.write(patch, seen, e.power());
+        }
         if (!e.switchedBack().isEmpty()) {
             patch.withObject("/metadata/annotations")
                     .put(ApiGroups.SWITCHED_BACK, e.switchedBack());
         }
         tolerations.ifPresent(
                 all -> patch.withObject("/spec/template/spec").set("tolerations", all));
-        return write(group, e, patch);
+        Future<GenericKubernetesResource> written = write(group, e, patch);
+        return e.means() == Means.START_REQUEST
+                ? written.compose(vm -> requestStart(group, e, ResponseFacts.patched(seen, vm)))
+                : written;
     }
 
-    private Future<?> write(GroupId group, PatchVm e, ObjectNode patch) {
+    private Future<Void> requestStart(GroupId group, PatchVm e, VirtualMachineFact prepared) {
+        PatchVm bySpec = new PatchVm(e.cluster(), e.name(), prepared, e.claim(), Power.START);
+        return StartRequests.send(
+                tenant.cluster(e.cluster().name()),
+                group.namespace(),
+                e.name(),
+                () -> patchVm(group, bySpec).mapEmpty());
+    }
+
+    private Future<GenericKubernetesResource> write(GroupId group, PatchVm e, ObjectNode patch) {
         VirtualMachineFact seen = e.seen();
         FactKey key = key(e.cluster(), ResourceKind.VIRTUAL_MACHINE, group.namespace(), e.name());
         return ResponseFacts.forgetMissing(

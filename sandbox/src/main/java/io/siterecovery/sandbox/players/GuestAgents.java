@@ -10,12 +10,12 @@ import java.util.Set;
  * Plays the guest agents behind KubeVirt's API. Each guest has mounted its root, and freezes its
  * file systems on request.
  */
-public final class GuestAgents {
+final class GuestAgents {
 
     private static final Set<String> ORDERS = Set.of("freeze", "unfreeze");
 
     /** The answer to {@code …/virtualmachineinstances/<vm>/filesystemlist}, or to an order. */
-    public static Answer answer(Request request) {
+    static Answer answer(Request request) {
         if (request.method().equals("PUT") && ORDERS.contains(request.path().getLast())) {
             return new Answer(202, JsonNodeFactory.instance.objectNode());
         }

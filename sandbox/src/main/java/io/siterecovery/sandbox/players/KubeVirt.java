@@ -23,6 +23,9 @@ final class KubeVirt {
 
     static final String RERUN = "RerunOnFailure";
 
+    /** The field of a VM's status in which requests wait until KubeVirt has carried them out. */
+    static final String REQUESTS = "stateChangeRequests";
+
     static final ResourceDefinitionContext VM = kind("VirtualMachine", "virtualmachines");
     static final ResourceDefinitionContext VMI =
             kind("VirtualMachineInstance", "virtualmachineinstances");
@@ -55,7 +58,7 @@ final class KubeVirt {
         return switch (String.valueOf(strategy)) {
             case "Always", "RerunOnFailure", "Once" -> Wish.RUN;
             case "Halted" -> Wish.STOP;
-            default -> Wish.LEAVE;
+            default -> hasStartRequest(vm) ? Wish.RUN : Wish.LEAVE;
         };
     }
 
@@ -68,14 +71,22 @@ final class KubeVirt {
         return Objects.requireNonNullElse(vm.get("spec", "runStrategy"), "");
     }
 
+    static boolean hasStartRequest(GenericKubernetesResource vm) {
+        List<Map<String, String>> requests = vm.get("status", REQUESTS);
+        return requests != null && requests.stream().anyMatch(r -> "Start".equals(r.get("action")));
+    }
+
     /** Whether the VMI of a guest that has ended stays, and nothing follows it. */
     static boolean keepsEnded(GenericKubernetesResource vm) {
-        return strategy(vm).equals("Once") || strategy(vm).equals("Manual");
+        return strategy(vm).equals("Once")
+                || (strategy(vm).equals("Manual") && !hasStartRequest(vm));
     }
 
     /** Whether the VM was switched off under the strategy that it has, and did not fail. */
     static boolean isLeftOff(GenericKubernetesResource vm) {
-        return strategy(vm).equals(RERUN) && RERUN.equals(vm.get("status", "runStrategy"));
+        return strategy(vm).equals(RERUN)
+                && RERUN.equals(vm.get("status", "runStrategy"))
+                && !hasStartRequest(vm);
     }
 
     static String phase(GenericKubernetesResource vmi) {

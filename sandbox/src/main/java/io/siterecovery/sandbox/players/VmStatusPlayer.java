@@ -6,6 +6,7 @@ import io.siterecovery.sandbox.players.KubeVirt.Wish;
 import io.siterecovery.sandbox.players.VmProblems.Problem;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,7 +34,11 @@ final class VmStatusPlayer implements WorkQueue.Work {
         }
         GenericKubernetesResource vm = found.get();
         Optional<GenericKubernetesResource> vmi = view.vmis.get(name.namespace(), name.name());
-        Map<String, Object> should = status(vm, vmi, problems.of(name));
+        Map<String, Object> should = new HashMap<>(status(vm, vmi, problems.of(name)));
+        if (KubeVirt.hasStartRequest(vm)
+                && vmi.filter(v -> !KubeVirt.isFinal(v) && !KubeVirt.isDeleting(v)).isPresent()) {
+            should.put(KubeVirt.REQUESTS, List.of());
+        }
         if (matches(vm, should)) {
             return true;
         }

@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.storage.VolumeAttachment;
+import io.siterecovery.sandbox.kubernetes.api.ProxiedService;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -105,6 +106,11 @@ public final class WorkloadPlayers implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while installing KubeVirt's CRDs", e);
         }
+    }
+
+    /** The service behind {@code subresources.kubevirt.io}. */
+    public ProxiedService virtApi() {
+        return new VirtApi(api);
     }
 
     /**

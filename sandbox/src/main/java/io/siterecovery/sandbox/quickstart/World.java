@@ -6,7 +6,6 @@ import io.siterecovery.sandbox.kafka.EmbeddedKafka;
 import io.siterecovery.sandbox.players.Delays;
 import io.siterecovery.sandbox.players.DrbdOperator;
 import io.siterecovery.sandbox.players.DrbdWorld;
-import io.siterecovery.sandbox.players.GuestAgents;
 import io.siterecovery.sandbox.players.LinstorRest;
 import io.siterecovery.sandbox.players.WorkloadPlayers;
 import io.vertx.core.Vertx;
@@ -36,7 +35,7 @@ final class World {
     private static final Duration SNAPSHOT = Duration.ofMillis(300);
     private static final String LINSTOR =
             "api/v1/namespaces/piraeus-datastore/services/linstor-controller:3370/proxy";
-    private static final String GUESTS = "apis/subresources.kubevirt.io/v1";
+    private static final String VIRT_API = "apis/subresources.kubevirt.io/v1";
 
     /** Shorter than on real nodes, whose other site needs minutes to boot. */
     private static final Duration NOT_READY_LIMIT = Duration.ofSeconds(15);
@@ -267,8 +266,8 @@ final class World {
         linstor = controller;
         if (clusters instanceof EmbeddedClusters embedded) {
             embedded.server(Role.QUORUM).serve(LINSTOR, controller);
-            embedded.server(Role.PRIMARY).serve(GUESTS, GuestAgents::answer);
-            embedded.server(Role.DR).serve(GUESTS, GuestAgents::answer);
+            embedded.server(Role.PRIMARY).serve(VIRT_API, players.getFirst().virtApi());
+            embedded.server(Role.DR).serve(VIRT_API, players.getLast().virtApi());
         }
     }
 

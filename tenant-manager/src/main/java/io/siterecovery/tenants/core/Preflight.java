@@ -228,6 +228,9 @@ public final class Preflight {
             return "a VM that is migrated live to another cluster is not recognized, and would be"
                     + " started here again";
         }
+        if (denied.stream().allMatch(Preflight::isForStartRequests)) {
+            return "VMs with runStrategy: Manual have Always while they start";
+        }
         return denied.stream().anyMatch(Preflight::isForRemoval)
                 ? "the admission policies of the fence cannot be removed with the deployment"
                 : "it is not known beforehand whether VMs exceed the quotas and limits of their"
@@ -272,8 +275,15 @@ public final class Preflight {
         return right.resource().equals("resourcequotas") || right.resource().equals("limitranges");
     }
 
+    private static boolean isForStartRequests(NeededRight right) {
+        return right.resource().equals("virtualmachines/start");
+    }
+
     private static boolean isOfLaterReleases(NeededRight right) {
-        return isForRemoval(right) || isForMigrations(right) || isForLimits(right);
+        return isForStartRequests(right)
+                || isForRemoval(right)
+                || isForMigrations(right)
+                || isForLimits(right);
     }
 
     /**

@@ -115,6 +115,15 @@ class PreflightTest {
     }
 
     @Test
+    void without_the_right_to_request_starts_a_deployment_works() {
+        NeededRight start =
+                new NeededRight("subresources.kubevirt.io", "virtualmachines/start", "update", "");
+        Finding rights = finding(judge(denied(List.of(start))), Check.RIGHTS);
+        assertThat(rights.outcome()).isEqualTo(Outcome.WARNING);
+        assertThat(rights.message()).contains("runStrategy: Manual");
+    }
+
+    @Test
     void without_the_rights_to_read_quotas_a_deployment_works() {
         NeededRight quotas = new NeededRight("", "resourcequotas", "list", "");
         NeededRight secrets = new NeededRight("", "secrets", "get", "");

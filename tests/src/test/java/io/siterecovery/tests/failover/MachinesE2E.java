@@ -151,6 +151,12 @@ class MachinesE2E {
         }
         assertThat(in.dr.ok("get", "configmap", "hook", "-o", "name")).isNotEmpty();
         strategy(in.dr, "no-class", "Manual");
+        assertThat(in.world.apiServer("cluster2").history())
+                .as("it is started by the subresource")
+                .filteredOn(write -> write.resource().equals("virtualmachines.kubevirt.io"))
+                .filteredOn(write -> write.name().equals("no-class"))
+                .extracting(write -> write.object().at("/spec/runStrategy").asText())
+                .containsOnly("Halted", "Manual");
         strategy(in.dr, "old-class", "RerunOnFailure");
         assertThat(volumes(in.dr)).isEqualTo("root");
 

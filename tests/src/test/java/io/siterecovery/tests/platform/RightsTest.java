@@ -32,11 +32,12 @@ class RightsTest {
     private static final Set<String> VERBS =
             Set.of("get", "list", "watch", "create", "patch", "delete");
 
-    /** Calls to paths that are not objects: LINSTOR's API and the guest agents. */
+    /** Calls to paths that are not objects: LINSTOR's API and KubeVirt's subresources. */
     private static final Set<String> CALLS =
             Set.of(
                     "/services/proxy",
                     "subresources.kubevirt.io/virtualmachineinstances/filesystemlist",
+                    "subresources.kubevirt.io/virtualmachines/start",
                     "subresources.kubevirt.io/virtualmachineinstances/freeze",
                     "subresources.kubevirt.io/virtualmachineinstances/unfreeze");
 

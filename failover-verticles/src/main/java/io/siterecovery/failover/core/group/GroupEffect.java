@@ -46,8 +46,6 @@ public sealed interface GroupEffect {
      * @param tolerates keys of taints that a VM which is started has to tolerate
      * @param switchedBack annotation for a VM that another tool had switched; empty if there was
      *     none
-     * @param quiesce whether the guest's file systems are frozen and the VM is powered off, instead
-     *     of shut down
      */
     record PatchVm(
             ClusterId cluster,
@@ -57,7 +55,7 @@ public sealed interface GroupEffect {
             Power power,
             Set<String> tolerates,
             String switchedBack,
-            boolean quiesce)
+            Means means)
             implements GroupEffect {
 
         public PatchVm(
@@ -68,7 +66,7 @@ public sealed interface GroupEffect {
                 Power power,
                 Set<String> tolerates,
                 String switchedBack) {
-            this(cluster, name, seen, claim, power, tolerates, switchedBack, false);
+            this(cluster, name, seen, claim, power, tolerates, switchedBack, Means.SPEC);
         }
 
         public PatchVm(
@@ -86,9 +84,19 @@ public sealed interface GroupEffect {
             this(cluster, name, seen, claim, power, tolerates, "");
         }
 
-        PatchVm quiesced() {
-            return new PatchVm(cluster, name, seen, claim, power, tolerates, switchedBack, true);
+        PatchVm by(Means other) {
+            return new PatchVm(cluster, name, seen, claim, power, tolerates, switchedBack, other);
         }
+    }
+
+    /** How the power state of a VM is changed. */
+    enum Means {
+        /** KubeVirt follows the VM's spec. */
+        SPEC,
+        /** The guest's file systems are frozen and the VM is powered off, instead of shut down. */
+        QUIESCE,
+        /** The VM gets the run strategy {@code Manual}, and KubeVirt is asked to start it. */
+        START_REQUEST
     }
 
     enum Power {

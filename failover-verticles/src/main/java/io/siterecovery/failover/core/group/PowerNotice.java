@@ -19,7 +19,8 @@ public record PowerNotice(String reason, String message) {
     private static final String STOPPED = "StoppedByProtectionGroup";
 
     public static boolean isDue(PatchVm patch) {
-        return patch.power() == Power.START || patch.power() == Power.STOP;
+        return (patch.power() == Power.START && !PowerSwitch.isRequested(patch.seen()))
+                || patch.power() == Power.STOP;
     }
 
     public static PowerNotice of(GroupObservation seen, PatchVm patch) {

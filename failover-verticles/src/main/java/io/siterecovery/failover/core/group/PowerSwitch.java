@@ -3,18 +3,22 @@ package io.siterecovery.failover.core.group;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.core.failover.Observation;
+import io.siterecovery.failover.core.group.GroupEffect.Means;
 import io.siterecovery.failover.core.group.GroupEffect.Power;
+import io.siterecovery.failover.core.group.GroupObservation.Site;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.definition.RunStrategy;
+import java.util.Objects;
 
 /**
- * Starts and stops a VM through its spec, as KubeVirt interprets each run strategy, and restores
- * the VM's own strategy.
+ * Starts and stops a VM as KubeVirt interprets each run strategy, and restores the VM's own
+ * strategy.
  *
- * <p>Safety: each start is a write with the VM's resourceVersion. KubeVirt's subresource {@code
- * start} has no resourceVersion, so a late call would start a VM at a site that no longer holds the
- * group. VMs with {@code Manual} or {@code RerunOnFailure} are therefore started with {@code
- * Always}, and get their own strategy back as soon as they run.
+ * <p>Safety: a start is a write with the VM's resourceVersion. KubeVirt's subresource {@code start}
+ * has none, so a late call could start a VM at a site that no longer holds the group. It is called
+ * only where an admission policy refuses that. Elsewhere a VM with {@code Manual}, and everywhere
+ * one with {@code RerunOnFailure}, is started with {@code Always}, and gets its own strategy back
+ * as soon as it runs.
  */
 public final class PowerSwitch {
 
@@ -24,11 +28,7 @@ public final class PowerSwitch {
     /** Whether the VM is off and KubeVirt does not start it by itself. */
     static boolean isOff(Member member) {
         return member.vm()
-                .filter(
-                        vm ->
-                                vm.halted()
-                                        || (isLeftOff(vm)
-                                                && member.power() == Observation.Power.DOWN))
+                .filter(vm -> vm.halted() || (isLeftOff(vm) && member.leavesDisksAlone()))
                 .isPresent();
     }
 
@@ -67,6 +67,35 @@ public final class PowerSwitch {
                 && member.vm()
                         .filter(vm -> RunStrategy.startsManual(vm.runStrategy(), noted(vm)))
                         .isPresent();
+    }
+
+    static Means toStart(VirtualMachineFact vm, Site site) {
+        return RunStrategy.MANUAL.equals(own(vm)) && site.fenceHolds().orElse(false)
+                ? Means.START_REQUEST
+                : Means.SPEC;
+    }
+
+    /**
+     * Whether a VM has the annotation that says that a start request is due. The request is
+     * repeated until the VM runs, because it may get lost, and KubeVirt does not repeat a start
+     * that fails.
+     */
+    static boolean isRequested(VirtualMachineFact vm) {
+        return RunStrategy.MANUAL.equals(vm.runStrategy())
+                && "on".equals(vm.meta().annotations().get(ApiGroups.POWER));
+    }
+
+    static boolean awaitsStart(Member member) {
+        return member.vm().filter(PowerSwitch::isRequested).isPresent()
+                && member.power() != Observation.Power.UP;
+    }
+
+    /** Adds the changes that precede a start request to a merge patch of a VM. */
+    public static void prepareRequest(ObjectNode patch) {
+        patch.withObject("/spec").put("runStrategy", RunStrategy.MANUAL);
+        patch.withObject("/metadata/annotations")
+                .put(ApiGroups.POWER, "on")
+                .putNull(ApiGroups.RUN_STRATEGY);
     }
 
     /** Adds the changes for a power state to a merge patch of a VM. */
@@ -115,8 +144,7 @@ public final class PowerSwitch {
             spec.put("running", true);
             return;
         }
-        String own =
-                seen.runStrategy().equals(RunStrategy.HALTED) ? noted(seen) : seen.runStrategy();
+        String own = own(seen);
         if (RunStrategy.leavesOff(own)) {
             spec.put("runStrategy", RunStrategy.ALWAYS);
             annotations.put(ApiGroups.RUN_STRATEGY, own);
@@ -124,6 +152,12 @@ public final class PowerSwitch {
         }
         spec.put("runStrategy", RunStrategy.starts(own) ? own : RunStrategy.ALWAYS);
         annotations.putNull(ApiGroups.RUN_STRATEGY);
+    }
+
+    /** The strategy that the owner gave a VM that is off; empty if there is none. */
+    private static String own(VirtualMachineFact vm) {
+        String strategy = Objects.requireNonNullElse(vm.runStrategy(), "");
+        return strategy.equals(RunStrategy.HALTED) ? noted(vm) : strategy;
     }
 
     private static String noted(VirtualMachineFact vm) {

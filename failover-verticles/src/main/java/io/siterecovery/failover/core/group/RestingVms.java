@@ -81,7 +81,9 @@ record RestingVms(GroupObservation seen) {
         if (PowerSwitch.isFinished(member)) {
             return Power.LOCK_FINISHED;
         }
-        return areOwned() && PowerSwitch.isOff(member) ? Power.LOCK_OFF : Power.STOP;
+        return areOwned() && PowerSwitch.isOff(member) && !PowerSwitch.awaitsStart(member)
+                ? Power.LOCK_OFF
+                : Power.STOP;
     }
 
     /**

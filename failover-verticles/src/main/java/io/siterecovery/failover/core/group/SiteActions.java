@@ -6,6 +6,7 @@ import io.siterecovery.events.cluster.FenceFact;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.failover.core.group.GroupEffect.Fence;
+import io.siterecovery.failover.core.group.GroupEffect.Means;
 import io.siterecovery.failover.core.group.GroupEffect.PatchVm;
 import io.siterecovery.failover.core.group.GroupEffect.Power;
 import io.siterecovery.failover.core.group.GroupEffect.Unfence;
@@ -93,9 +94,11 @@ final class SiteActions {
                                 claim,
                                 Power.START,
                                 seen.taints().toTolerateAt(site.cluster()),
-                                resting.switchedBack(member)));
+                                resting.switchedBack(member),
+                                PowerSwitch.toStart(vm, site)));
             } else if (PowerSwitch.isStarted(member)
                     || (!PowerSwitch.isOff(member)
+                            && !PowerSwitch.awaitsStart(member)
                             && resting.toNoteHere(site, member).isPresent())) {
                 effects.add(patch(site, member, claim, Power.AS_BEFORE));
             } else if (!isUnder(member, claim)) {
@@ -147,7 +150,7 @@ final class SiteActions {
                                 .filter(member -> member.name().equals(stop.name()))
                                 .flatMap(member -> member.instance().stream())
                                 .anyMatch(VirtualMachineInstanceFact::agentAnswers)
-                ? stop.quiesced()
+                ? stop.by(Means.QUIESCE)
                 : stop;
     }
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.failover.core.group.GroupEffect.Fence;
 import io.siterecovery.failover.core.group.GroupEffect.MakeCopy;
+import io.siterecovery.failover.core.group.GroupEffect.Means;
 import io.siterecovery.failover.core.group.GroupEffect.PatchVm;
 import io.siterecovery.failover.core.group.GroupEffect.Power;
 import io.siterecovery.failover.core.group.GroupEffect.Unfence;
@@ -177,14 +178,17 @@ class GroupPolicyTest extends GroupScene {
         moving("StoppingVMs");
         source.marked(CLOSED).fenced(CLOSED);
         source.agentAnswers = true;
-        assertThat(only(PatchVm.class).quiesce()).isFalse();
+        assertThat(only(PatchVm.class).means()).isEqualTo(Means.SPEC);
         shutdown = "Quiesce";
-        assertThat(only(PatchVm.class)).matches(p -> p.quiesce() && p.power() == Power.STOP);
+        assertThat(only(PatchVm.class))
+                .matches(p -> p.means() == Means.QUIESCE && p.power() == Power.STOP);
         source.agentAnswers = false;
-        assertThat(only(PatchVm.class).quiesce()).isFalse();
+        assertThat(only(PatchVm.class).means()).isEqualTo(Means.SPEC);
         source.agentAnswers = true;
         operation = Optional.of(new Operation("uid-1", "StoppingVMs", true));
-        assertThat(only(PatchVm.class).quiesce()).as("an emergency asks no guest").isFalse();
+        assertThat(only(PatchVm.class).means())
+                .as("an emergency asks no guest")
+                .isEqualTo(Means.SPEC);
     }
 
     @Test
@@ -194,7 +198,8 @@ class GroupPolicyTest extends GroupScene {
         source.agentAnswers = true;
         source.copyDesires = "stopped";
         desired = "stopped";
-        assertThat(only(PatchVm.class)).matches(p -> !p.quiesce() && p.power() == Power.STOP);
+        assertThat(only(PatchVm.class))
+                .matches(p -> p.means() == Means.SPEC && p.power() == Power.STOP);
     }
 
     @Test
@@ -419,21 +424,5 @@ class GroupPolicyTest extends GroupScene {
         assertThat(actions()).isEmpty();
         ownership = Optional.of(recalled.recalled(Set.of("vm")));
         assertThat(only(Unfence.class).cluster()).isEqualTo(TARGET);
-    }
-
-    @Test
-    void a_manual_vm_is_started_and_gets_its_strategy_back_once_it_runs() {
-        settled();
-        source.runStrategy = "Manual";
-        assertThat(actions()).as("it runs").isEmpty();
-        source.down();
-        assertThat(only(PatchVm.class).power()).as("KubeVirt starts none").isEqualTo(Power.START);
-        source.runStrategy = "Always";
-        source.notedStrategy = "Manual";
-        assertThat(actions()).as("it is starting").isEmpty();
-        source.up();
-        assertThat(only(PatchVm.class).power()).isEqualTo(Power.AS_BEFORE);
-        source.notedStrategy = "Once";
-        assertThat(actions()).as("its owner started it with Always").isEmpty();
     }
 }

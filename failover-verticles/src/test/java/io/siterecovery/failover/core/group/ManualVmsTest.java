@@ -1,0 +1,72 @@
+package io.siterecovery.failover.core.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.siterecovery.failover.core.group.GroupEffect.Means;
+import io.siterecovery.failover.core.group.GroupEffect.PatchVm;
+import io.siterecovery.failover.core.group.GroupEffect.Power;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** VMs with the run strategy {@code Manual}. */
+class ManualVmsTest extends GroupScene {
+
+    @Test
+    void a_start_is_requested_only_where_an_admission_policy_refuses_a_late_request() {
+        settled();
+        source.down().runStrategy = "Halted";
+        source.notedStrategy = "Manual";
+        source.notedPower = "on";
+        assertThat(only(PatchVm.class).means()).isEqualTo(Means.START_REQUEST);
+        source.fenceHolds = Optional.of(false);
+        assertThat(only(PatchVm.class).means()).isEqualTo(Means.SPEC);
+        source.fenceHolds = Optional.empty();
+        assertThat(only(PatchVm.class).means()).isEqualTo(Means.SPEC);
+        source.fenceHolds = Optional.of(true);
+        source.notedStrategy = "RerunOnFailure";
+        assertThat(only(PatchVm.class).means()).isEqualTo(Means.SPEC);
+    }
+
+    @Test
+    void a_lost_request_is_repeated_and_is_not_taken_for_the_wish_of_the_owner() {
+        requested();
+        PatchVm again = only(PatchVm.class);
+        assertThat(again.power()).isEqualTo(Power.START);
+        assertThat(again.switchedBack()).as("no other tool has stopped it").isEmpty();
+        assertThat(PowerNotice.isDue(again)).as("the VM has its Event").isFalse();
+        source.up();
+        assertThat(only(PatchVm.class).power()).isEqualTo(Power.AS_BEFORE);
+    }
+
+    @Test
+    void a_vm_that_moves_before_its_request_was_carried_out_is_started_at_the_target() {
+        requested();
+        moving("StoppingVMs");
+        source.marked(CLOSED).fenced(CLOSED);
+        assertThat(only(PatchVm.class).power()).isEqualTo(Power.STOP);
+    }
+
+    private void requested() {
+        vmPower = "Owner";
+        settled();
+        source.down().runStrategy = "Manual";
+        source.notedPower = "on";
+    }
+
+    @Test
+    void without_a_policy_it_starts_with_always_and_gets_its_strategy_back_once_it_runs() {
+        settled();
+        source.fenceHolds = Optional.of(false);
+        source.runStrategy = "Manual";
+        assertThat(actions()).as("it runs").isEmpty();
+        source.down();
+        assertThat(only(PatchVm.class).power()).as("KubeVirt starts none").isEqualTo(Power.START);
+        source.runStrategy = "Always";
+        source.notedStrategy = "Manual";
+        assertThat(actions()).as("it is starting").isEmpty();
+        source.up();
+        assertThat(only(PatchVm.class).power()).isEqualTo(Power.AS_BEFORE);
+        source.notedStrategy = "Once";
+        assertThat(actions()).as("its owner started it with Always").isEmpty();
+    }
+}

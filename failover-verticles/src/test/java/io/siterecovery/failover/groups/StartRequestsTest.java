@@ -1,0 +1,62 @@
+package io.siterecovery.failover.groups;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.siterecovery.failover.SampleServices;
+import io.siterecovery.platform.KubernetesApi;
+import io.siterecovery.platform.KubernetesFailure;
+import io.siterecovery.platform.KubernetesFailure.Reason;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class StartRequestsTest {
+
+    private static final String START =
+            "/apis/subresources.kubevirt.io/v1/namespaces/shop/virtualmachines/db/start";
+
+    @Test
+    void an_accepted_request_is_enough() {
+        assertThat(calls(Future.succeededFuture())).containsExactly(START);
+    }
+
+    @Test
+    void a_start_that_is_under_way_is_enough() {
+        assertThat(calls(refused(Reason.CONFLICT))).containsExactly(START);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"FORBIDDEN", "NOT_FOUND", "UNREACHABLE", "OTHER"})
+    void without_the_subresource_the_vm_is_started_by_its_spec(Reason reason) {
+        assertThat(calls(refused(reason))).containsExactly(START, "spec");
+    }
+
+    private static Future<Void> refused(Reason reason) {
+        return Future.failedFuture(new KubernetesFailure(reason, 0, "refused"));
+    }
+
+    private static List<Object> calls(Future<Void> answer) {
+        List<Object> calls = new ArrayList<>();
+        KubernetesApi cluster =
+                SampleServices.answering(
+                        KubernetesApi.class,
+                        (_, arguments) -> {
+                            calls.add(arguments[0]);
+                            return answer;
+                        });
+        Future<Void> started =
+                StartRequests.send(
+                        cluster,
+                        "shop",
+                        "db",
+                        () -> {
+                            calls.add("spec");
+                            return Future.succeededFuture();
+                        });
+        assertThat(started.succeeded()).isTrue();
+        return calls;
+    }
+}
