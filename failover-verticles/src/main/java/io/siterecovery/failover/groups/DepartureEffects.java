@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.adapter.FenceWrites;
+import io.siterecovery.failover.adapter.GroupObjects;
 import io.siterecovery.failover.adapter.OwnershipStore;
 import io.siterecovery.failover.adapter.ResponseFacts;
 import io.siterecovery.failover.adapter.RetainedVolumes;
@@ -30,6 +31,7 @@ public final class DepartureEffects {
     private final TenantView view;
     private final OwnershipStore ownerships;
     private final FenceWrites fences;
+    private final GroupEffects effects;
 
     public DepartureEffects(
             Ports tenant, TenantView view, OwnershipStore ownerships, FenceWrites fences) {
@@ -37,6 +39,8 @@ public final class DepartureEffects {
         this.view = view;
         this.ownerships = ownerships;
         this.fences = fences;
+        this.effects =
+                new GroupEffects(tenant, view, ownerships, fences, new GroupObjects(tenant, view));
     }
 
     /**
@@ -45,6 +49,8 @@ public final class DepartureEffects {
      */
     public Future<?> carryOut(GroupId group, Departure.Step step) {
         return switch (step) {
+            case Departure.Step.Hold(_, var holds) ->
+                    Future.join(holds.stream().map(hold -> effects.carryOut(group, hold)).toList());
             case Departure.Step.Delete(var at, var objects) -> delete(at, objects);
             case Departure.Step.Unclaim(var at, var vm, var seen, var retained) ->
                     Future.join(retained.stream().map(volume -> giveBack(at, volume)).toList())

@@ -9,7 +9,9 @@ import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.group.Departure;
 import io.siterecovery.failover.core.group.Departure.Answer;
 import io.siterecovery.failover.core.group.Departure.Step;
+import io.siterecovery.failover.core.group.GroupEffect;
 import io.siterecovery.failover.core.group.GroupObservation;
+import io.siterecovery.failover.core.group.PowerNotice;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.ownership.OwnershipSeen;
@@ -41,6 +43,7 @@ public final class Departures implements Capability {
     private final TenantRuntime runtime;
     private final GroupViews views;
     private final DepartureEffects effects;
+    private final PowerEvents events;
     private final OwnershipStore ownerships;
     private final ReconcileQueue<GroupId> queue;
     private final Map<GroupId, Instant> goneSince = new HashMap<>();
@@ -60,6 +63,7 @@ public final class Departures implements Capability {
                         services.view(),
                         services.ownerships(),
                         services.fences());
+        this.events = new PowerEvents(services.ports(), services.afterwards());
         this.ownerships = services.ownerships();
         this.queue = runtime.queue(_ -> Urgency.TELLS, this::look);
     }
@@ -139,11 +143,21 @@ public final class Departures implements Capability {
                     .addKeyValue("group", group)
                     .addKeyValue("step", said(step))
                     .log("VMs leave their group");
-            running.add(effects.carryOut(group, step));
+            running.add(effects.carryOut(group, step).onSuccess(_ -> tellStops(seen, step)));
         }
         await(Future.join(running));
         // Not every step is followed by a fact about the group or these VMs.
         return Optional.of(runtime.now().plus(BETWEEN_STEPS));
+    }
+
+    private void tellStops(GroupObservation seen, Step step) {
+        if (step instanceof Step.Hold hold) {
+            for (GroupEffect effect : hold.effects()) {
+                if (effect instanceof GroupEffect.PatchVm vm) {
+                    events.tell(seen.group(), vm, PowerNotice.of(seen, vm));
+                }
+            }
+        }
     }
 
     private boolean stillHolds(GroupId group, GroupObservation seen) {
@@ -153,6 +167,7 @@ public final class Departures implements Capability {
 
     private static String said(Step step) {
         return switch (step) {
+            case Step.Hold h -> "fence and halt on " + h.at();
             case Step.Delete d ->
                     "delete on "
                             + d.at()

@@ -26,7 +26,8 @@ import java.util.TreeSet;
  * <p>Safety: at the site that holds the group nothing is deleted. At the other site only copies are
  * deleted that Site Recovery created and that cannot be writing, and no copies of a VM that was
  * left behind, because its latest data is at that site. A definition that is not a copy stays, and
- * stays fenced: it could be started while the VM of the same name runs at the holder.
+ * stays fenced: it could be started while the VM of the same name runs at the holder. If that site
+ * was lost while the VM moved, the VM is fenced and halted there before anything else.
  */
 public final class Departure {
 
@@ -88,6 +89,9 @@ public final class Departure {
     }
 
     public sealed interface Step {
+
+        /** Fence and halt VMs at the site that does not hold the group. */
+        record Hold(ClusterId at, List<GroupEffect> effects) implements Step {}
 
         record Delete(ClusterId at, List<Made> objects) implements Step {}
 
@@ -181,6 +185,11 @@ public final class Departure {
     }
 
     private static void releaseAll(Seen seen, ClusterId holder, Site other, List<Step> steps) {
+        List<GroupEffect> holds = hold(seen, other);
+        if (!holds.isEmpty()) {
+            steps.add(new Step.Hold(other.cluster(), holds));
+            return;
+        }
         for (Leaver leaver : seen.leavers()) {
             Optional<VirtualMachineFact> there = ours(leaver.there(), seen);
             Optional<VirtualMachineFact> here = ours(leaver.here(), seen);
@@ -205,6 +214,50 @@ public final class Departure {
                     new Step.UnfenceLast(
                             other.cluster(), other.fence().get(), left, other.cluster()));
         }
+    }
+
+    /**
+     * Does what Close could not do at a lost site. GroupPolicy does that for members when the site
+     * returns, but it no longer sees VMs that have left the group meanwhile.
+     */
+    private static List<GroupEffect> hold(Seen seen, Site other) {
+        List<GroupEffect> effects = new ArrayList<>();
+        Set<String> unfenced = new TreeSet<>();
+        for (Leaver leaver : seen.leavers()) {
+            if (!hasMoved(leaver, seen)) {
+                continue;
+            }
+            if (other.fencedBy(leaver.name()).isEmpty()) {
+                unfenced.add(leaver.name());
+            }
+            VirtualMachineFact vm = leaver.there().vm().orElseThrow();
+            if (!vm.halted()) {
+                // Its own claim stays, so that the next look still sees that it has moved.
+                Claim own = leaver.there().claim().orElseThrow();
+                effects.add(
+                        new GroupEffect.PatchVm(
+                                other.cluster(), leaver.name(), vm, own, GroupEffect.Power.STOP));
+            }
+        }
+        if (!unfenced.isEmpty()) {
+            effects.add(
+                    new GroupEffect.Fence(other.cluster(), other.fence(), unfenced, claim(seen)));
+        }
+        return effects;
+    }
+
+    /**
+     * Whether the holder was granted the VM. A VM that left the group before the move has no later
+     * claim there, and may go on running where it is.
+     */
+    private static boolean hasMoved(Leaver leaver, Seen seen) {
+        Claim ours = claim(seen);
+        Optional<Claim> here = leaver.here().claim().filter(ours::sameGroup);
+        Optional<Claim> there = leaver.there().claim().filter(ours::sameGroup);
+        return here.isPresent()
+                && there.isPresent()
+                && here.get().epoch() > there.get().epoch()
+                && !seen.forgotten().contains(leaver.name());
     }
 
     /**

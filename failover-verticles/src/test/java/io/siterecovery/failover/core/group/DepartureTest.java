@@ -82,6 +82,61 @@ class DepartureTest {
     }
 
     @Test
+    void a_vm_that_moved_while_its_site_was_lost_is_fenced_and_halted_there_first() {
+        grantedWhileTheSourceWasLost();
+        here = withClaim(here, ownership.claim("prod", GROUP).toString());
+        Step.Hold hold = (Step.Hold) steps().getFirst();
+        assertThat(steps()).hasSize(1);
+        assertThat(hold.effects())
+                .allMatch(effect -> effect.site().equals(Optional.of(SOURCE)))
+                .anyMatch(e -> e instanceof GroupEffect.Fence f && f.vms().equals(Set.of("vm")))
+                .anyMatch(
+                        e ->
+                                e instanceof GroupEffect.PatchVm p
+                                        && p.power() == GroupEffect.Power.STOP);
+        fenced = true;
+        there = member(true, false, false, false);
+        assertThat(steps())
+                .containsExactly(new Step.Unclaim(TARGET, "vm", here.vm().orElseThrow()));
+    }
+
+    @Test
+    void a_vm_that_left_before_the_move_goes_on_running_at_the_site_that_returns() {
+        grantedWhileTheSourceWasLost();
+        assertThat(steps()).noneMatch(Step.Hold.class::isInstance);
+    }
+
+    private void grantedWhileTheSourceWasLost() {
+        ownership =
+                ownership
+                        .close(SOURCE, TARGET, plan().lock(), plan().record())
+                        .grant(TARGET)
+                        .release();
+        fenced = false;
+        here = member(true, true, false, false);
+        there = member(true, false, true, false);
+    }
+
+    private static Member withClaim(Member member, String claim) {
+        VirtualMachineFact vm =
+                new VirtualMachineFact(
+                        meta(Map.of(ApiGroups.CLAIM, claim)),
+                        true,
+                        null,
+                        List.of(),
+                        List.of(),
+                        null,
+                        null);
+        return new Member(
+                member.name(),
+                Optional.of(vm),
+                member.instance(),
+                List.of(),
+                List.of(),
+                Optional.empty());
+    }
+
+    @Test
     void the_history_of_a_group_is_kept_until_its_deployment_is_removed() {
         leaving = false;
         ownership =
