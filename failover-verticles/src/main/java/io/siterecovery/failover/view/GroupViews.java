@@ -395,7 +395,8 @@ public final class GroupViews {
                 tenant.name(),
                 instanceId,
                 group,
-                hubComplete() && !register.isMisfit(group),
+                // While an object is invalid, its last valid definition applies in full.
+                hubComplete() && (written.isPresent() || !register.isMisfit(group)),
                 definition,
                 ownership,
                 operation,

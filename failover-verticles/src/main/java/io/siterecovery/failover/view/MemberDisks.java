@@ -17,6 +17,10 @@ import io.siterecovery.failover.core.proof.VolumeHandle;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -87,7 +91,12 @@ final class MemberDisks {
                         .map(told -> latest(cluster, namespace, claim, told));
         Optional<String> volume =
                 pvc.map(PersistentVolumeClaimFact::volumeName)
-                        .or(() -> keptFor(cluster, namespace, claim));
+                        .or(() -> keptFor(cluster, namespace, claim))
+                        .or(
+                                () ->
+                                        pvc.isEmpty()
+                                                ? lastOf(cluster, namespace, claim)
+                                                : Optional.empty());
         return new Disk(
                 claim,
                 pvc,
@@ -128,18 +137,7 @@ final class MemberDisks {
     private PersistentVolumeClaimFact latest(
             String cluster, String namespace, String claim, PersistentVolumeClaimFact told) {
         return isSilent(cluster)
-                ? sites.stream()
-                        .filter(site -> !site.equals(cluster))
-                        .flatMap(
-                                site ->
-                                        view
-                                                .get(
-                                                        PersistentVolumeClaimFact.class,
-                                                        site,
-                                                        ResourceKind.PERSISTENT_VOLUME_CLAIM,
-                                                        namespace,
-                                                        claim)
-                                                .stream())
+                ? claimsElsewhere(cluster, namespace, claim)
                         .filter(copy -> isOfALaterObject(copy.meta(), told.meta()))
                         .findFirst()
                         .orElse(told)
@@ -199,6 +197,48 @@ final class MemberDisks {
     private Optional<String> keptFor(String cluster, String namespace, String claim) {
         Set<String> volumes = view.volumesFor(cluster, namespace, claim);
         return volumes.size() == 1 ? volumes.stream().findFirst() : Optional.empty();
+    }
+
+    /**
+     * The volume of a deleted claim that had several, because it was created again before. That is
+     * the youngest one, if the claim at the other site leads to it, too.
+     */
+    private Optional<String> lastOf(String cluster, String namespace, String claim) {
+        Map<Instant, List<String>> byAge = new HashMap<>();
+        for (String name : view.volumesFor(cluster, namespace, claim)) {
+            view.get(PersistentVolumeFact.class, cluster, ResourceKind.PERSISTENT_VOLUME, "", name)
+                    .ifPresent(
+                            volume ->
+                                    byAge.computeIfAbsent(
+                                                    volume.meta().createdAt(),
+                                                    _ -> new ArrayList<>())
+                                            .add(name));
+        }
+        return byAge.keySet().stream()
+                .max(Comparator.naturalOrder())
+                .map(byAge::get)
+                .filter(youngest -> youngest.size() == 1)
+                .map(List::getFirst)
+                .filter(
+                        volume ->
+                                claimsElsewhere(cluster, namespace, claim)
+                                        .anyMatch(other -> volume.equals(other.volumeName())));
+    }
+
+    private Stream<PersistentVolumeClaimFact> claimsElsewhere(
+            String cluster, String namespace, String claim) {
+        return sites.stream()
+                .filter(site -> !site.equals(cluster))
+                .flatMap(
+                        site ->
+                                view
+                                        .get(
+                                                PersistentVolumeClaimFact.class,
+                                                site,
+                                                ResourceKind.PERSISTENT_VOLUME_CLAIM,
+                                                namespace,
+                                                claim)
+                                        .stream());
     }
 
     /**

@@ -254,8 +254,16 @@ public record GroupObservation(
         WaitingVms waiting = GroupPolicy.waiting(this, site);
         MisplacedMembers misplaced = new MisplacedMembers(this);
         Map<String, Duration> timeouts = startTimeouts();
+        // An operation does not wait for a VM that joined after its Grant: that needs a new order.
         Set<String> left =
-                ownership.map(o -> o.ownership().leftBehindAt(site.cluster())).orElse(Set.of());
+                ownership
+                        .map(OwnershipSeen::ownership)
+                        .map(
+                                o ->
+                                        o.lock().isPresent()
+                                                ? leftBehindAt(site.cluster())
+                                                : o.leftBehindAt(site.cluster()))
+                        .orElse(Set.of());
         RestingVms resting = new RestingVms(this);
         return new Side(
                 site.known(),

@@ -10,6 +10,7 @@ import io.siterecovery.failover.core.proof.MismatchedVolumes;
 import io.siterecovery.model.ApiGroups;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -59,7 +60,7 @@ final class HolderSelection {
         return running.size() == 1
                         && MismatchedVolumes.of(seen.replication()).isEmpty()
                         && new ReplicationHealth(
-                                                seen.replication(),
+                                                seen.replication().of(defined(seen)),
                                                 sites,
                                                 Optional.of(running.getFirst().cluster()),
                                                 seen.now())
@@ -68,6 +69,15 @@ final class HolderSelection {
                                 == Verdict.HEALTHY
                 ? Optional.of(running.getFirst())
                 : Optional.empty();
+    }
+
+    /** The members that some site has. A mistyped name has no disks that could be unhealthy. */
+    private static Set<String> defined(GroupObservation seen) {
+        return seen.sites().stream()
+                .flatMap(site -> site.members().stream())
+                .filter(member -> member.vm().isPresent())
+                .map(Member::name)
+                .collect(Collectors.toSet());
     }
 
     /** Whether nodes with the group's DRBD resources are closed there, and no VM has got a node. */
