@@ -33,7 +33,8 @@ final class FormerPrimaries {
         /** It has not connected to any peer since the agent started. */
         UNSEEN,
         /**
-         * It has not connected to a node of the other site, and no node of this site is Primary.
+         * It has not connected to every replica of the other site, and no node of this site is
+         * Primary.
          */
         CUT_OFF,
         /** The last Primary was a node of the other site. */
@@ -50,6 +51,9 @@ final class FormerPrimaries {
         private final Set<String> diskless = new TreeSet<>();
 
         private Set<String> peers = Set.of();
+
+        /** Peers that are configured without a disk, which is known without a connection. */
+        private Set<String> clients = Set.of();
 
         /** The nodes that were Primary when a Primary was last seen. */
         private Set<String> primaries = Set.of();
@@ -113,7 +117,17 @@ final class FormerPrimaries {
                 seen.primaries = primaries;
             }
             seen.peers = state.peers().stream().map(Peer::name).collect(Collectors.toSet());
+            seen.clients =
+                    state.peers().stream()
+                            .filter(FormerPrimaries::isClient)
+                            .map(Peer::name)
+                            .collect(Collectors.toSet());
         }
+    }
+
+    private static boolean isClient(Peer peer) {
+        return !peer.volumes().isEmpty()
+                && peer.volumes().stream().allMatch(volume -> Boolean.TRUE.equals(volume.client()));
     }
 
     private static boolean isDiskless(Peer peer) {
@@ -174,7 +188,11 @@ final class FormerPrimaries {
                         && others.stream()
                                 .noneMatch(
                                         peer -> sites.isElsewhere(peer) && seen.met.contains(peer));
-        return isCutOff ? Optional.of(Hold.CUT_OFF) : Optional.empty();
+        // A replica there that missed the failover connects, while the new Primary is StandAlone.
+        boolean lacksReplica =
+                others.stream()
+                        .anyMatch(peer -> !seen.met.contains(peer) && !seen.clients.contains(peer));
+        return isCutOff || lacksReplica ? Optional.of(Hold.CUT_OFF) : Optional.empty();
     }
 
     /** Whether a noted resource was taken over by the other site and has not appeared yet. */

@@ -298,6 +298,22 @@ class NodeReadinessTest {
     }
 
     @Test
+    void one_replica_of_the_other_site_does_not_speak_for_another_one_that_stays_apart() {
+        begin(Set.of("a"), "a");
+        node.located(Map.of("charlie", Optional.of(false)));
+        look(
+                T,
+                withPeers(
+                        "a",
+                        Role.SECONDARY,
+                        peer("bravo", CONNECTED, DiskState.UP_TO_DATE),
+                        peer("charlie", ConnectionState.STAND_ALONE, DiskState.DUNKNOWN)));
+        Wish late = node.decide(LIMIT);
+        assertThat(late.closed()).isTrue();
+        assertThat(late.unreleased()).isEqualTo(some("a"));
+    }
+
+    @Test
     void a_tie_breaker_knows_nothing_of_it_either_and_is_not_waited_for() {
         begin(Set.of("r0"), "r0");
         node.located(Map.of("alpha", Optional.of(true), "third", Optional.of(false)));
