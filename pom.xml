@@ -163,7 +163,8 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.16.0</version>
           <configuration>
-            <fork>true</fork>
+            <!-- Maven's own process compiles if it runs on JDK 25: .mvn/jvm.config has the options
+                 for that. Otherwise the toolchain's javac is started, with those that begin with -J. -->
             <showWarnings>true</showWarnings>
             <compilerArgs>
               <arg>-XDcompilePolicy=simple</arg>
@@ -255,12 +256,17 @@
             <plugin>
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
-                <!-- Maven's own process compiles all modules, and is warm after the first. -->
-                <fork>false</fork>
                 <compilerArgs combine.self="override">
                   <arg>-proc:none</arg>
                 </compilerArgs>
                 <annotationProcessorPaths combine.self="override"/>
+              </configuration>
+            </plugin>
+            <plugin>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <configuration>
+                <!-- The simulator's workers end before the second compiler has paid off. -->
+                <environmentVariables><SITE_RECOVERY_JAVA_OPTIONS>-XX:TieredStopAtLevel=1</SITE_RECOVERY_JAVA_OPTIONS></environmentVariables>
               </configuration>
             </plugin>
           </plugins>

@@ -13,6 +13,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A pool of worker processes. The outcome of a schedule does not depend on their number. */
@@ -58,6 +59,8 @@ public final class WorkerPool implements AutoCloseable {
         List<String> command = new ArrayList<>(prefix);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(OPTIONS);
+        String more = System.getenv().getOrDefault("SITE_RECOVERY_JAVA_OPTIONS", "");
+        Pattern.compile("\\S+").matcher(more).results().forEach(one -> command.add(one.group()));
         command.add("-cp");
         command.add(System.getProperty("java.class.path"));
         command.add(Worker.class.getName());

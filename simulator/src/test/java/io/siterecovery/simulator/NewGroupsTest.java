@@ -6,9 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each write costs processor time on both sides, so new groups need no more than these. */
+@Tag("thorough")
 class NewGroupsTest {
 
     private static final int GROUPS = 40;

@@ -1,18 +1,28 @@
 package io.siterecovery.simulator;
 
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs a small part of {@link SimulationTest} for the quick build, which ends within two minutes.
+ * Runs schedules for the quick build, which ends within two minutes. Schedules with lost sites take
+ * too long for it.
  */
 @Tag("sample")
 class SampleTest {
 
-    private static final int SCHEDULES = 100;
+    private static final int SCHEDULES = 200;
 
     @Test
     void no_invariant_breaks_in_the_first_schedules() {
-        Workers.check(SCHEDULES, Trouble.usual(), "");
+        Workers.check(
+                SCHEDULES,
+                Set.of(
+                        Trouble.CALLS,
+                        Trouble.CRASHES,
+                        Trouble.PAUSES,
+                        Trouble.ORDERS,
+                        Trouble.PEOPLE),
+                "");
     }
 }

@@ -24,9 +24,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Lists and watches of a kind, and their effects on a follower. */
+@Tag("thorough")
 class KubernetesFollowTest extends ClusterScene {
 
     private static final Duration A_MOMENT = Duration.ofMillis(2);
