@@ -11,7 +11,6 @@ import io.siterecovery.simulator.world.Machine;
 import io.siterecovery.simulator.world.ObjectKey;
 import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
-import java.util.function.BiConsumer;
 
 /**
  * A user deletes a claim that a running VM uses. Kubernetes keeps the claim until the VM stops, and
@@ -24,7 +23,12 @@ final class ClaimDeletion extends ScheduledActions {
     /** The group's status must report it by then. */
     private static final long TOLD_WITHIN = 4 * EventQueue.SECOND;
 
-    private final BiConsumer<Group, String> told;
+    /** The status of a group has to tell of a claim. */
+    interface Expectation {
+        void due(Group group, Machine machine, String claim);
+    }
+
+    private final Expectation told;
 
     /**
      * @param told called when the status of the group must tell of the claim
@@ -35,7 +39,7 @@ final class ClaimDeletion extends ScheduledActions {
             RunTrace story,
             World world,
             long until,
-            BiConsumer<Group, String> told) {
+            Expectation told) {
         super(agenda, dice, story, world, until);
         this.told = told;
     }
@@ -63,7 +67,7 @@ final class ClaimDeletion extends ScheduledActions {
                     () -> {
                         // The claim is gone if its VM has stopped since.
                         if (world.at(World.EAST).get(key).filter(Stored::deleting).isPresent()) {
-                            told.accept(group, claim);
+                            told.due(group, machine, claim);
                         }
                     });
             release(machine, key);

@@ -161,7 +161,6 @@ final class Disaster extends ScheduledActions {
             world.reached(lost, false);
             world.at(lost).off(true);
         }
-        world.hosts().notePrimaries(lost);
         hosts.forEach(world.hosts()::lose);
         wounded.addAll(hosts);
         if (wanted.contains(Trouble.COPIES)) {

@@ -13,6 +13,7 @@ import io.siterecovery.simulator.oracle.Violation;
 import io.siterecovery.simulator.world.DrbdResource;
 import io.siterecovery.simulator.world.Layout;
 import io.siterecovery.simulator.world.World;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -144,9 +145,13 @@ public final class Schedule {
             agenda.after(when.between(4 * SECOND, latest), again::begin);
         }
         if (wanted.contains(Trouble.CLAIMS)) {
+            // Faults of calls, watches and instances may delay the status for any time.
+            ClaimDeletion.Expectation told =
+                    Collections.disjoint(wanted, EnumSet.range(Trouble.CALLS, Trouble.STUBBORN))
+                            ? oracle.rescue()::deleted
+                            : (_, _, _) -> {};
             ClaimDeletion deletion =
-                    new ClaimDeletion(
-                            agenda, dice.fork(), story, world, chaosEnds, oracle.rescue()::deleted);
+                    new ClaimDeletion(agenda, dice.fork(), story, world, chaosEnds, told);
             agenda.after(when.between(5 * SECOND, 7 * SECOND), deletion::begin);
         }
         if (rescue.isEmpty() || wanted.contains(Trouble.ORDERS)) {

@@ -110,6 +110,13 @@ public enum Trouble {
         return troubles;
     }
 
+    /** All faults of rescues together, without those of calls, watches and instances. */
+    static Set<Trouble> aroundRescues() {
+        Set<Trouble> troubles = EnumSet.range(RESCUES, CABLES);
+        troubles.removeAll(Set.of(TIEBREAKERS, VERIFY));
+        return troubles;
+    }
+
     String word() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -28,6 +28,12 @@ class RescuesTest {
     }
 
     @Test
+    @Tag("full")
+    void all_faults_of_rescues_at_once() {
+        run(900, Trouble.aroundRescues());
+    }
+
+    @Test
     void a_site_that_returns_before_the_control_plane_starts_nothing() {
         run(60, EnumSet.of(Trouble.RESCUES, Trouble.RETURNS));
     }

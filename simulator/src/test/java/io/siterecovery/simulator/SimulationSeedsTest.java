@@ -3,6 +3,7 @@ package io.siterecovery.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -128,6 +129,39 @@ class SimulationSeedsTest {
     @Test
     void a_vm_that_got_its_claim_right_before_a_taint_goes_could_not_be_known() {
         holds(26888, Trouble.usual());
+    }
+
+    @Test
+    void a_vm_that_left_its_group_after_an_emergency_is_halted_at_the_site_that_returns() {
+        holds(270, Trouble.aroundRescues());
+    }
+
+    @Test
+    void disks_are_still_copied_while_the_object_of_their_group_is_invalid() {
+        holds(187, Trouble.aroundRescues());
+    }
+
+    @Test
+    void a_mistyped_name_does_not_keep_the_nodes_of_a_returned_site_closed() {
+        holds(230, Trouble.aroundRescues());
+    }
+
+    @Test
+    void an_emergency_does_not_wait_for_a_vm_that_joins_after_grant() {
+        holds(367, Trouble.aroundRescues());
+    }
+
+    @Test
+    void a_vm_is_saved_although_its_claim_was_made_again_and_then_deleted() {
+        holds(886, Trouble.aroundRescues());
+    }
+
+    @Test
+    void a_replica_that_missed_the_failover_does_not_open_the_nodes_of_a_returned_site() {
+        Set<Trouble> faults = Trouble.aroundRescues();
+        faults.addAll(EnumSet.range(Trouble.CALLS, Trouble.STUBBORN));
+        holds(40007, faults);
+        holds(40248, faults);
     }
 
     private static void holds(long seed) {

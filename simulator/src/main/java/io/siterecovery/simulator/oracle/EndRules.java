@@ -81,29 +81,27 @@ public final class EndRules {
         }
     }
 
-    /**
-     * Whether the node waits only for groups that no site holds and that run on both: a user has to
-     * decide whose data counts.
-     */
+    /** Whether the node waits only for disks that a user has to release. */
     private boolean waitsForPeople(Stored node) {
         List<String> awaited = new ArrayList<>(names(node, ApiGroups.DRBD_UNRELEASED));
         awaited.removeAll(names(node, ApiGroups.DRBD_RELEASE));
         // A node for which all was released has to open.
-        return !awaited.isEmpty()
-                && awaited.stream()
-                        .allMatch(
-                                resource ->
-                                        world.layout().groups().stream()
-                                                .filter(
-                                                        group ->
-                                                                truth.unclaimed(group)
-                                                                        && isSplit(group))
-                                                .flatMap(group -> group.machines().stream())
-                                                .flatMap(
-                                                        m ->
-                                                                m.claims().stream()
-                                                                        .map(c -> world.disk(m, c)))
-                                                .anyMatch(disk -> disk.name().equals(resource)));
+        return !awaited.isEmpty() && disksOfPeople().containsAll(awaited);
+    }
+
+    /**
+     * The disks of VMs that are in no group, and of groups that no site holds and that run on both:
+     * a user has to decide whose data counts.
+     */
+    private List<String> disksOfPeople() {
+        List<String> names = new ArrayList<>();
+        for (Group group : world.layout().groups()) {
+            boolean split = truth.unclaimed(group) && isSplit(group);
+            group.machines().stream()
+                    .filter(machine -> split || truth.hasLeft(group, machine))
+                    .forEach(m -> m.claims().forEach(c -> names.add(world.disk(m, c).name())));
+        }
+        return names;
     }
 
     private static List<String> names(Stored node, String annotation) {
@@ -158,6 +156,7 @@ public final class EndRules {
         for (String site : List.of(World.EAST, World.WEST)) {
             if (is.holder() instanceof Holder.At && !is.holder().isAt(new ClusterId(site))) {
                 stoppedAndFenced(group, site);
+                leaversStayOff(group, site);
             } else if (is.holder().isAt(new ClusterId(site)) && wishedRunning(group, site)) {
                 running(group, site);
             }
@@ -195,12 +194,41 @@ public final class EndRules {
         }
     }
 
+    /**
+     * I13: a VM that has left its group, and that the control plane has started at the holder, is
+     * not set to run at the other site.
+     */
+    private void leaversStayOff(Group group, String site) {
+        for (Machine machine : group.machines()) {
+            boolean runsAtHolder =
+                    world.guests(machine)
+                            .anyMatch(
+                                    g ->
+                                            g.isRunning()
+                                                    && !g.startedByPeople()
+                                                    && !g.site().equals(site));
+            boolean starts =
+                    world.at(site)
+                            .get(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name())
+                            .filter(vm -> !isHalted(vm))
+                            .isPresent();
+            boolean byPeople =
+                    world.kubeVirt(site).guest(machine).filter(Guest::startedByPeople).isPresent();
+            if (truth.hasLeft(group, machine) && runsAtHolder && starts && !byPeople) {
+                found.accept(
+                        "I13", machine + " has left its group, and is to run on " + site + ", too");
+            }
+        }
+    }
+
+    private static boolean isHalted(Stored vm) {
+        return vm.text("spec", "runStrategy").equals("Halted")
+                || vm.text("spec", "running").equals("false");
+    }
+
     /** A user created the VM again, halted. The group's status names it, and the user starts it. */
     private static boolean neverRan(Stored vm) {
-        boolean off =
-                vm.text("spec", "runStrategy").equals("Halted")
-                        || vm.text("spec", "running").equals("false");
-        return off && vm.annotation(ApiGroups.CLAIM).isEmpty();
+        return isHalted(vm) && vm.annotation(ApiGroups.CLAIM).isEmpty();
     }
 
     private void running(Group group, String site) {

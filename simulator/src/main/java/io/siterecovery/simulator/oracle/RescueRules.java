@@ -89,7 +89,10 @@ public final class RescueRules {
     }
 
     /** A user has deleted a claim that a VM of the group uses: a stop of the VM loses its disk. */
-    public void deleted(Group group, String claim) {
+    public void deleted(Group group, Machine machine, String claim) {
+        if (!truth.isMember(group, machine) || !machineRuns(machine)) {
+            return;
+        }
         boolean told =
                 truth.definitions(group).stream()
                         .map(d -> d.at("status").toString())
@@ -100,6 +103,10 @@ public final class RescueRules {
         if (!told) {
             found.accept("Deletion", group + " does not tell that " + claim + " is being deleted");
         }
+    }
+
+    private boolean machineRuns(Machine machine) {
+        return world.guests(machine).anyMatch(Guest::isRunning);
     }
 
     /**

@@ -14,7 +14,7 @@ public final class Hosts {
     private final RunTrace story;
     private final Set<String> withoutModule = new TreeSet<>();
     private final Set<String> lost = new TreeSet<>();
-    private final Map<String, String> formerPrimaries = new TreeMap<>();
+    private final Map<String, Map<String, String>> formerPrimaries = new TreeMap<>();
 
     Hosts(World world, RunTrace story) {
         this.world = world;
@@ -30,19 +30,22 @@ public final class Hosts {
     }
 
     /** Notes which host of a site has which resources as Primary, as its agents do. */
-    public void notePrimaries(String site) {
+    private void notePrimaries(String site) {
         world.resources()
                 .values()
                 .forEach(
                         r ->
                                 r.primaries()
                                         .filter(replica -> replica.site.equals(site))
-                                        .forEach(on -> formerPrimaries.put(r.name(), on.node)));
+                                        .forEach(
+                                                on ->
+                                                        formerPrimaries(site)
+                                                                .put(r.name(), on.node)));
     }
 
-    /** The node on which each resource was Primary when that was noted. */
-    Map<String, String> formerPrimaries() {
-        return formerPrimaries;
+    /** The node of a site on which each resource was last Primary when a host there died. */
+    Map<String, String> formerPrimaries(String site) {
+        return formerPrimaries.computeIfAbsent(site, _ -> new TreeMap<>());
     }
 
     /**
@@ -119,6 +122,7 @@ public final class Hosts {
         KubeVirt kubeVirt = world.kubeVirt(world.layout().siteOf(node));
         Agent agent = world.agents().get(node);
         if (!on) {
+            notePrimaries(world.layout().siteOf(node));
             kubeVirt.lost(node);
         }
         boolean up = on && !withoutModule.contains(node);

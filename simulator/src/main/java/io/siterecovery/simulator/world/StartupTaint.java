@@ -44,12 +44,14 @@ public final class StartupTaint {
         Map<Boolean, Set<String>> here =
                 replicas()
                         .map(replica -> replica.resource.name())
-                        .filter(world.hosts().formerPrimaries()::containsKey)
+                        .filter(world.hosts().formerPrimaries(site(node))::containsKey)
                         .collect(
                                 Collectors.partitioningBy(
                                         name ->
                                                 node.equals(
-                                                        world.hosts().formerPrimaries().get(name)),
+                                                        world.hosts()
+                                                                .formerPrimaries(site(node))
+                                                                .get(name)),
                                         Collectors.toSet()));
         readiness.nodeRead(
                 new Memory(
