@@ -13,6 +13,8 @@
   <logger name="org.apache.kafka" level="WARN"/>
   <!-- It warns of every setting that only one of the three clients knows. -->
   <logger name="org.apache.kafka.clients.NetworkClient" level="ERROR"/>
+  <!-- A topic that the tenant-manager has yet to create is no error. Callers report what fails. -->
+  <logger name="org.apache.kafka.clients.admin.internals.PartitionLeaderStrategy" level="OFF"/>
   <root level="${SITE_RECOVERY_LOG_LEVEL:-INFO}">
     <appender-ref ref="STDOUT"/>
   </root>
