@@ -56,7 +56,7 @@ public final class RawApi implements AutoCloseable {
     }
 
     public Answer get(String path, String... headers) throws IOException, InterruptedException {
-        HttpRequest.Builder request = request(path).GET();
+        HttpRequest.Builder request = request(withoutRootCa(path)).GET();
         if (headers.length > 0) {
             request.headers(headers);
         }
@@ -103,7 +103,21 @@ public final class RawApi implements AutoCloseable {
 
     /** The bytes of a watch as they come. */
     public HttpResponse<InputStream> stream(String path) throws IOException, InterruptedException {
-        return http.send(request(path).GET().build(), BodyHandlers.ofInputStream());
+        return http.send(request(withoutRootCa(path)).GET().build(), BodyHandlers.ofInputStream());
+    }
+
+    /**
+     * Leaves out the ConfigMap that a controller manager puts into each namespace, so that lists
+     * and watches show only what a row has created.
+     */
+    private static String withoutRootCa(String path) {
+        if (!path.matches(".*/configmaps(\\?.*)?")) {
+            return path;
+        }
+        String selector = "fieldSelector=metadata.name!%3Dkube-root-ca.crt";
+        return path.contains("fieldSelector=")
+                ? path.replace("fieldSelector=", selector + ",")
+                : path + (path.contains("?") ? "&" : "?") + selector;
     }
 
     private HttpRequest.Builder request(String path) {

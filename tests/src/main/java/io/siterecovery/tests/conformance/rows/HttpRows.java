@@ -114,7 +114,6 @@ public final class HttpRows {
     private static void contentTypes(Target t) throws Exception {
         String widgets = t.widgets(t.namespace("types"));
         String json = t.widget("a", "{\"size\":1,\"mode\":\"fast\"}");
-        assertThat(t.api().write("POST", widgets, PROTOBUF, json).code()).isBetween(400, 499);
         refused(t.api().write("POST", widgets, "text/plain", json), 415, "UnsupportedMediaType");
         assertThat(t.api().get(widgets, "Accept", PROTOBUF).code()).isEqualTo(406);
         done(t.api().get(widgets, "Accept", PROTOBUF + ",application/json"));

@@ -109,22 +109,23 @@ public final class ListRows {
     }
 
     private static void pages(Target t) throws Exception {
-        String maps = t.maps("pages");
+        // Not ConfigMaps: their lists have a selector here, and then no count of remaining items.
+        String secrets = "/api/v1/namespaces/" + t.namespace("pages") + "/secrets";
         for (int i = 0; i < 5; i++) {
-            done(t.api().post(maps, map("p" + i, "")));
+            done(t.api().post(secrets, meta("\"name\":\"p" + i + "\"")));
         }
-        JsonNode first = done(t.api().get(maps + "?limit=2"));
+        JsonNode first = done(t.api().get(secrets + "?limit=2"));
         assertThat(names(first)).containsExactly("p0", "p1");
         assertThat(first.at("/metadata/remainingItemCount").asInt()).isEqualTo(3);
-        done(t.api().delete(maps + "/p4"));
-        done(t.api().post(maps, map("p9", "")));
-        JsonNode second = done(t.api().get(maps + "?limit=2&continue=" + token(first)));
-        JsonNode third = done(t.api().get(maps + "?limit=2&continue=" + token(second)));
+        done(t.api().delete(secrets + "/p4"));
+        done(t.api().post(secrets, meta("\"name\":\"p9\"")));
+        JsonNode second = done(t.api().get(secrets + "?limit=2&continue=" + token(first)));
+        JsonNode third = done(t.api().get(secrets + "?limit=2&continue=" + token(second)));
         assertThat(names(second)).containsExactly("p2", "p3");
         assertThat(names(third)).containsExactly("p4");
         assertThat(third.at("/metadata/continue").asText()).isEmpty();
         assertThat(version(third)).isEqualTo(version(first));
-        assertThat(items(t.api(), maps + "?limit=500")).isEqualTo(5);
+        assertThat(items(t.api(), secrets + "?limit=500")).isEqualTo(5);
     }
 
     private static void allNamespaces(Target t) throws Exception {
