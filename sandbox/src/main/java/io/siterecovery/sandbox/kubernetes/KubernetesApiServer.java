@@ -21,7 +21,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -151,34 +150,7 @@ public final class KubernetesApiServer implements AutoCloseable {
      * @param user common name; "admin" with the group "system:masters" is the human
      */
     public String kubeconfig(String user, String... groups) {
-        CertificateAuthority.Credential client = authority.client(new User(user, List.of(groups)));
-        return """
-        apiVersion: v1
-        kind: Config
-        clusters:
-        - name: %1$s
-          cluster:
-            server: https://127.0.0.1:%2$d
-            certificate-authority-data: %3$s
-        users:
-        - name: "%4$s"
-          user:
-            client-certificate-data: %5$s
-            client-key-data: %6$s
-        contexts:
-        - name: %1$s
-          context:
-            cluster: %1$s
-            user: "%4$s"
-        current-context: %1$s
-        """
-                .formatted(
-                        name(),
-                        port(),
-                        base64(authority.certificatePem()),
-                        user,
-                        base64(client.certificatePem()),
-                        base64(client.keyPem()));
+        return authority.kubeconfig(name(), port(), new User(user, List.of(groups)));
     }
 
     /**
@@ -307,10 +279,6 @@ public final class KubernetesApiServer implements AutoCloseable {
     @Override
     public void close() {
         stop();
-    }
-
-    private static String base64(String pem) {
-        return Base64.getEncoder().encodeToString(pem.getBytes(StandardCharsets.UTF_8));
     }
 
     private static <T> T await(Future<T> future) {

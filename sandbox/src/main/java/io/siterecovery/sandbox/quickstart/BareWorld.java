@@ -1,21 +1,20 @@
 package io.siterecovery.sandbox.quickstart;
 
 import io.siterecovery.sandbox.kafka.EmbeddedKafka;
-import io.siterecovery.sandbox.kubernetes.KubernetesApiServer;
 import io.siterecovery.sandbox.players.Delays;
 import io.siterecovery.sandbox.players.DrbdWorld;
 import io.siterecovery.sandbox.players.WorkloadPlayers;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Two sites with running VMs, a third cluster and Kafka, before anything of Site Recovery is
- * installed there.
+ * Running VMs on the API servers of two sites, and Kafka, before any part of Site Recovery is
+ * installed.
  */
 public final class BareWorld implements AutoCloseable {
 
@@ -29,13 +28,14 @@ public final class BareWorld implements AutoCloseable {
 
     private final CleanupStack lifeline = new CleanupStack();
     private final Path folder;
-    private final EmbeddedClusters clusters;
+    private final Map<Role, String> administrators;
     private final EmbeddedKafka kafka;
     private final Messaging messaging;
     private final DrbdWorld drbd;
 
-    private BareWorld(Path folder, Delays guests) {
+    private BareWorld(Path folder, Map<Role, String> administrators, Delays guests) {
         this.folder = folder;
+        this.administrators = administrators;
         Vertx vertx = Vertx.vertx();
         lifeline.hold(
                 () ->
@@ -43,7 +43,6 @@ public final class BareWorld implements AutoCloseable {
                                 .toCompletionStage()
                                 .toCompletableFuture()
                                 .get(5, TimeUnit.SECONDS));
-        clusters = lifeline.hold(EmbeddedClusters.start(vertx, folder.resolve("clusters"), false));
         kafka = lifeline.hold(EmbeddedKafka.start(folder.resolve("kafka"), 0));
         messaging = new Messaging(kafka).prepareAnew(kafka);
         drbd = lifeline.hold(DrbdWorld.start());
@@ -52,15 +51,16 @@ public final class BareWorld implements AutoCloseable {
 
     /**
      * @param folder an empty one, for kubeconfigs and Kafka's data
+     * @param primary a kubeconfig that may do everything at that site; likewise {@code dr}
      */
-    public static BareWorld start(Path folder, Duration vmStop, Duration vmBoot) {
-        return new BareWorld(folder, new Delays(vmStop, vmBoot));
+    public static BareWorld start(Path folder, String primary, String dr, Delays guests) {
+        return new BareWorld(folder, Map.of(Role.PRIMARY, primary, Role.DR, dr), guests);
     }
 
     private void startMachines(Vertx vertx, Delays guests) {
         StateFolder files = lifeline.hold(StateFolder.take(folder.resolve("kubeconfigs")));
         for (Role role : List.of(Role.PRIMARY, Role.DR)) {
-            WorkloadPlayers.installCrds(clusters.administrator(role));
+            WorkloadPlayers.installCrds(administrator(role));
             role.nodes().forEach(node -> drbd.addNode(role.cluster(), node));
         }
         List<SiteApi> sites =
@@ -72,8 +72,7 @@ public final class BareWorld implements AutoCloseable {
                                                         vertx,
                                                         role,
                                                         files.write(
-                                                                role.word(),
-                                                                clusters.administrator(role)))))
+                                                                role.word(), administrator(role)))))
                         .toList();
         MachineSetup estate =
                 new MachineSetup(sites.getFirst(), sites.getLast(), drbd, Replicas.DEFAULT);
@@ -82,20 +81,13 @@ public final class BareWorld implements AutoCloseable {
             Role role = site.role();
             lifeline.hold(
                     WorkloadPlayers.start(
-                            role.cluster(), clusters.players(role), drbd, guests, role.nodes()));
+                            role.cluster(), administrator(role), drbd, guests, role.nodes()));
         }
         estate.place(MACHINES);
     }
 
-    /**
-     * @param cluster {@code cluster1} (primary), {@code cluster2} (dr) or {@code cluster3} (quorum)
-     */
-    public KubernetesApiServer apiServer(String cluster) {
-        return clusters.server(
-                Stream.of(Role.values())
-                        .filter(role -> role.cluster().equals(cluster))
-                        .findFirst()
-                        .orElseThrow());
+    private String administrator(Role role) {
+        return Objects.requireNonNull(administrators.get(role));
     }
 
     /** Of the brokers, host:port. */

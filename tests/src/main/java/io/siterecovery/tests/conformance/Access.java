@@ -22,11 +22,11 @@ import javax.net.ssl.TrustManagerFactory;
  * The address and credentials in a kubeconfig with embedded data, as {@code kubectl config view
  * --flatten} prints it.
  */
-final class Access {
+public final class Access {
     private final JsonNode cluster;
     private final JsonNode user;
 
-    Access(String kubeconfig) throws IOException {
+    public Access(String kubeconfig) throws IOException {
         JsonNode config = new YAMLMapper().readTree(kubeconfig);
         cluster = config.at("/clusters/0/cluster");
         user = config.at("/users/0/user");
@@ -37,7 +37,7 @@ final class Access {
     }
 
     /** A client with the kubeconfig's own user. */
-    RawApi own(HttpClient.Version version) throws IOException, GeneralSecurityException {
+    public RawApi own(HttpClient.Version version) throws IOException, GeneralSecurityException {
         boolean certificate = user.has("client-certificate-data");
         return new RawApi(server(), user.path("token").asText(""), client(version, certificate));
     }

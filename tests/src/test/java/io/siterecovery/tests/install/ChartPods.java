@@ -22,7 +22,7 @@ import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
-import io.siterecovery.sandbox.kubernetes.KubernetesApiServer;
+import io.siterecovery.tests.clusters.TestCluster;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -72,7 +72,7 @@ final class ChartPods implements AutoCloseable {
     private record Running(Pod pod, String template, Process process) {}
 
     private final KubernetesClient client;
-    private final KubernetesApiServer server;
+    private final TestCluster server;
     private final Podman podman;
     private final Path dir;
     private final Devices devices;
@@ -82,7 +82,7 @@ final class ChartPods implements AutoCloseable {
 
     private final Map<String, List<Running>> pods = new HashMap<>();
 
-    ChartPods(KubernetesApiServer server, Podman podman, Path dir, Devices devices) {
+    ChartPods(TestCluster server, Podman podman, Path dir, Devices devices) {
         this.server = server;
         this.podman = podman;
         this.dir = dir;
@@ -180,9 +180,8 @@ final class ChartPods implements AutoCloseable {
                         });
     }
 
-    /** A client of the embedded API server. */
-    static KubernetesClient client(KubernetesApiServer server) {
-        Config config = Config.fromKubeconfig(server.kubeconfig("kubelet", "system:masters"));
+    static KubernetesClient client(TestCluster server) {
+        Config config = Config.fromKubeconfig(server.administrator("kubelet"));
         config.setClientKeyAlgo("EC");
         config.setOnlyHttpWatches(true);
         return new KubernetesClientBuilder().withConfig(config).build();

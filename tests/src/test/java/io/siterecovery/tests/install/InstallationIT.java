@@ -2,26 +2,34 @@ package io.siterecovery.tests.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.siterecovery.sandbox.kubernetes.KubernetesApiServer.HistoryEntry;
+import io.siterecovery.sandbox.players.Delays;
 import io.siterecovery.sandbox.players.WorkloadPlayers;
 import io.siterecovery.sandbox.quickstart.BareWorld;
+import io.siterecovery.tests.clusters.EmbeddedCluster;
+import io.siterecovery.tests.clusters.RealCluster;
+import io.siterecovery.tests.clusters.TestCluster;
 import io.siterecovery.tests.install.HelmCli.Release;
+import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Types the commands of docs/install.md up to the first failover, and then those of
- * docs/operations.md, on three clusters without any part of Site Recovery.
+ * docs/operations.md, on three clusters without any part of Site Recovery. These have Kubernetes'
+ * own programs, or embedded API servers where those cannot be installed.
  */
 class InstallationIT {
 
@@ -33,6 +41,8 @@ class InstallationIT {
 
     @TempDir Path dir;
 
+    private final Vertx vertx = Vertx.vertx();
+    private final List<TestCluster> servers = new ArrayList<>();
     private final PrintedCommands installing = PrintedCommands.of("docs/install.md");
     private final PrintedCommands operating = PrintedCommands.of("docs/operations.md");
 
@@ -40,6 +50,12 @@ class InstallationIT {
     private VeleroBackup backup = new VeleroBackup("", List.of());
 
     InstallationIT() throws IOException {}
+
+    @AfterEach
+    void stop() throws Exception {
+        servers.forEach(TestCluster::close);
+        vertx.close().await(10, TimeUnit.SECONDS);
+    }
 
     @Test
     void from_the_images_to_the_first_failover_an_upgrade_and_the_end() throws Exception {
@@ -68,18 +84,22 @@ class InstallationIT {
         HelmCli helm = HelmCli.of(Release.HELM_3, home, "");
         Podman podman = Podman.in(Files.createDirectories(dir.resolve("podman")));
         buildImages(podman);
-        try (BareWorld world = BareWorld.start(dir.resolve("world"), GUEST, GUEST)) {
+        startServers();
+        try (BareWorld world =
+                BareWorld.start(
+                        dir.resolve("world"),
+                        server("cluster1").administrator("players"),
+                        server("cluster2").administrator("players"),
+                        new Delays(GUEST, GUEST))) {
             List<HelmCli> clusters =
-                    CLUSTERS.stream()
-                            .map(cluster -> helm.on(kubeconfig(world, cluster, home)))
-                            .toList();
+                    CLUSTERS.stream().map(cluster -> helm.on(kubeconfig(cluster, home))).toList();
             try (ChartPods _ = pods(world, "cluster1", podman);
                     ChartPods _ = pods(world, "cluster2", podman);
                     ChartPods _ = pods(world, "cluster3", podman)) {
                 install(world, clusters.getLast());
                 moveThereAndBack(clusters.getFirst(), clusters.getLast());
                 for (String cluster : CLUSTERS) {
-                    assertThat(world.apiServer(cluster).refusals()).as(cluster).isEmpty();
+                    assertThat(server(cluster).refusals()).as(cluster).isEmpty();
                 }
                 uninstall(clusters);
                 afterwards.type(world, clusters);
@@ -98,11 +118,25 @@ class InstallationIT {
                         .replace("docker build ", "docker build --build-arg BASE=jre "));
     }
 
-    private Path kubeconfig(BareWorld world, String cluster, Path home) {
+    private void startServers() throws Exception {
+        boolean real = RealCluster.isAvailable();
+        for (String name : CLUSTERS) {
+            servers.add(
+                    real
+                            ? RealCluster.start(name, dir.resolve(name))
+                            : EmbeddedCluster.start(vertx, name, dir.resolve(name)));
+        }
+    }
+
+    private TestCluster server(String cluster) {
+        return servers.get(CLUSTERS.indexOf(cluster));
+    }
+
+    private Path kubeconfig(String cluster, Path home) {
         try {
             return Files.writeString(
                     home.resolve(".kube/config-" + cluster),
-                    world.apiServer(cluster).kubeconfig("admin", "system:masters"));
+                    server(cluster).administrator("admin"));
         } catch (IOException e) {
             throw new IllegalStateException(e);
         }
@@ -110,8 +144,7 @@ class InstallationIT {
 
     private ChartPods pods(BareWorld world, String cluster, Podman podman) throws IOException {
         Path files = Files.createDirectories(dir.resolve("pods-" + cluster));
-        return new ChartPods(
-                world.apiServer(cluster), podman, files, node -> drbd(world, node, files));
+        return new ChartPods(server(cluster), podman, files, node -> drbd(world, node, files));
     }
 
     /** The stand-ins for a node's kernel; the image's user may run them. */
@@ -148,26 +181,17 @@ class InstallationIT {
                         + " {\"controlPlane\": {\"replicas\": 1},"
                         + " \"tenantManager\": {\"kafkaReplication\": 1}}}'";
         String check = playbook + " --check --diff";
-        List<Long> before = writesOfPeople(world);
+        List<Long> before = writesOfPeople();
         quorum.type(check);
-        assertThat(writesOfPeople(world)).isEqualTo(before);
+        assertThat(writesOfPeople()).isEqualTo(before);
         quorum.type(playbook);
         quorum.type(
                 installing.startingWith("kubectl --kubeconfig ~/.kube/config-cluster3").getFirst());
         assertThat(quorum.type(check)).contains("changed=0");
     }
 
-    /** The last write of each cluster that a command of this test made. */
-    private static List<Long> writesOfPeople(BareWorld world) {
-        return CLUSTERS.stream()
-                .map(
-                        cluster ->
-                                world.apiServer(cluster).history().stream()
-                                        .filter(write -> write.user().equals("admin"))
-                                        .mapToLong(HistoryEntry::resourceVersion)
-                                        .max()
-                                        .orElse(0))
-                .toList();
+    private List<Long> writesOfPeople() {
+        return servers.stream().map(server -> server.writesOf("admin")).toList();
     }
 
     /**

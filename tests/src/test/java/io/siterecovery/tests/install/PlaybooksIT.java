@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import io.siterecovery.sandbox.kubernetes.KubernetesApiServer;
 import io.siterecovery.sandbox.players.WorkloadPlayers;
+import io.siterecovery.tests.clusters.EmbeddedCluster;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -225,7 +226,7 @@ class PlaybooksIT {
                                     "-e quorum_cluster=cluster3",
                                     "-e '{\"deployment_namespaces\": [\"production\"]}'");
         }
-        try (KubernetesClient client = ChartPods.client(quorum);
+        try (KubernetesClient client = ChartPods.client(new EmbeddedCluster(quorum));
                 var _ = client.apps().deployments().inAnyNamespace().inform(ready(client))) {
             return HelmCli.of(HelmCli.Release.HELM_3, home, "")
                     .type(

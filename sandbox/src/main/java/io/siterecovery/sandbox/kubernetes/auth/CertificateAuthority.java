@@ -2,10 +2,12 @@ package io.siterecovery.sandbox.kubernetes.auth;
 
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
+import java.nio.charset.StandardCharsets;
 import java.security.Principal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
@@ -74,6 +76,42 @@ public final class CertificateAuthority {
                                                 true, CertificateBuilder.KeyUsage.digitalSignature)
                                         .addExtendedKeyUsageClientAuth()
                                         .buildIssuedBy(authority)));
+    }
+
+    /** A kubeconfig with a new certificate, for a server of this authority on loopback. */
+    public String kubeconfig(String cluster, int port, User user) {
+        Credential client = client(user);
+        return """
+        apiVersion: v1
+        kind: Config
+        clusters:
+        - name: %1$s
+          cluster:
+            server: https://127.0.0.1:%2$d
+            certificate-authority-data: %3$s
+        users:
+        - name: "%4$s"
+          user:
+            client-certificate-data: %5$s
+            client-key-data: %6$s
+        contexts:
+        - name: %1$s
+          context:
+            cluster: %1$s
+            user: "%4$s"
+        current-context: %1$s
+        """
+                .formatted(
+                        cluster,
+                        port,
+                        base64(certificatePem()),
+                        user.name(),
+                        base64(client.certificatePem()),
+                        base64(client.keyPem()));
+    }
+
+    private static String base64(String pem) {
+        return Base64.getEncoder().encodeToString(pem.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Reads the user back from the subject of a verified client certificate. */
