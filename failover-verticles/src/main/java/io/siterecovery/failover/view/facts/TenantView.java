@@ -47,8 +47,7 @@ public final class TenantView {
     private final Map<String, ReachabilityFact> reachability = new HashMap<>();
     private final OvertakenRecords overtaken = new OvertakenRecords();
     private final ConnectionOutages cuts = new ConnectionOutages();
-    private final Map<String, RoutedBeats> beats = new HashMap<>();
-    private final Map<String, Long> seenThrough = new HashMap<>();
+    private final Heartbeats beats = new Heartbeats();
     private final Map<String, String> entered = new HashMap<>();
     private final Consumer<Change> changed;
     private boolean beatsAwaited;
@@ -216,24 +215,8 @@ public final class TenantView {
 
     public void applyBeats(RoutedBeats heard) {
         version++;
-        RoutedBeats before = beats.put(heard.cluster(), heard);
-        boolean advanced = false;
-        for (var entry : heard.beats().entrySet()) {
-            Long acknowledged = entry.getValue().acknowledgedOffset();
-            String place = heard.cluster() + "/" + entry.getKey();
-            RoutedBeats.RoutedBeat last =
-                    before == null ? null : before.beats().get(entry.getKey());
-            if (last != null && entry.getValue().offset() < last.offset()) {
-                // The site's topic was created again, so earlier offsets are not comparable.
-                seenThrough.remove(place);
-            }
-            if (acknowledged != null && acknowledged > seenThrough.getOrDefault(place, -1L)) {
-                seenThrough.put(place, acknowledged);
-                advanced = true;
-            }
-        }
-        boolean nodesChanged =
-                before == null || !before.beats().keySet().equals(heard.beats().keySet());
+        boolean nodesChanged = beats.hasOtherNodes(heard);
+        boolean advanced = beats.put(heard);
         if (nodesChanged) {
             disksVersion++;
             changed.accept(new Change.Everything());
@@ -420,11 +403,11 @@ public final class TenantView {
     }
 
     public Optional<RoutedBeats> beats(String cluster) {
-        return Optional.ofNullable(beats.get(cluster));
+        return beats.of(cluster);
     }
 
     public Optional<RoutedBeats.RoutedBeat> beat(String cluster, String node) {
-        return Optional.ofNullable(beats.get(cluster)).map(b -> b.beats().get(node));
+        return beats.of(cluster).map(b -> b.beats().get(node));
     }
 
     /**
@@ -433,7 +416,7 @@ public final class TenantView {
      * nothing, because the heartbeat may have been delayed.
      */
     public long seenThrough(String cluster, String node) {
-        return seenThrough.getOrDefault(cluster + "/" + node, -1L);
+        return beats.seenThrough(cluster, node);
     }
 
     /**
