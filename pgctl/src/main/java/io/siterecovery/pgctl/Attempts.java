@@ -11,7 +11,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came of the same task for many groups. One that fails does not hold up the others.
+ * The outcomes of the same task for many groups. A task that fails does not hold up the others.
  *
  * @param done the results, in the order of the groups
  * @param failed the groups without a result
@@ -21,7 +21,7 @@ record Attempts<A, B>(Map<A, B> done, Map<A, Failure> failed) {
     /** Tasks that run at the same time. */
     static final int AT_ONCE = 16;
 
-    /** What came of one task. */
+    /** The outcome of one task. */
     private record Result<B>(@Nullable B value, @Nullable Failure failure) {
 
         boolean isSilence() {
@@ -30,8 +30,8 @@ record Attempts<A, B>(Map<A, B> done, Map<A, Failure> failed) {
     }
 
     /**
-     * Runs the task for each element, a limited number at a time. While nobody answers, no further
-     * ones are begun, because each could take as long.
+     * Runs the task for each element, a limited number at a time. While the API server does not
+     * answer, no further ones are begun, because each could take as long.
      *
      * @throws Failure the first one, if there is no result at all
      */

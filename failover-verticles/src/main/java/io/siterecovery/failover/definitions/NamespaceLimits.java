@@ -10,8 +10,8 @@ import io.siterecovery.events.cluster.VirtualMachineDefinition;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.failover.core.definition.DefinitionPair.Way;
-import io.siterecovery.failover.core.definition.NamespaceRoom;
-import io.siterecovery.failover.core.definition.NamespaceRoom.Bound;
+import io.siterecovery.failover.core.definition.RemainingQuota;
+import io.siterecovery.failover.core.definition.RemainingQuota.Bound;
 import io.siterecovery.failover.core.group.GroupObservation;
 import io.siterecovery.failover.core.group.Member;
 import io.siterecovery.failover.core.ownership.ClusterId;
@@ -50,7 +50,7 @@ final class NamespaceLimits {
 
     private record Place(ClusterId site, String namespace) {}
 
-    private record Answer(Future<NamespaceRoom> room, Instant at) {}
+    private record Answer(Future<RemainingQuota> room, Instant at) {}
 
     private final Ports ports;
     private final Map<Place, Answer> answers = new HashMap<>();
@@ -59,7 +59,7 @@ final class NamespaceLimits {
         this.ports = ports;
     }
 
-    /** What the group's VMs exceed, as text. */
+    /** The limits that the group's VMs exceed, as text. */
     List<String> exceeded(GroupObservation seen, Way way) {
         Map<String, Map<String, Long>> sizes = new TreeMap<>();
         seen.site(way.from()).map(GroupObservation.Site::members).orElse(List.of()).stream()
@@ -76,7 +76,7 @@ final class NamespaceLimits {
                 return before;
             }
         }
-        Future<NamespaceRoom> room = room(place);
+        Future<RemainingQuota> room = room(place);
         answers.put(place, new Answer(room, seen.now()));
         return await(room).exceededBy(sizes);
     }
@@ -100,7 +100,7 @@ final class NamespaceLimits {
                 .orElse(Map.of());
     }
 
-    private Future<NamespaceRoom> room(Place place) {
+    private Future<RemainingQuota> room(Place place) {
         return Future.all(
                         read(place, ResourceKind.RESOURCE_QUOTA),
                         read(place, ResourceKind.LIMIT_RANGE))
@@ -111,7 +111,7 @@ final class NamespaceLimits {
                                     .forEach(quota -> quota(place, quota, bounds));
                             both.<List<GenericKubernetesResource>>resultAt(1)
                                     .forEach(range -> range(place, range, bounds));
-                            return new NamespaceRoom(bounds);
+                            return new RemainingQuota(bounds);
                         });
     }
 
@@ -140,7 +140,7 @@ final class NamespaceLimits {
                             long used = amount(name, quota.at("/status/used").path(name));
                             String resource =
                                     COUNTED.contains(name)
-                                            ? NamespaceRoom.VMS
+                                            ? RemainingQuota.VMS
                                             : name.replaceFirst("^requests\\.", "");
                             bounds.add(
                                     new Bound(

@@ -14,7 +14,7 @@ final class LineWrapping {
 
     private static final Pattern COLOUR = Pattern.compile("\u001b\\[[0-9;]*m");
 
-    /** What stays on one line: a command up to the end of its clause, or a single word. */
+    /** The text that stays on one line: a command up to the end of its clause, or a single word. */
     private static final Pattern PART =
             Pattern.compile(
                     "((?:pgctl|kubectl|drbdadm|virtctl|echo) (?:'[^']*'|[^'])*?(?:[;,.](?= )|$)"

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /** Knows a name with two addresses. The system knows all others. */
 public final class SeveralAddresses extends InetAddressResolverProvider {
 
-    /** On the first address nobody listens. */
+    /** No server listens on the first address. */
     static final String NAME = "two-addresses.test";
 
     @Override

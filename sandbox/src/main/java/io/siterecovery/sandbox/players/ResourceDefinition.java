@@ -32,7 +32,7 @@ public record ResourceDefinition(
         MAJORITY
     }
 
-    /** What happens to writes while there is no quorum. */
+    /** The treatment of writes while there is no quorum. */
     public enum OnNoQuorum {
         IO_ERROR,
         SUSPEND_IO

@@ -247,7 +247,7 @@ final class RescueMutants {
         }
     }
 
-    /** Shows each claim as if nobody had deleted it. */
+    /** Shows each claim as if it were not being deleted. */
     private static final class Undeleted extends AlteredDecisions {
 
         Undeleted(Decisions sound) {

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What there is: sites, nodes, groups, how disks are replicated.
+ * The layout of the model world: sites, nodes, groups, and the replication of disks.
  *
  * @param eastPolicies whether that cluster has admission policies
  * @param unclear whether VMs of the first group are meant to run on both sites at the beginning

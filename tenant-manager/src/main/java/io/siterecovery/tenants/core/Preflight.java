@@ -222,7 +222,7 @@ public final class Preflight {
                         "missing rights: " + some + more + "; apply rbac-workload.yaml");
     }
 
-    /** What does not work without rights that roles of earlier releases lack. */
+    /** The function that is lost without rights that roles of earlier releases lack. */
     private static String lostWithout(List<NeededRight> denied) {
         if (denied.stream().anyMatch(Preflight::isForMigrations)) {
             return "a VM that is migrated live to another cluster is not recognized, and would be"

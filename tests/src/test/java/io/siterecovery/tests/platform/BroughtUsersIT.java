@@ -160,7 +160,7 @@ class BroughtUsersIT {
                                                         + " \"at\"}}}")));
     }
 
-    /** What a client sees that uses a Secret as it is. */
+    /** The topics that a client sees if it uses a Secret as it is. */
     private static Set<String> topicsOf(Map<String, String> secret) throws Exception {
         Map<String, Object> settings = new HashMap<>(KafkaLogin.settings(secret));
         settings.put("bootstrap.servers", secret.get("bootstrap.servers"));

@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a preflight sees of LINSTOR, with Pods as Piraeus makes them. */
+/** The findings of a preflight about LINSTOR, with Pods as Piraeus makes them. */
 class InspectionIT {
 
     private static final Duration DEADLINE = Duration.ofSeconds(30);

@@ -18,8 +18,9 @@ import io.siterecovery.model.ApiGroups;
 record OutdatedDisks(Way way, boolean mend) {
 
     /**
-     * What a user has to do before the control plane may replace an object that it did not create.
-     * If a claim belongs to a DataVolume, CDI would create it again at once, with a new import.
+     * The step that a user has to take before the control plane may replace an object that it did
+     * not create. If a claim belongs to a DataVolume, CDI would create it again at once, with a new
+     * import.
      */
     static String howToReplace(ClusterId site, JsonNode object) {
         for (JsonNode owner : object.at("/metadata/ownerReferences")) {

@@ -11,7 +11,7 @@ import io.siterecovery.model.definition.Difference;
 import java.util.Optional;
 
 /**
- * What a site itself changes in the copy of a VM, for example by a webhook that adds a node
+ * A change that a site itself makes in the copy of a VM, for example by a webhook that adds a node
  * selector. It belongs to that site, so it is noted on the copy, and is not carried to the original
  * when the VM runs there.
  */
@@ -68,12 +68,12 @@ record SiteChanges(String text, JsonNode copy, JsonNode source) {
                         JSON.readTree(noted),
                         DefinitionCopy.asItIs(ResourceKind.VIRTUAL_MACHINE, original));
             } catch (JsonProcessingException notOurs) {
-                // Somebody else has written the annotation, so the changes are not known.
+                // Another program has written the annotation, so the changes are not known.
             }
         }
     }
 
-    /** What somebody has changed again since then is carried to the original. */
+    /** A field that a user has changed again since then is carried to the original. */
     private static void takeBack(ObjectNode wanted, JsonNode changes, ObjectNode original) {
         changes.properties()
                 .forEach(

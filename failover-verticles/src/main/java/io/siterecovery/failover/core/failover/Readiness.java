@@ -47,7 +47,7 @@ public record Readiness(List<Refusal> wrong, List<Refusal> notYet) {
             (passes || silent ? notYet : wrong)
                     .add(definitionsMissing(group, target, at.missingAtTarget()));
         }
-        // Nobody can mend the replication to a silent site, so it is only named as seen.
+        // The replication to a silent site cannot be repaired, so it is only named as seen.
         if (at.health().verdict() != Verdict.HEALTHY && !silent) {
             (at.health().verdict() == Verdict.UNKNOWN ? notYet : wrong)
                     .add(PreflightRefusals.replication(group, at.health()));

@@ -116,9 +116,9 @@ final class HolderSelection {
     }
 
     /**
-     * What a user can do while a site is silent. No holder is selected then, because the silent
-     * site may run the VMs. Without this way a group could not be moved for as long as the site is
-     * lost.
+     * The command that a user can type while a site is silent. No holder is selected then, because
+     * the silent site may run the VMs. Without this way a group could not be moved for as long as
+     * the site is lost.
      */
     static Optional<String> byHand(GroupObservation seen) {
         Optional<Site> silent = seen.sites().stream().filter(site -> !site.reachable()).findFirst();
