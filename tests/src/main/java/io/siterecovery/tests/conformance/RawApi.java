@@ -111,7 +111,9 @@ public final class RawApi implements AutoCloseable {
      * and watches show only what a row has created.
      */
     private static String withoutRootCa(String path) {
-        if (!path.matches(".*/configmaps(\\?.*)?")) {
+        // RBAC takes a selector for one name as a request for that object only if it stands alone.
+        if (!path.matches(".*/configmaps(\\?.*)?")
+                || path.matches(".*=metadata.name%3D\\w[-\\w]*")) {
             return path;
         }
         String selector = "fieldSelector=metadata.name!%3Dkube-root-ca.crt";
