@@ -206,10 +206,15 @@ final class RescueMutants {
 
         @Override
         public GroupDecision group(GroupObservation seen) {
-            if (seen.hubComplete()) {
-                invalid.remove(seen.group());
-            } else {
+            // An invalid object is not shown at its site; the last valid definition stands for it.
+            if (seen.definition()
+                    .flatMap(GroupObservation.Definition::at)
+                    .flatMap(seen::site)
+                    .filter(site -> site.copy().isEmpty())
+                    .isPresent()) {
                 invalid.add(seen.group());
+            } else {
+                invalid.remove(seen.group());
             }
             return super.group(seen);
         }
