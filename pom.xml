@@ -207,7 +207,8 @@
           <configuration>
             <trimStackTrace>false</trimStackTrace>
             <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dkeystore.pkcs12.keyPbeIterationCount=1</argLine>
-            <environmentVariables><SITE_RECOVERY_JAVA_OPTIONS>-XX:TieredStopAtLevel=1</SITE_RECOVERY_JAVA_OPTIONS></environmentVariables>
+            <!-- Most processes of tests end before early compilation has paid off. -->
+            <environmentVariables><SITE_RECOVERY_JAVA_OPTIONS>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=1</SITE_RECOVERY_JAVA_OPTIONS></environmentVariables>
             <excludedGroups>${long.tests}</excludedGroups>
             <includes>
               <include>**/*IT.java</include>

@@ -28,6 +28,7 @@ public final class WorkerPool implements AutoCloseable {
                     "-Xmn128m",
                     "-Xmx512m",
                     "-XX:+UseSerialGC",
+                    "-XX:+UseCompactObjectHeaders",
                     "-XX:CICompilerCount=2",
                     "-XX:+ExitOnOutOfMemoryError",
                     "--enable-native-access=ALL-UNNAMED",

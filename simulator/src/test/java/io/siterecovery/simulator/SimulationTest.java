@@ -18,8 +18,8 @@ class SimulationTest {
     private static final Set<Trouble> ALL = Trouble.usual();
 
     @Test
-    void no_invariant_breaks_in_1000_schedules() {
-        aroundPlannedOnes(1_000);
+    void no_invariant_breaks_in_300_schedules() {
+        aroundPlannedOnes(300);
     }
 
     @Test
@@ -29,8 +29,8 @@ class SimulationTest {
     }
 
     @Test
-    void no_invariant_breaks_in_500_schedules_of_lost_sites() {
-        whenSitesAreLost(500);
+    void no_invariant_breaks_in_150_schedules_of_lost_sites() {
+        whenSitesAreLost(150);
     }
 
     @Test

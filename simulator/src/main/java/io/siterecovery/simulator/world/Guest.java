@@ -92,7 +92,14 @@ public final class Guest {
 
     /** Whether at least one of its disks accepts writes now. */
     public boolean canWrite() {
-        return !off && devices.stream().anyMatch(Replica::canWrite);
+        // The oracle asks after each step, and a stream would take a good part of a schedule's
+        // time.
+        for (Replica device : devices) {
+            if (!off && device.canWrite()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     public DrbdResource disk(String claim) {

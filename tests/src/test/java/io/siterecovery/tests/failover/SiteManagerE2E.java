@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 class SiteManagerE2E {
 
     @Test
+    @Tag("full")
     void the_page_says_what_is_so_and_takes_orders() throws Exception {
         run("deeds", "silence", "clock", "text");
     }

@@ -74,6 +74,7 @@ class TakeoverE2E {
      * stop.
      */
     @Test
+    @Tag("full")
     void an_upgrade_replaces_the_instance_that_moves_a_group() {
         try (ServiceProcess second = second()) {
             ServiceProcess old = runs(second) ? second : first();

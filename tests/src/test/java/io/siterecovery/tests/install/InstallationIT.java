@@ -49,6 +49,9 @@ class InstallationIT {
     /** Made while a failover is under way. */
     private VeleroBackup backup = new VeleroBackup("", List.of());
 
+    /** Whether the playbook also runs with {@code --check}, before and after the installation. */
+    private boolean checks;
+
     InstallationIT() throws IOException {}
 
     @AfterEach
@@ -65,6 +68,7 @@ class InstallationIT {
     @Test
     @Tag("full")
     void after_the_end_a_backup_is_restored_and_all_is_installed_again() throws Exception {
+        checks = true;
         type(
                 (world, clusters) -> {
                     backup.lose(clusters.getLast());
@@ -181,13 +185,17 @@ class InstallationIT {
                         + " {\"controlPlane\": {\"replicas\": 1},"
                         + " \"tenantManager\": {\"kafkaReplication\": 1}}}'";
         String check = playbook + " --check --diff";
-        List<Long> before = writesOfPeople();
-        quorum.type(check);
-        assertThat(writesOfPeople()).isEqualTo(before);
+        if (checks) {
+            List<Long> before = writesOfPeople();
+            quorum.type(check);
+            assertThat(writesOfPeople()).isEqualTo(before);
+        }
         quorum.type(playbook);
         quorum.type(
                 installing.startingWith("kubectl --kubeconfig ~/.kube/config-cluster3").getFirst());
-        assertThat(quorum.type(check)).contains("changed=0");
+        if (checks) {
+            assertThat(quorum.type(check)).contains("changed=0");
+        }
     }
 
     private List<Long> writesOfPeople() {

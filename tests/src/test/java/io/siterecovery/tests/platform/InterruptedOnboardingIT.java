@@ -105,6 +105,7 @@ class InterruptedOnboardingIT {
     }
 
     @Test
+    @Tag("full")
     void at_whichever_write_the_steward_dies_the_end_is_the_same() throws Exception {
         diesAtEach(7, death -> death % 2 == 0);
     }
