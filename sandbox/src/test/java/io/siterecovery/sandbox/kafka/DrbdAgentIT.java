@@ -351,7 +351,8 @@ class DrbdAgentIT {
                         .map(DrbdAgentIT::said)
                         .toList();
         assertThat(all).containsAll(told);
-        assertThat(told).hasSizeGreaterThan(50);
+        // The number of states depends on the machine, because the agent merges quick changes.
+        assertThat(told).map(state -> state.path("resource").asText()).contains("r0", "a0");
         assertThat(topic.last("n1/r0").orElseThrow().deleted()).isTrue();
     }
 
