@@ -100,14 +100,7 @@ final class MemberDisks {
         return new Disk(
                 claim,
                 pvc,
-                volume.flatMap(
-                        v ->
-                                view.get(
-                                        PersistentVolumeFact.class,
-                                        cluster,
-                                        ResourceKind.PERSISTENT_VOLUME,
-                                        "",
-                                        v)),
+                volume.flatMap(v -> volume(cluster, v)),
                 pvc.map(PersistentVolumeClaimFact::storageClass)
                         .flatMap(
                                 s ->
@@ -139,9 +132,29 @@ final class MemberDisks {
         return isSilent(cluster)
                 ? claimsElsewhere(cluster, namespace, claim)
                         .filter(copy -> isOfALaterObject(copy.meta(), told.meta()))
+                        .filter(copy -> !leadsToAnEarlierVolume(copy, told))
                         .findFirst()
                         .orElse(told)
                 : told;
+    }
+
+    /**
+     * A delayed write can create the copy of a claim after that claim was replaced. Such a copy is
+     * younger than the new claim, but its volume is older.
+     */
+    private boolean leadsToAnEarlierVolume(
+            PersistentVolumeClaimFact copy, PersistentVolumeClaimFact told) {
+        String name = copy.volumeName();
+        return name != null
+                && !name.equals(told.volumeName())
+                && sites.stream()
+                        .flatMap(site -> volume(site, name).stream())
+                        .anyMatch(pv -> pv.meta().createdAt().isBefore(told.meta().createdAt()));
+    }
+
+    private Optional<PersistentVolumeFact> volume(String cluster, String name) {
+        return view.get(
+                PersistentVolumeFact.class, cluster, ResourceKind.PERSISTENT_VOLUME, "", name);
     }
 
     boolean isSilent(String cluster) {
@@ -206,7 +219,7 @@ final class MemberDisks {
     private Optional<String> lastOf(String cluster, String namespace, String claim) {
         Map<Instant, List<String>> byAge = new HashMap<>();
         for (String name : view.volumesFor(cluster, namespace, claim)) {
-            view.get(PersistentVolumeFact.class, cluster, ResourceKind.PERSISTENT_VOLUME, "", name)
+            volume(cluster, name)
                     .ifPresent(
                             volume ->
                                     byAge.computeIfAbsent(

@@ -120,6 +120,20 @@ class MemberDisksTest {
         assertThat(volumeName(both)).as("a copy of the claim before").contains("pv-1");
     }
 
+    @Test
+    void a_copy_that_a_late_write_made_of_a_former_claim_does_not_hide_the_new_disk() {
+        MemberDisks both =
+                new MemberDisks(view, List.of("cluster1", "cluster2"), (_, _) -> Optional.empty());
+        ObjectMeta again = new ObjectMeta("v", "2", 1, Instant.ofEpochSecond(10), null, Map.of());
+        put(
+                ResourceKind.PERSISTENT_VOLUME_CLAIM,
+                "web-disk",
+                new PersistentVolumeClaimFact(again, "s", "pv-2", "Bound", null, null));
+        copy("u", Instant.ofEpochSecond(15), "pv-1");
+        reachable(false);
+        assertThat(volumeName(both)).contains("pv-2");
+    }
+
     private static Optional<String> volumeName(MemberDisks disks) {
         return disks.of("cluster1", "shop", "web-disk", List.of())
                 .pvc()
