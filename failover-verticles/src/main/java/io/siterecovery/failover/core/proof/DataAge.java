@@ -36,8 +36,11 @@ record DataAge(List<NodeReport> sources, Instant now) {
     boolean isOlder(NodeReport one, NodeReport other) {
         Optional<Instant> ones = lastInSync(one);
         Optional<Instant> others = lastInSync(other);
-        if (others.isEmpty() || areConnected(one, other) || hasCaughtUp(one, other)) {
+        if (areConnected(one, other) || hasCaughtUp(one, other)) {
             return false;
+        }
+        if (others.isEmpty()) {
+            return ones.isEmpty() && wroteWithout(one, other);
         }
         Duration later = ones.map(at -> Duration.between(at, others.get())).orElse(Duration.ZERO);
         return later.compareTo(NOTICED_WITHIN) > 0
@@ -58,12 +61,16 @@ record DataAge(List<NodeReport> sources, Instant now) {
                 .isPresent();
     }
 
-    /** Whether the first replica was in sync about as long as the second one, or longer. */
-    boolean isAsRecent(NodeReport one, NodeReport other) {
-        Optional<Instant> ones = lastInSync(one);
-        return ones.isPresent()
-                && lastInSync(other)
-                        .filter(at -> !ones.get().plus(NOTICED_WITHIN).isBefore(at))
+    /**
+     * Whether the first replica was in sync about as long as the Outdated one, or longer. If no
+     * agent remembers when the Outdated one was last in sync, its report is the latest possible
+     * time.
+     */
+    boolean isAsRecent(NodeReport one, NodeReport outdated) {
+        Instant atLatest = lastInSync(outdated).orElse(outdated.state().observedAt());
+        return isOlder(outdated, one)
+                || lastInSync(one)
+                        .filter(at -> !at.plus(NOTICED_WITHIN).isBefore(atLatest))
                         .isPresent();
     }
 

@@ -245,7 +245,7 @@ public final class EmergencyProof {
             report.state().peers().forEach(peer -> writer(resource, replicas, report, peer));
             if (replicas.isBehind(report)) {
                 String what = report.node() + ": disk is Outdated: newer data exists elsewhere";
-                lacks.add(lack(resource, what, false));
+                lacks.add(lack(resource, what, replicas.mayAnotherBecomeFit(report)));
             }
         }
         if (replicas.fit().isEmpty()) {

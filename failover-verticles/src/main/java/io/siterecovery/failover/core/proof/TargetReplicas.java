@@ -212,6 +212,18 @@ final class TargetReplicas {
                 && fit.stream().noneMatch(other -> age.isAsRecent(other, report));
     }
 
+    /** Whether another host has only flaws that may pass, such as a late report. */
+    boolean mayAnotherBecomeFit(NodeReport report) {
+        return at.confirmed()
+                && flaws.stream()
+                        .filter(flaw -> !flaw.node().equals(report.node()))
+                        .filter(flaw -> !hostsWithLastingFlaws.contains(flaw.node()))
+                        .collect(Collectors.groupingBy(Flaw::node))
+                        .values()
+                        .stream()
+                        .anyMatch(of -> of.stream().allMatch(Flaw::mayPass));
+    }
+
     /**
      * While one replica may soon be fit, lasting flaws of other hosts must not end the wait for it.
      */

@@ -107,17 +107,46 @@ class CutOffReplicasTest extends EmergencyScene {
         target.quorum = false;
         target.mayPromote = false;
         target.lastInSync = null;
+        assertThat(judge().passedOver()).as("without that report").isEmpty();
+        assertThat(judge(primaryWroteToN3Only()).passedOver())
+                .singleElement()
+                .asString()
+                .startsWith("n2: ");
+        third.lastInSync = null;
+        assertThat(judge(primaryWroteToN3Only()).passedOver())
+                .as("no agent remembers a time")
+                .singleElement()
+                .asString()
+                .startsWith("n2: ");
+    }
+
+    @Test
+    void an_outdated_disk_of_unknown_age_is_no_newer_than_its_report() {
+        target.disk = DiskState.OUTDATED;
+        target.lastInSync = null;
+        assertNever("Outdated");
+        assertThat(EmergencyProof.never(situation(primaryWroteToN3Only()))).isEmpty();
+        third.lastInSync = NOW.minusSeconds(5);
+        assertThat(EmergencyProof.never(situation(both()))).isEmpty();
+    }
+
+    @Test
+    void an_outdated_disk_does_not_end_the_wait_for_a_late_report_of_a_better_one() {
+        target.disk = DiskState.OUTDATED;
+        third.heardAt = NOW.minusSeconds(8);
+        assertThat(judge().lacks()).isNotEmpty().allMatch(ProofGap::mayPass);
+        third.heardAt = NOW.minusSeconds(900);
+        assertThat(EmergencyProof.never(situation(both()))).anyMatch(gap -> !gap.mayPass());
+    }
+
+    private Replication primaryWroteToN3Only() {
         NodeReport primary = source.report("n1", "n2", SOURCE);
         List<Peer> peers = new ArrayList<>(primary.state().peers());
-        source.connection = ConnectionState.CONNECTED;
-        peers.addAll(source.report("n1", "n3", SOURCE).state().peers());
-        Replication seen =
-                replication(
-                        with(primary, state -> peers(state, peers)),
-                        target.report("n2", "n1", TARGET),
-                        third.report("n3", "n1", TARGET));
-        assertThat(judge(seen).passedOver()).singleElement().asString().startsWith("n2: ");
-        assertThat(judge().passedOver()).as("without that report").isEmpty();
+        peers.addAll(new Node().report("n1", "n3", SOURCE).state().peers());
+        return replication(
+                with(primary, state -> peers(state, peers)),
+                target.report("n2", "n1", TARGET),
+                third.report("n3", "n1", TARGET));
     }
 
     /**
