@@ -153,7 +153,12 @@ public final class DefinitionPolicy {
             String why = "is not copied before it is bound on " + way.from();
             return new Step.Tell(new Finding.Missing(id, why, prevents));
         }
-        if (isClaim(id) && isDeleting(source.get())) {
+        // A claim that is being deleted is still copied: its VM writes to it until it stops.
+        if (isClaim(id)
+                && isDeleting(source.get())
+                && found.map(DefinitionPolicy::volumeOf)
+                        .filter(volumeOf(source.get())::equals)
+                        .isPresent()) {
             return new Step.Tell(new Finding.Orphaned(id, howToKeep(source.get())));
         }
         if (found.isEmpty()) {

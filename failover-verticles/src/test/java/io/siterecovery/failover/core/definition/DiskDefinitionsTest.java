@@ -248,6 +248,19 @@ class DiskDefinitionsTest extends DefinitionScene {
                 .contains("create the claim again with spec.volumeName v");
     }
 
+    @Test
+    void a_claim_that_is_being_deleted_is_copied_since_its_vm_still_writes() throws Exception {
+        ObjectNode source = (ObjectNode) yaml(CLAIM_OF_A_DISK);
+        source.withObject("/metadata").put("deletionTimestamp", "2026-12-21T00:00:00Z");
+        ResourceKind kind = ResourceKind.PERSISTENT_VOLUME_CLAIM;
+        assertThat(step(mending, kind, source.toString(), null))
+                .isInstanceOfSatisfying(
+                        Step.Create.class,
+                        create -> assertThat(DefinitionPolicy.isDeleting(create.copy())).isFalse());
+        assertThat(step(mending, kind, source.toString(), bound(copy(CLAIM_OF_A_DISK), "former")))
+                .isInstanceOf(Step.Remake.class);
+    }
+
     private static ObjectNode bound(ObjectNode claim, String volume) {
         claim.withObject("/spec").put("volumeName", volume);
         claim.putObject("status").put("phase", "Bound");
