@@ -30,6 +30,12 @@ public final class WorkerPool implements AutoCloseable {
                     "-XX:+UseSerialGC",
                     "-XX:+UseCompactObjectHeaders",
                     "-XX:CICompilerCount=2",
+                    // The profile is flat: with the default inlining, the second compiler takes
+                    // half of a worker's processor time for minutes.
+                    "-XX:MaxInlineLevel=5",
+                    "-XX:FreqInlineSize=80",
+                    "-XX:InlineSmallCode=700",
+                    "-XX:LoopOptsCount=5",
                     "-XX:+ExitOnOutOfMemoryError",
                     "--enable-native-access=ALL-UNNAMED",
                     "--sun-misc-unsafe-memory-access=allow",
@@ -38,25 +44,25 @@ public final class WorkerPool implements AutoCloseable {
                     "-Djdk.trackAllThreads=false",
                     "-Dlogback.configurationFile=simulation-logback.xml");
 
-    private final List<Hand> hands = new ArrayList<>();
+    private final List<WorkerProcess> workers = new ArrayList<>();
     private volatile boolean closed;
 
-    private record Hand(Process process, Writer jobs, BufferedReader outcomes) {}
+    private record WorkerProcess(Process process, Writer jobs, BufferedReader outcomes) {}
 
     /**
      * @param prefix of the command that starts a worker, such as {@code nice}
      */
     public WorkerPool(int size, String... prefix) {
         for (int i = 0; i < size; i++) {
-            hands.add(start(List.of(prefix)));
+            workers.add(start(List.of(prefix)));
         }
     }
 
     public int size() {
-        return hands.size();
+        return workers.size();
     }
 
-    private static Hand start(List<String> prefix) {
+    private static WorkerProcess start(List<String> prefix) {
         List<String> command = new ArrayList<>(prefix);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(OPTIONS);
@@ -67,7 +73,7 @@ public final class WorkerPool implements AutoCloseable {
         command.add(Worker.class.getName());
         try {
             Process process = new ProcessBuilder(command).redirectError(Redirect.INHERIT).start();
-            return new Hand(
+            return new WorkerProcess(
                     process,
                     process.outputWriter(StandardCharsets.UTF_8),
                     new BufferedReader(
@@ -85,10 +91,10 @@ public final class WorkerPool implements AutoCloseable {
      * @return false if the workers were stopped before the end
      */
     public boolean run(Iterator<Job> jobs, BiConsumer<Job, Outcome> each) {
-        Errand errand = new Errand(jobs, each);
+        Batch batch = new Batch(jobs, each);
         List<Thread> threads =
-                hands.stream()
-                        .map(hand -> Thread.ofPlatform().start(() -> errand.serve(hand)))
+                workers.stream()
+                        .map(worker -> Thread.ofPlatform().start(() -> batch.serve(worker)))
                         .toList();
         try {
             for (Thread thread : threads) {
@@ -99,34 +105,34 @@ public final class WorkerPool implements AutoCloseable {
             close();
             return false;
         }
-        if (errand.failure != null) {
-            throw errand.failure;
+        if (batch.failure != null) {
+            throw batch.failure;
         }
-        return !errand.stopped;
+        return !batch.stopped;
     }
 
     @Override
     public void close() {
         closed = true;
-        hands.forEach(hand -> hand.process().destroyForcibly());
+        workers.forEach(worker -> worker.process().destroyForcibly());
     }
 
-    private final class Errand {
+    private final class Batch {
         private final Iterator<Job> jobs;
         private final BiConsumer<Job, Outcome> each;
         private boolean stopped;
         private @Nullable RuntimeException failure;
 
-        Errand(Iterator<Job> jobs, BiConsumer<Job, Outcome> each) {
+        Batch(Iterator<Job> jobs, BiConsumer<Job, Outcome> each) {
             this.jobs = jobs;
             this.each = each;
         }
 
-        void serve(Hand hand) {
+        void serve(WorkerProcess worker) {
             try {
                 Optional<Job> job = next();
                 while (job.isPresent()) {
-                    Optional<Outcome> outcome = done(hand, job.get());
+                    Optional<Outcome> outcome = done(worker, job.get());
                     if (outcome.isEmpty()) {
                         break;
                     }
@@ -152,12 +158,12 @@ public final class WorkerPool implements AutoCloseable {
             }
         }
 
-        private Optional<Outcome> done(Hand hand, Job job) {
+        private Optional<Outcome> done(WorkerProcess worker, Job job) {
             String line;
             try {
-                hand.jobs().write(job.written() + "\n");
-                hand.jobs().flush();
-                line = hand.outcomes().readLine();
+                worker.jobs().write(job.written() + "\n");
+                worker.jobs().flush();
+                line = worker.outcomes().readLine();
             } catch (IOException e) {
                 line = null;
             }
@@ -165,12 +171,12 @@ public final class WorkerPool implements AutoCloseable {
             if (line != null && line.startsWith("{")) {
                 return Optional.of(Outcome.read(line));
             }
-            ended(hand, job);
+            ended(worker, job);
             return Optional.empty();
         }
 
-        private void ended(Hand hand, Job job) {
-            int status = hand.process().onExit().join().exitValue();
+        private void ended(WorkerProcess worker, Job job) {
+            int status = worker.process().onExit().join().exitValue();
             synchronized (this) {
                 stopped = true;
             }
