@@ -158,10 +158,30 @@ class SimulationSeedsTest {
 
     @Test
     void a_replica_that_missed_the_failover_does_not_open_the_nodes_of_a_returned_site() {
+        holds(40007, mixed());
+        holds(40248, mixed());
+    }
+
+    @Test
+    void a_late_copy_of_a_former_claim_does_not_start_the_former_disk() {
+        holds(42355, mixed());
+    }
+
+    @Test
+    void a_new_claim_is_copied_although_it_is_being_deleted() {
+        holds(42102, mixed());
+    }
+
+    @Test
+    void a_host_that_was_cut_off_does_not_keep_the_others_from_starting_a_vm() {
+        holds(42515, mixed());
+        holds(42809, mixed());
+    }
+
+    private static Set<Trouble> mixed() {
         Set<Trouble> faults = Trouble.aroundRescues();
         faults.addAll(EnumSet.range(Trouble.CALLS, Trouble.STUBBORN));
-        holds(40007, faults);
-        holds(40248, faults);
+        return faults;
     }
 
     private static void holds(long seed) {

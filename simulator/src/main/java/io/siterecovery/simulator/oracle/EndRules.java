@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /**
  * Rules for the end of a schedule, when all faults have ended and the control plane had enough
@@ -108,14 +109,18 @@ public final class EndRules {
         return List.of(node.annotation(annotation).split(",", -1));
     }
 
+    /** A VM that is set to run counts, too: it may wait for a closed node. */
     private boolean isSplit(Group group) {
-        return group.machines().stream()
-                        .flatMap(world::guests)
-                        .filter(Guest::isRunning)
-                        .map(Guest::site)
-                        .distinct()
-                        .count()
-                > 1;
+        return Stream.of(World.EAST, World.WEST)
+                .allMatch(site -> group.machines().stream().anyMatch(m -> isOn(site, m)));
+    }
+
+    private boolean isOn(String site, Machine machine) {
+        return world.kubeVirt(site).guest(machine).filter(Guest::isRunning).isPresent()
+                || world.at(site)
+                        .get(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name())
+                        .filter(vm -> !WriteRules.halted(vm))
+                        .isPresent();
     }
 
     /** Without faults, safety is not enough: every order must have been carried out. */

@@ -294,6 +294,10 @@ public final class RescueRules {
         if (!truth.isDefined(group)) {
             return Optional.of("its group was deleted");
         }
+        if (truth.definitions(group).stream()
+                .allMatch(d -> StoredState.namesAnotherNamespace(group, d))) {
+            return Optional.of("no valid text of its group was ever copied");
+        }
         if (lockedBefore(group)) {
             return Optional.of("an earlier operation has to end first");
         }

@@ -153,6 +153,11 @@ final class StoredState {
         return false;
     }
 
+    static boolean namesAnotherNamespace(Group group, Stored definition) {
+        return definition.at("spec", "virtualMachines").findValuesAsText("namespace").stream()
+                .anyMatch(namespace -> !namespace.equals(group.namespace()));
+    }
+
     static List<String> names(Stored definition) {
         return definition.at("spec", "virtualMachines").findValuesAsText("name");
     }

@@ -284,7 +284,21 @@ public final class DrbdResource {
             side.ownLine = false;
             settle(side);
         }
+        sides.forEach(this::reconcile);
         sides.forEach(this::touched);
+    }
+
+    /**
+     * Secondaries that lose their Primary compare what they have received from it, and copy the
+     * difference: DRBD's reconciliation resync.
+     */
+    private void reconcile(Replica replica) {
+        if (replica.diskless || replica.primariesAround().findAny().isPresent()) {
+            return;
+        }
+        replica.connected()
+                .filter(link -> link.established() && !link.peer.diskless)
+                .forEach(link -> replica.content = Math.max(replica.content, link.peer.content));
     }
 
     /** Sets the disk state after the loss of a peer. */
