@@ -96,11 +96,11 @@ final class NodeGuard implements AutoCloseable {
     /**
      * Starts to enforce the taint.
      *
-     * @param closed called when the node is known to be tainted, or after the patience
+     * @param closed called when the node is known to be tainted, or after the timeout
      */
-    void start(Duration patience, Runnable closed) {
+    void start(Duration timeout, Runnable closed) {
         whenClosed = closed;
-        loop.later(patience, this::go);
+        loop.later(timeout, this::go);
         loop.every(TICK, this::act);
     }
 

@@ -19,14 +19,14 @@ final class Completion {
     static final String ASKED = "__complete";
 
     /** Limit for the answer, because the shell waits for it. */
-    private static final int PATIENCE_SECONDS = 3;
+    private static final int TIMEOUT_SECONDS = 3;
 
     private final Connection clusters = new Connection();
 
     /** Prints the candidates for the last of these words. */
     static void complete(List<String> typed) {
         Completion command = new Completion();
-        command.clusters.requestTimeout = PATIENCE_SECONDS;
+        command.clusters.requestTimeout = TIMEOUT_SECONDS;
         Terminal terminal = Terminal.ofProcess();
         try {
             command.candidates(typed).forEach(terminal::say);

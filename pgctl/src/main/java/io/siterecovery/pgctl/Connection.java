@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
 /** The options that select clusters, and the selected clusters. */
 final class Connection {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final Duration SHORT_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(10);
 
     @Nullable Path kubeconfig;
     @Nullable String context;
     @Nullable String namespace;
     @Nullable Integer requestTimeout;
 
-    private Duration patience = PATIENCE;
+    private Duration timeout = TIMEOUT;
     private @Nullable Settings settings;
     private @Nullable List<Site> sites;
     private @Nullable Terminal terminal;
@@ -119,7 +119,7 @@ final class Connection {
         return new ApiServer(
                 name,
                 access,
-                requestTimeout == null ? patience : Duration.ofSeconds(requestTimeout));
+                requestTimeout == null ? timeout : Duration.ofSeconds(requestTimeout));
     }
 
     /** The beginning of a kubectl command for a cluster. */
@@ -151,7 +151,7 @@ final class Connection {
      * the answers of the others.
      */
     void hurry() {
-        patience = SHORT_PATIENCE;
+        timeout = SHORT_TIMEOUT;
     }
 
     /** The clusters where VMs run. */

@@ -21,7 +21,7 @@ final class Onboarding {
     static final String DEPLOYMENTS = "/deployments";
 
     private static final String VERSION = "/api/v1";
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private @Nullable String server;
     private @Nullable Path tokenFile;
@@ -78,7 +78,7 @@ final class Onboarding {
                                     new Credential(token(), null, null, null, Map.of()),
                                     null,
                                     null),
-                            PATIENCE);
+                            TIMEOUT);
         }
         return api;
     }

@@ -210,21 +210,21 @@ final class DeploymentFeed {
         if (type.equals("resource")) {
             changed(data);
         } else if (type.equals("listed")) {
-            String news = resources.listed();
+            String message = resources.listed();
             listed = true;
             history.goesOn(heardAt);
             history.keepOnly(resources.groups());
             changes.setLength(0);
             state = null;
-            tellAll(news);
+            tellAll(message);
         } else if (type.equals("beat")) {
             led = new JsonObject(data).getBoolean("controlPlane");
         }
     }
 
     /** Sends the changes to browsers that have the state, and the whole state to the others. */
-    private void tellAll(String news) {
-        FeedPart part = FeedPart.of(news + historyText());
+    private void tellAll(String message) {
+        FeedPart part = FeedPart.of(message + historyText());
         for (FeedReader viewer : List.copyOf(viewers)) {
             if (viewer.isInformed()) {
                 send(viewer, part);

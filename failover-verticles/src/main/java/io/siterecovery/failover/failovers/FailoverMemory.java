@@ -26,7 +26,7 @@ final class FailoverMemory {
 
     private static final Duration TRY_AGAIN_AFTER = Duration.ofMillis(500);
 
-    final ThrottledStatusWriter news = new ThrottledStatusWriter();
+    final ThrottledStatusWriter statusWriter = new ThrottledStatusWriter();
     String step = "";
     Fence fence = Fence.UNTRIED;
     @Nullable Map<String, Long> topicEnds;

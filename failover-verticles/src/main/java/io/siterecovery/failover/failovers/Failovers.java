@@ -194,11 +194,12 @@ public final class Failovers implements Capability {
         Stream<Instant> times =
                 switch (stored.state()) {
                     case Pending pending ->
-                            Stream.concat(Stream.of(pending.lookAgainAt(now)), news(memory, now));
+                            Stream.concat(
+                                    Stream.of(pending.lookAgainAt(now)), statusDue(memory, now));
                     case Active active ->
                             Stream.of(
                                             Stream.of(active.deadline().plusMillis(1)),
-                                            news(memory, now),
+                                            statusDue(memory, now),
                                             memory.triesFenceAgain(now).stream())
                                     .flatMap(Function.identity());
                     case Finished _ -> Stream.empty();
@@ -206,8 +207,8 @@ public final class Failovers implements Capability {
         return times.filter(at -> at.isAfter(now)).min(Instant::compareTo);
     }
 
-    private static Stream<Instant> news(FailoverMemory memory, Instant now) {
-        return memory.news.lookAgainAfter(now).stream();
+    private static Stream<Instant> statusDue(FailoverMemory memory, Instant now) {
+        return memory.statusWriter.lookAgainAfter(now).stream();
     }
 
     private boolean judge(Stored stored, Pending pending, FailoverMemory memory) {
@@ -222,11 +223,11 @@ public final class Failovers implements Capability {
             }
         }
         if (next.equals(pending) && stored.status().step() != null) {
-            memory.news.tell(
+            memory.statusWriter.tell(
                     store, stored, pending, () -> ProgressReports.waiting(stored, seen), now);
             return false;
         }
-        if (!memory.news.hasLanded()) {
+        if (!memory.statusWriter.hasLanded()) {
             Progress progress =
                     switch (next) {
                         case Pending _ -> ProgressReports.waiting(stored, seen);
@@ -279,7 +280,7 @@ public final class Failovers implements Capability {
         boolean stopped = StepScope.of(state, seen).source().allStopped();
         Decision decision = decisions.step(state, seen, runtime.tenant());
         if (!decision.next().equals(state)) {
-            if (memory.news.hasLanded()) {
+            if (memory.statusWriter.hasLanded()) {
                 return true;
             }
             if (mustHold(stored)) {
@@ -326,7 +327,7 @@ public final class Failovers implements Capability {
         }
         leases.show(plan, group.ownership());
         if (!mustHold(stored)) {
-            memory.news.tell(
+            memory.statusWriter.tell(
                     store,
                     stored,
                     state,

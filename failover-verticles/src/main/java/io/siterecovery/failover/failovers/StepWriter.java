@@ -56,7 +56,7 @@ final class StepWriter {
                                 ? orderers.finallyOf(place(stored), stored.fact())
                                 : orderers.of(place(stored), stored.fact()));
         Instant now = runtime.now();
-        memory.news.writtenAt(now);
+        memory.statusWriter.writtenAt(now);
         await(store.store(stored, next, progress, now));
         String from = FailoverStore.step(stored.state());
         String to = FailoverStore.step(next);

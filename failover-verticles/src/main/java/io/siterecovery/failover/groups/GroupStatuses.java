@@ -64,10 +64,10 @@ final class GroupStatuses {
      * @param since the first unreported change
      * @param due when the status is computed
      */
-    private record News(Instant since, Instant due) {
+    private record DueStatus(Instant since, Instant due) {
 
-        News and(News later) {
-            return due.isBefore(later.due()) ? this : new News(since, later.due());
+        DueStatus and(DueStatus later) {
+            return due.isBefore(later.due()) ? this : new DueStatus(since, later.due());
         }
     }
 
@@ -78,7 +78,7 @@ final class GroupStatuses {
     private final ReconcileQueue<GroupId> reports;
     private final ReconcileQueue<GroupAt> writes;
 
-    private final Map<GroupId, News> news = new HashMap<>();
+    private final Map<GroupId, DueStatus> dueStatuses = new HashMap<>();
     private Optional<Instant> begun = Optional.empty();
 
     /** Groups whose last status is an intermediate one, and how long that has waited. */
@@ -142,8 +142,9 @@ final class GroupStatuses {
     private void renew(GroupId group, Duration within) {
         Instant now = runtime.now();
         begun = begun.or(() -> Optional.of(now));
-        News before = news.get(group);
-        News latest = news.merge(group, new News(now, now.plus(within)), News::and);
+        DueStatus before = dueStatuses.get(group);
+        DueStatus latest =
+                dueStatuses.merge(group, new DueStatus(now, now.plus(within)), DueStatus::and);
         if (!latest.equals(before)) {
             reports.wake(group);
         }
@@ -155,10 +156,10 @@ final class GroupStatuses {
     }
 
     private Optional<Instant> report(GroupId group) {
-        News latest = news.get(group);
+        DueStatus latest = dueStatuses.get(group);
         Instant now = runtime.now();
         if (latest == null || now.isBefore(latest.due())) {
-            return Optional.ofNullable(latest).map(News::due);
+            return Optional.ofNullable(latest).map(DueStatus::due);
         }
         boolean moves = views.isInOperation(group);
         Optional<Instant> listed =
@@ -166,8 +167,8 @@ final class GroupStatuses {
         if (!moves && listed.isPresent() && views.isBeingListed()) {
             return postpone(group, latest, listed.get());
         }
-        Duration patience = moves ? WHILE_IT_MOVES : patience(group);
-        Instant last = latest.since().plus(patience);
+        Duration delay = moves ? WHILE_IT_MOVES : longestDelay(group);
+        Instant last = latest.since().plus(delay);
         if (moves && now.isBefore(last)) {
             return postpone(group, latest, last);
         }
@@ -177,7 +178,7 @@ final class GroupStatuses {
         }
         boolean early = decision.isUnderWay() && !moves && !intermediate.containsKey(group);
         if (decision.isUnderWay()) {
-            intermediate.put(group, patience);
+            intermediate.put(group, delay);
         } else {
             intermediate.remove(group);
         }
@@ -191,19 +192,19 @@ final class GroupStatuses {
         if (early) {
             // No user reads the copies yet. They get a status when the work ends, or with the next
             // intermediate one.
-            return postpone(group, new News(now, now), now.plus(patience(group)));
+            return postpone(group, new DueStatus(now, now), now.plus(longestDelay(group)));
         }
-        news.remove(group);
+        dueStatuses.remove(group);
         return Optional.empty();
     }
 
-    private Optional<Instant> postpone(GroupId group, News latest, Instant until) {
-        news.put(group, new News(latest.since(), until));
+    private Optional<Instant> postpone(GroupId group, DueStatus latest, Instant until) {
+        dueStatuses.put(group, new DueStatus(latest.since(), until));
         return Optional.of(until);
     }
 
-    private Duration patience(GroupId group) {
-        Duration all = FOR_EACH_THAT_WAITS.multipliedBy(news.size());
+    private Duration longestDelay(GroupId group) {
+        Duration all = FOR_EACH_THAT_WAITS.multipliedBy(dueStatuses.size());
         Duration first = all.compareTo(WHILE_UNDER_WAY) > 0 ? all : WHILE_UNDER_WAY;
         Duration before = intermediate.get(group);
         if (before == null) {

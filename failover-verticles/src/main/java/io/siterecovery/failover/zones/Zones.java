@@ -189,7 +189,7 @@ public final class Zones implements Capability {
             return;
         }
         await(effects.writeStatus(zone, name, next));
-        for (SiteStatus site : ZoneReport.news(before, next)) {
+        for (SiteStatus site : ZoneReport.changedSites(before, next)) {
             LOG.atInfo()
                     .addKeyValue("tenant", runtime.tenant())
                     .addKeyValue("site", site.name())

@@ -47,18 +47,18 @@ public final class ApiServer {
     private final String name;
     private final ClusterAccess access;
     private final @Nullable TlsSockets sockets;
-    private final Duration patience;
+    private final Duration timeout;
 
     /**
      * Connects with the first request.
      *
      * @param name that users know the cluster by, for messages
-     * @param patience with one answer
+     * @param timeout of one request
      */
-    public ApiServer(String name, ClusterAccess access, Duration patience) {
+    public ApiServer(String name, ClusterAccess access, Duration timeout) {
         this.name = name;
         this.access = access;
-        this.patience = patience;
+        this.timeout = timeout;
         this.sockets = "https".equals(access.server().getScheme()) ? new TlsSockets(access) : null;
     }
 
@@ -127,7 +127,7 @@ public final class ApiServer {
     }
 
     private JsonNode ask(String method, String path, @Nullable JsonNode body) {
-        try (InputStream answer = send(method, path, body, patience)) {
+        try (InputStream answer = send(method, path, body, timeout)) {
             return JsonTrees.read(answer.readAllBytes());
         } catch (JsonProcessingException e) {
             throw new Failure(

@@ -42,16 +42,15 @@ public final class ObjectWatch {
      * Waits for a state of the object.
      *
      * @param trouble called with the reason while the object cannot be read
-     * @param patience null to wait without a limit
-     * @return the state; empty if the patience ended first
+     * @param timeout null to wait without a limit
+     * @return the state; empty if the timeout ended first
      * @throws Failure if the object does not exist, or is deleted
      */
     public Optional<JsonNode> until(
-            Predicate<JsonNode> wanted, Consumer<String> trouble, @Nullable Duration patience) {
+            Predicate<JsonNode> wanted, Consumer<String> trouble, @Nullable Duration timeout) {
         long began = System.nanoTime();
         while (true) {
-            Duration left =
-                    patience == null ? ROUND : patience.minusNanos(System.nanoTime() - began);
+            Duration left = timeout == null ? ROUND : timeout.minusNanos(System.nanoTime() - began);
             if (left.isNegative() || left.isZero()) {
                 return Optional.empty();
             }

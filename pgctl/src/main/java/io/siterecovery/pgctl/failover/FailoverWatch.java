@@ -25,11 +25,11 @@ public final class FailoverWatch {
      *
      * @param seen is told each state, also the last one
      * @param trouble is told why nothing is seen at the moment
-     * @param patience null to wait as long as it takes
-     * @return the last state; empty if the patience ended first
+     * @param timeout null to wait as long as it takes
+     * @return the last state; empty if the timeout ended first
      */
     public Optional<FailoverStatus> untilEnd(
-            Consumer<FailoverStatus> seen, Consumer<String> trouble, @Nullable Duration patience) {
+            Consumer<FailoverStatus> seen, Consumer<String> trouble, @Nullable Duration timeout) {
         return watch.until(
                         failover -> {
                             Optional<FailoverStatus> status =
@@ -38,7 +38,7 @@ public final class FailoverWatch {
                             return status.filter(one -> one.state() != null).isPresent();
                         },
                         trouble,
-                        patience)
+                        timeout)
                 .flatMap(failover -> ResourceJson.status(failover, FailoverStatus.class));
     }
 

@@ -22,7 +22,7 @@ public final class RunningInstances implements AutoCloseable {
     /** How long an answer is valid. All streams share it. */
     private static final long FRESH_NANOS = Duration.ofSeconds(3).toNanos();
 
-    private static final long PATIENCE_MS = 3_000;
+    private static final long TIMEOUT_MS = 3_000;
 
     /** The result of the question. */
     public enum Answer {
@@ -70,7 +70,7 @@ public final class RunningInstances implements AutoCloseable {
             Map<String, ConsumerGroupDescription> found =
                     admin.describeConsumerGroups(List.of(group))
                             .all()
-                            .get(PATIENCE_MS, TimeUnit.MILLISECONDS);
+                            .get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
             return found.values().stream().allMatch(one -> one.members().isEmpty())
                     ? Answer.NONE
                     : Answer.SOME;

@@ -100,7 +100,8 @@ public final class ZoneReport {
     }
 
     /** Sites whose verdict has changed. */
-    public static List<SiteStatus> news(ProtectionZoneStatus before, ProtectionZoneStatus after) {
+    public static List<SiteStatus> changedSites(
+            ProtectionZoneStatus before, ProtectionZoneStatus after) {
         return sites(after)
                 .filter(
                         site ->

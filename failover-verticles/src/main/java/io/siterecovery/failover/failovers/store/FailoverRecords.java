@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 public final class FailoverRecords {
 
     /** How long an order may wait for facts that are not known yet. */
-    static final Duration PATIENCE = Duration.ofSeconds(30);
+    static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** An operation as stored. */
     public record Stored(
@@ -116,11 +116,11 @@ public final class FailoverRecords {
             return new Failed(refusal(operation, status), undone);
         }
         if (operation == null || (status.step() == null && status.state() == null)) {
-            return new Pending(fact.meta().createdAt().plus(PATIENCE));
+            return new Pending(fact.meta().createdAt().plus(TIMEOUT));
         }
         if ("CheckingSafety".equals(status.step())) {
             return operation.deadline() == null
-                    ? new Pending(fact.meta().createdAt().plus(PATIENCE))
+                    ? new Pending(fact.meta().createdAt().plus(TIMEOUT))
                     : new Pending(operation.deadline(), true);
         }
         FailoverPlan plan = plan(order, status, operation, limits);

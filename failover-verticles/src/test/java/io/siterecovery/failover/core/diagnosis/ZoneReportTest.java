@@ -34,11 +34,11 @@ class ZoneReportTest {
         assertThat(condition(ill).message()).isEqualTo("cluster1 is SiteDown: a; b");
         assertThat(well.verdicts()).isEqualTo("Healthy");
         assertThat(ill.verdicts()).isEqualTo("cluster1 SiteDown, cluster2 Healthy");
-        assertThat(ZoneReport.news(well, ill))
+        assertThat(ZoneReport.changedSites(well, ill))
                 .extracting(SiteStatus::name)
                 .containsExactly("cluster1");
         assertThat(report(ill, Verdict.SITE_DOWN, true, NOW.plusSeconds(60))).isEqualTo(ill);
-        assertThat(ZoneReport.news(ill, ill)).isEmpty();
+        assertThat(ZoneReport.changedSites(ill, ill)).isEmpty();
     }
 
     @Test

@@ -59,7 +59,7 @@ class FailoverRecordsTest {
                         Failed.class, f -> assertThat(f.why().reason()).isEqualTo("Stale"));
         assertThat(judged(operation(made(REQUEST, NOW.minusSeconds(60), Map.of()))))
                 .as("a minute is no age; it has its time from when it was seen")
-                .isEqualTo(new Pending(NOW.plus(FailoverRecords.PATIENCE)));
+                .isEqualTo(new Pending(NOW.plus(FailoverRecords.TIMEOUT)));
     }
 
     @Test
