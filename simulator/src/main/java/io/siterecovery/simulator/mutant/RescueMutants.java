@@ -9,6 +9,7 @@ import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
+import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.core.Decisions;
 import io.siterecovery.failover.core.failover.FailoverOrder;
@@ -146,9 +147,11 @@ final class RescueMutants {
         return unloaded ? heard(r) : r;
     }
 
+    /** The peers of the last Primary are left out, because they also show which one was cut off. */
     private static NodeReport withoutAge(NodeReport r) {
         List<Peer> peers =
                 r.state().peers().stream()
+                        .filter(_ -> !r.state().role().is(Role.PRIMARY))
                         .map(
                                 p ->
                                         new Peer(
