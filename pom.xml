@@ -12,14 +12,15 @@
     <module>event-reader</module>
     <module>resource-model</module>
     <module>platform</module>
-    <module>cluster-watchers</module>
     <module>drbd-agent</module>
+    <!-- Early, because its tests wait more than they work. -->
+    <module>sandbox</module>
+    <module>cluster-watchers</module>
     <module>failover-verticles</module>
     <module>tenant-manager</module>
     <module>site-manager</module>
     <module>pgctl</module>
     <module>control-plane</module>
-    <module>sandbox</module>
     <module>simulator</module>
     <module>tests</module>
     <module>archive</module>
@@ -65,6 +66,8 @@
     <long.tests>full | sample</long.tests>
     <!-- Where classes go; -Pquick has a folder of its own, since it compiles without ErrorProne. -->
     <output.folder>target</output.folder>
+    <!-- The JIT compilers for unit tests that run hot loops; 1 is the first compiler only. -->
+    <hot.loops.tier>4</hot.loops.tier>
   </properties>
 
   <dependencyManagement>
@@ -167,29 +170,11 @@
                  for that. Otherwise the toolchain's javac is started, with those that begin with -J. -->
             <showWarnings>true</showWarnings>
             <compilerArgs>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
               <arg>-Xlint:all,-path,-serial,-this-escape,-processing,-requires-automatic,-classfile</arg>
               <arg>-Werror</arg>
-              <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -Xep:MissingSummary:OFF -Xep:InvalidParam:OFF -Xep:AnnotateFormatMethod:OFF -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepExcludedPaths:.*/generated-sources/.*</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-              <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
               <arg>-J-XX:+UseSerialGC</arg>
               <arg>-J-XX:TieredStopAtLevel=1</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
-              <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -244,25 +229,54 @@
       <id>full</id>
       <properties><long.tests>sample</long.tests></properties>
     </profile>
-    <!-- `mvn test -Pquick`: plain javac, unit tests, architecture rules and a sample of schedules. -->
+    <!-- `mvn test-compile -Plint`: ErrorProne and NullAway, which take eight times as long as javac.
+         The output has a folder of its own, so that classes of other builds are not skipped. -->
     <profile>
-      <id>quick</id>
-      <properties>
-        <long.tests>full | thorough</long.tests>
-        <output.folder>target/quick</output.folder>
-      </properties>
+      <id>lint</id>
+      <properties><output.folder>target/lint</output.folder></properties>
       <build>
         <pluginManagement>
           <plugins>
             <plugin>
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
-                <compilerArgs combine.self="override">
-                  <arg>-proc:none</arg>
+                <compilerArgs combine.children="append">
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -Xep:MissingSummary:OFF -Xep:InvalidParam:OFF -Xep:AnnotateFormatMethod:OFF -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepExcludedPaths:.*/generated-sources/.*</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+                  <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
                 </compilerArgs>
-                <annotationProcessorPaths combine.self="override"/>
+                <annotationProcessorPaths>
+                  <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
+                  <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
+                </annotationProcessorPaths>
               </configuration>
             </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <!-- `mvn test -Pquick`: unit tests, architecture rules and a sample of schedules. -->
+    <profile>
+      <id>quick</id>
+      <properties>
+        <long.tests>full | thorough</long.tests>
+        <output.folder>target/quick</output.folder>
+        <hot.loops.tier>1</hot.loops.tier>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
             <plugin>
               <artifactId>maven-surefire-plugin</artifactId>
               <configuration>
