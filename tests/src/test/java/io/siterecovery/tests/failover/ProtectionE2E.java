@@ -22,7 +22,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class ProtectionE2E {
 
     private static final String[] STEPS = {
-        "get", "protect", "-n", HUB, "-w", "-o", "jsonpath={.metadata.name} {.status.step}{\"\\n\"}"
+        "get",
+        "protect",
+        "-n",
+        HUB,
+        "-w",
+        "-o",
+        "jsonpath={.metadata.name} {.status.step}{\"\\n\"}",
+        "-v=6"
     };
 
     private static final String TEST =
@@ -52,6 +59,7 @@ class ProtectionE2E {
                 .contains("VM nobody does not exist in namespace ledger on cluster1");
 
         try (Kubectl.Printing steps = in.quorum.start(STEPS)) {
+            steps.until(".*watch=true.*200 OK.*", FailoverWorld.PATIENCE);
             in.quorum.apply(request("web-server") + "---\n" + alias(request("database")));
             steps.until(".*CuttingOver", FailoverWorld.PATIENCE);
             FailoverWorld.signal("KILL", in.world.controlPlanePid());

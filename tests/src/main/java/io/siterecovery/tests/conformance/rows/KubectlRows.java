@@ -9,6 +9,7 @@ import io.siterecovery.tests.conformance.Target;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Common kubectl commands without special flags. */
 public final class KubectlRows {
@@ -182,7 +183,7 @@ public final class KubectlRows {
                         namespace,
                         "--timeout=60s");
         try {
-            eventually(() -> assertThat(Files.readString(seen)).contains("a "));
+            awaitWatch(t, namespace, seen);
             Checks.done(
                     t.api()
                             .patch(
@@ -203,6 +204,24 @@ public final class KubectlRows {
             wait.destroy();
             gone.destroy();
         }
+    }
+
+    /**
+     * kubectl prints a named object first, then starts its watch and drops the first event. So it
+     * never prints a change that comes between the two. Only a further row shows that it watches.
+     */
+    private static void awaitWatch(Target t, String namespace, Path seen) {
+        AtomicInteger changes = new AtomicInteger();
+        eventually(
+                () -> {
+                    String patch =
+                            "{\"metadata\":{\"annotations\":{\"change\":\"%d\"}}}"
+                                    .formatted(changes.incrementAndGet());
+                    Checks.done(t.api().patch(t.widgets(namespace) + "/a", "merge", patch));
+                    assertThat(Files.readAllLines(seen))
+                            .filteredOn(row -> row.startsWith("a "))
+                            .hasSizeGreaterThan(1);
+                });
     }
 
     private static void describes(Target t) throws Exception {
