@@ -318,34 +318,37 @@ public final class EmergencyProof {
         if (at.from().isPresent()) {
             lacks.addAll(PlannedProof.leftAt(at.source(), at.inspection()));
         }
-        for (TargetReplicas replicas : resources.values()) {
-            replicas.lostPeers()
-                    .cutOff()
-                    .map(r -> r.silence(at.now(), Freshness.PROOF))
-                    .forEach(passedOver::add);
-            replicas.lostPeers().peersWithoutReport().stream()
-                    .map(node -> node + " is disconnected and never reported the disk")
-                    .forEach(passedOver::add);
-            if (replicas.areConnectedToSource()) {
-                Replication remaining = replicas.withoutPassedOver();
-                lacks.addAll(
-                        at.from()
-                                .map(
-                                        from ->
-                                                PlannedProof.volumes(
-                                                        remaining,
-                                                        at.source(),
-                                                        at.target(),
-                                                        from,
-                                                        at.now()))
-                                .orElseGet(
-                                        () ->
-                                                PlannedProof.lasting(
-                                                        remaining,
-                                                        at.source(),
-                                                        at.target(),
-                                                        at.now())));
-            }
+        resources.forEach(this::stopped);
+    }
+
+    private void stopped(String resource, TargetReplicas replicas) {
+        replicas.lostPeers()
+                .cutOff()
+                .map(r -> r.silence(at.now(), Freshness.PROOF))
+                .forEach(passedOver::add);
+        replicas.lostPeers().peersWithoutReport().stream()
+                .map(node -> node + " is disconnected and never reported the disk")
+                .forEach(passedOver::add);
+        if (replicas.areConnectedToSource()) {
+            Replication remaining =
+                    new RemainingReplication(at.replication(), replicas).of(resource);
+            lacks.addAll(
+                    at.from()
+                            .map(
+                                    from ->
+                                            PlannedProof.volumes(
+                                                    remaining,
+                                                    at.source(),
+                                                    at.target(),
+                                                    from,
+                                                    at.now()))
+                            .orElseGet(
+                                    () ->
+                                            PlannedProof.lasting(
+                                                    remaining,
+                                                    at.source(),
+                                                    at.target(),
+                                                    at.now())));
         }
     }
 

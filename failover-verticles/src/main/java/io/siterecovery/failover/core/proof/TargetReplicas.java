@@ -11,7 +11,6 @@ import static io.siterecovery.events.drbd.Role.PRIMARY;
 
 import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
-import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.core.proof.EmergencyProof.Situation;
 import io.siterecovery.failover.core.proof.Replication.Beat;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
@@ -89,6 +88,10 @@ final class TargetReplicas {
         return flaws;
     }
 
+    Set<String> hostsWithLastingFlaws() {
+        return hostsWithLastingFlaws;
+    }
+
     /** With {@code force: true}, the other hosts are passed over as soon as one replica is fit. */
     boolean mayPassOverOthers() {
         return at.confirmed() && !fit.isEmpty();
@@ -99,13 +102,24 @@ final class TargetReplicas {
      * fit and is enough.
      */
     boolean mayPass(Flaw flaw) {
-        return flaw.mayPass()
-                || (at.confirmed()
-                        && flaws.stream()
-                                .collect(Collectors.groupingBy(Flaw::node))
-                                .values()
-                                .stream()
-                                .anyMatch(of -> of.stream().allMatch(Flaw::mayPass)));
+        return flaw.mayPass() || mayOneBecomeFit(_ -> true);
+    }
+
+    /** Whether another host has only flaws that may pass, such as a late report. */
+    boolean mayAnotherBecomeFit(NodeReport report) {
+        return mayOneBecomeFit(
+                node -> !node.equals(report.node()) && !hostsWithLastingFlaws.contains(node));
+    }
+
+    /** One host is enough only with {@code force: true}. */
+    private boolean mayOneBecomeFit(Predicate<String> hosts) {
+        return at.confirmed()
+                && flaws.stream()
+                        .filter(flaw -> hosts.test(flaw.node()))
+                        .collect(Collectors.groupingBy(Flaw::node))
+                        .values()
+                        .stream()
+                        .anyMatch(of -> of.stream().allMatch(Flaw::mayPass));
     }
 
     /**
@@ -212,31 +226,12 @@ final class TargetReplicas {
                 && fit.stream().noneMatch(other -> age.isAsRecent(other, report));
     }
 
-    /** Whether another host has only flaws that may pass, such as a late report. */
-    boolean mayAnotherBecomeFit(NodeReport report) {
-        return at.confirmed()
-                && flaws.stream()
-                        .filter(flaw -> !flaw.node().equals(report.node()))
-                        .filter(flaw -> !hostsWithLastingFlaws.contains(flaw.node()))
-                        .collect(Collectors.groupingBy(Flaw::node))
-                        .values()
-                        .stream()
-                        .anyMatch(of -> of.stream().allMatch(Flaw::mayPass));
-    }
-
     /**
      * While one replica may soon be fit, lasting flaws of other hosts must not end the wait for it.
      */
     private void waitForUncertainReplicas() {
-        boolean oneMayBecomeFit =
-                heard.stream()
-                        .map(NodeReport::node)
-                        .anyMatch(
-                                node ->
-                                        flaws.stream()
-                                                .filter(flaw -> flaw.node().equals(node))
-                                                .allMatch(Flaw::mayPass));
-        if (at.confirmed() && fit.isEmpty() && oneMayBecomeFit) {
+        List<String> heardHosts = heard.stream().map(NodeReport::node).toList();
+        if (fit.isEmpty() && mayOneBecomeFit(heardHosts::contains)) {
             flaws.stream()
                     .filter(flaw -> !flaw.mayPass())
                     .map(Flaw::node)
@@ -347,7 +342,7 @@ final class TargetReplicas {
      * after the last Primary has vanished, and permanently without a quorum. A user who has made
      * sure that the source is off knows that it is, and has to tell DRBD by a command on the node.
      */
-    private boolean mayBeForced(NodeReport report) {
+    boolean mayBeForced(NodeReport report) {
         return at.confirmed()
                 && (!at.sourceAnswers() || lostPeers.areMissing() || isConnectedToSource(report))
                 && disks(report)
@@ -371,87 +366,6 @@ final class TargetReplicas {
     boolean isAtTarget(String node) {
         return at.replication().reportsOf(resource, at.target()).stream()
                 .anyMatch(r -> r.node().equals(node));
-    }
-
-    /**
-     * The part of the replication that still needs a proof: the resource without the hosts that are
-     * passed over. At the source these are silent hosts that are not connected, which the user has
-     * confirmed to be off.
-     */
-    Replication withoutPassedOver() {
-        Stream<String> passedOver =
-                mayPassOverOthers()
-                        ? Stream.concat(flaws.stream().map(Flaw::node), resyncing())
-                        : hostsWithLastingFlaws.stream();
-        Set<String> out =
-                Stream.of(
-                                passedOver,
-                                lostPeers.cutOff().map(NodeReport::node),
-                                lostPeers.peersWithoutReport().stream())
-                        .flatMap(nodes -> nodes)
-                        .collect(Collectors.toSet());
-        Replication all = at.replication();
-        return new Replication(
-                all.volumes().stream()
-                        .filter(v -> v.resource().filter(resource::equals).isPresent())
-                        .toList(),
-                all.reports().stream()
-                        .filter(r -> !out.contains(r.node()))
-                        .map(this::asConfirmed)
-                        .toList(),
-                Stream.concat(all.removed().stream(), out.stream()).collect(Collectors.toSet()));
-    }
-
-    /** Hosts whose disks are incomplete while another fit replica of the target is complete. */
-    private Stream<String> resyncing() {
-        List<String> incomplete =
-                fit.stream().filter(r -> !isComplete(r)).map(NodeReport::node).toList();
-        return incomplete.size() < fit.size() ? incomplete.stream() : Stream.empty();
-    }
-
-    private boolean isComplete(NodeReport report) {
-        return disks(report).allMatch(disk -> disk.disk().is(UP_TO_DATE));
-    }
-
-    /** Reports a Consistent disk as UpToDate if a user's confirmation is enough to use it. */
-    private NodeReport asConfirmed(NodeReport report) {
-        if (!fit.contains(report) || !mayBeForced(report)) {
-            return report;
-        }
-        DrbdResourceState state = report.state();
-        List<Volume> sure =
-                state.volumes().stream()
-                        .map(
-                                v ->
-                                        v.disk().is(DISKLESS)
-                                                ? v
-                                                : new Volume(
-                                                        v.volume(),
-                                                        Word.of(UP_TO_DATE),
-                                                        true,
-                                                        v.open(),
-                                                        v.sizeBytes(),
-                                                        v.upperPending()))
-                        .toList();
-        return new NodeReport(
-                report.cluster(),
-                report.siteId(),
-                report.node(),
-                new DrbdResourceState(
-                        state.node(),
-                        state.resource(),
-                        state.incarnation(),
-                        state.sequence(),
-                        state.observedAt(),
-                        state.role(),
-                        List.of("no"),
-                        state.forceIoFailures(),
-                        state.mayPromote(),
-                        state.promotionScore(),
-                        sure,
-                        state.peers()),
-                report.beat(),
-                report.seenThrough());
     }
 
     /**
