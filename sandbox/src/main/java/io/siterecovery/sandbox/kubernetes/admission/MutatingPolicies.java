@@ -23,6 +23,10 @@ public final class MutatingPolicies {
     private final ObjectStore store;
     private final ObjectTable policies;
     private final ObjectTable bindings;
+    private volatile Bound bound = new Bound(-1, -1, List.of());
+
+    /** The policies that have a binding, as of these changes of their tables. */
+    private record Bound(long policiesAt, long bindingsAt, List<ObjectNode> policies) {}
 
     public MutatingPolicies(ObjectStore store, ObjectTable policies, ObjectTable bindings) {
         this.store = store;
@@ -54,13 +58,26 @@ public final class MutatingPolicies {
         if (object == null) {
             return;
         }
-        for (Stored bound : store.list(bindings, "").objects()) {
-            Binding binding = Binding.parse(bound.copy());
-            Stored stored = store.get(policies, "", binding.policyName());
-            if (stored != null) {
-                apply(stored.copy(), write, object);
+        current().policies().forEach(policy -> apply(policy, write, object));
+    }
+
+    private Bound current() {
+        Bound known = bound;
+        long policiesAt = policies.lastChange();
+        long bindingsAt = bindings.lastChange();
+        if (known.policiesAt() == policiesAt && known.bindingsAt() == bindingsAt) {
+            return known;
+        }
+        List<ObjectNode> found = new ArrayList<>();
+        for (Stored binding : store.list(bindings, "").objects()) {
+            Stored policy = store.get(policies, "", Binding.parse(binding.copy()).policyName());
+            if (policy != null) {
+                found.add(policy.copy());
             }
         }
+        Bound fresh = new Bound(policiesAt, bindingsAt, List.copyOf(found));
+        bound = fresh;
+        return fresh;
     }
 
     private static void apply(ObjectNode stored, Attributes write, ObjectNode object) {

@@ -1,6 +1,8 @@
 package io.siterecovery.sandbox.kubernetes.cel;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.cel.common.CelAbstractSyntaxTree;
 import dev.cel.common.CelOptions;
 import dev.cel.common.CelValidationException;
@@ -35,6 +37,15 @@ public final class Expression {
 
     private static final Map<Set<String>, CelCompiler> COMPILERS = new ConcurrentHashMap<>();
 
+    /**
+     * The policies of all deployments have the same expressions, and compiling one takes
+     * milliseconds.
+     */
+    private static final Cache<Source, Expression> COMPILED =
+            Caffeine.newBuilder().maximumSize(1_000).build();
+
+    private record Source(String text, Set<String> variables) {}
+
     private static final class Interpreter {
         static final CelRuntime INSTANCE =
                 CelRuntimeFactory.standardCelRuntimeBuilder()
@@ -58,10 +69,16 @@ public final class Expression {
 
     /** Compiles an expression over variables of any type: faults of type show when it runs. */
     public static Expression compile(String text, Set<String> variables) throws CelFailure {
+        Source source = new Source(text, Set.copyOf(variables));
+        Expression known = COMPILED.getIfPresent(source);
+        if (known != null) {
+            return known;
+        }
         try {
-            return new Expression(
-                    text,
-                    Interpreter.INSTANCE.createProgram(compiler(variables).compile(text).getAst()));
+            CelAbstractSyntaxTree tree = compiler(variables).compile(text).getAst();
+            Expression compiled = new Expression(text, Interpreter.INSTANCE.createProgram(tree));
+            COMPILED.put(source, compiled);
+            return compiled;
         } catch (CelValidationException | CelEvaluationException | RuntimeException e) {
             throw new CelFailure("compilation failed: " + e.getMessage());
         }
