@@ -2,6 +2,8 @@ package io.siterecovery.sandbox.kubernetes.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.siterecovery.sandbox.kubernetes.api.FieldError;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,6 +11,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The compiled {@code openAPIV3Schema} of one version of a custom resource. */
 public final class CustomSchema {
+
+    /** The API servers of a process have the same CRDs, and their rules are slow to compile. */
+    private static final Cache<String, CustomSchema> PARSED =
+            Caffeine.newBuilder().maximumSize(100).build();
+
     private final SchemaNode root;
 
     private CustomSchema(SchemaNode root) {
@@ -16,7 +23,13 @@ public final class CustomSchema {
     }
 
     public static CustomSchema parse(JsonNode openApiV3Schema) throws SchemaNode.Unusable {
-        return new CustomSchema(SchemaNode.parse(openApiV3Schema));
+        String text = openApiV3Schema.toString();
+        CustomSchema schema = PARSED.getIfPresent(text);
+        if (schema == null) {
+            schema = new CustomSchema(SchemaNode.parse(openApiV3Schema.deepCopy()));
+            PARSED.put(text, schema);
+        }
+        return schema;
     }
 
     /** The schema as the CRD has it. */
