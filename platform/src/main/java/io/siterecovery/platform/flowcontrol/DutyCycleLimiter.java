@@ -36,6 +36,11 @@ public final class DutyCycleLimiter {
         reservedUntil = from + Math.max(minimum, multiple * (ended - started));
     }
 
+    /** Reserves more time than the reads themselves do. */
+    public void reserve(Duration time) {
+        reservedUntil += time.toNanos();
+    }
+
     /** Time until the next read may start; zero if it may start now. */
     public Duration delay(long now) {
         return Duration.ofNanos(Math.max(0, reservedUntil - now));

@@ -39,6 +39,14 @@ class DutyCycleLimiterTest {
         assertThat(limiter.delay(FOREVER + 6_000 * MILLI)).isEqualTo(Duration.ofSeconds(1));
     }
 
+    @Test
+    void reserved_time_is_taken_from_the_savings_first() {
+        limiter.reserve(Duration.ofSeconds(5));
+        assertThat(limiter.delay(0)).isZero();
+        limiter.reserve(Duration.ofMillis(180));
+        assertThat(limiter.delay(0)).isEqualTo(Duration.ofMillis(180));
+    }
+
     /** The turns in a minute of a reader that uses each one immediately. */
     private int turns(long length) {
         int turns = 0;

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>It stores no objects. It uses a virtual thread only while it lists or waits for a retry,
  * because there are many watches and most are idle. While the follower is busy, at most one page of
- * a list or a few frames of the stream are read. The rest waits at the API server.
+ * a list or 1 MiB of the stream are read. The rest waits at the API server.
  */
 final class Reflector implements Runnable, Watch {
 
@@ -56,8 +56,8 @@ final class Reflector implements Runnable, Watch {
     static final int MIN_STREAM_SECONDS = 300;
     private static final int STREAM_GRACE_SECONDS = 60;
 
-    /** Frames that may wait for the follower. Above that, the rest waits at the API server. */
-    private static final int MAX_UNREAD = 64;
+    /** Bytes that may wait for the follower. Above that, the rest waits at the API server. */
+    private static final int MAX_UNREAD_BYTES = 1 << 20;
 
     /**
      * Minimum interval between reads of a stream with constant changes. Such a stream is read for
@@ -72,6 +72,15 @@ final class Reflector implements Runnable, Watch {
      * over.
      */
     private static final Duration MAX_SAVED_TIME = Duration.ofSeconds(5);
+
+    /**
+     * Each event of a read beyond this number for each object puts the next read off. A stream in
+     * which an object changes hundreds of times a second is thus read five times a second.
+     */
+    private static final int USUAL_EVENTS_PER_OBJECT = 4;
+
+    private static final Duration DELAY_PER_EXCESS_EVENT = Duration.ofMillis(5);
+    private static final int MOST_EXCESS_EVENTS = 36;
 
     private final Reflectors peers;
     private final ApiPath path;
@@ -329,6 +338,7 @@ final class Reflector implements Runnable, Watch {
                 new DutyCycleLimiter(
                         MIN_READ_INTERVAL, DUTY_CYCLE_DIVISOR, MAX_SAVED_TIME, System.nanoTime());
         private ApiConnection.@Nullable Stream answer;
+        private int unreadBytes;
         private boolean paused;
         private boolean finished;
         private volatile boolean progressed;
@@ -388,6 +398,7 @@ final class Reflector implements Runnable, Watch {
                     return;
                 }
                 unread.add(chunk);
+                unreadBytes += chunk.length;
                 pauseIfFull();
                 if (unread.size() > 1) {
                     return;
@@ -407,29 +418,34 @@ final class Reflector implements Runnable, Watch {
                 context.owner().setTimer(wait, fired -> readWhenPermitted());
                 return;
             }
-            read();
+            int excess = Math.clamp(read(), 0, MOST_EXCESS_EVENTS);
             dutyCycle.record(started, System.nanoTime());
+            dutyCycle.reserve(DELAY_PER_EXCESS_EVENT.multipliedBy(excess));
         }
 
         private void pauseIfFull() {
-            if (answer != null && !paused && unread.size() >= MAX_UNREAD) {
+            if (answer != null && !paused && unreadBytes >= MAX_UNREAD_BYTES) {
                 answer.pause();
                 paused = true;
             }
         }
 
-        private void read() {
+        /** Returns how many more events there were than is usual for their objects. */
+        private int read() {
             List<byte[]> chunks;
             synchronized (unread) {
                 chunks = List.copyOf(unread);
                 unread.clear();
+                unreadBytes = 0;
                 if (answer != null && paused) {
                     answer.resume();
                     paused = false;
                 }
             }
             try {
-                for (byte[] line : WatchEventCoalescer.of(lines.accept(chunks))) {
+                List<byte[]> all = lines.accept(chunks);
+                List<byte[]> latest = WatchEventCoalescer.of(all);
+                for (byte[] line : latest) {
                     progressed = true;
                     WatchEvent event = WatchEvent.parse(line);
                     if (event instanceof WatchEvent.Stored(var object) && !closed.isDone()) {
@@ -437,8 +453,10 @@ final class Reflector implements Runnable, Watch {
                     }
                     read(event);
                 }
+                return all.size() - USUAL_EVENTS_PER_OBJECT * latest.size();
             } catch (RuntimeException e) {
                 ended.completeExceptionally(e);
+                return 0;
             }
         }
 
