@@ -2,6 +2,7 @@ package io.siterecovery.failover;
 
 import io.siterecovery.failover.metrics.InstanceMetrics;
 import io.siterecovery.failover.runtime.ActiveTenantLimiter;
+import io.siterecovery.failover.runtime.FailoverActivity;
 import io.siterecovery.platform.ServiceModule;
 import io.siterecovery.platform.TenantContext;
 import io.siterecovery.platform.TenantPart;
@@ -15,6 +16,7 @@ public final class FailoverModule implements ServiceModule {
 
     private final InstanceMetrics instanceMetrics = new InstanceMetrics();
     private final ActiveTenantLimiter limiter = ActiveTenantLimiter.ofHeap();
+    private final FailoverActivity failovers = new FailoverActivity(System::nanoTime);
 
     @Override
     public String name() {
@@ -29,7 +31,8 @@ public final class FailoverModule implements ServiceModule {
     @Override
     public Future<? extends TenantPart> start(TenantContext tenant) {
         instanceMetrics.shownIn(tenant.metrics());
-        FailoverVerticle verticle = new FailoverVerticle(tenant, instanceMetrics, limiter);
+        FailoverVerticle verticle =
+                new FailoverVerticle(tenant, instanceMetrics, limiter, failovers);
         DeploymentOptions options =
                 new DeploymentOptions().setThreadingModel(ThreadingModel.VIRTUAL_THREAD);
         return tenant.vertx()

@@ -5,6 +5,7 @@ import io.siterecovery.failover.core.Decisions;
 import io.siterecovery.failover.metrics.InstanceMetrics;
 import io.siterecovery.failover.metrics.TenantMetrics;
 import io.siterecovery.failover.runtime.ActiveTenantLimiter;
+import io.siterecovery.failover.runtime.FailoverActivity;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.platform.Meters;
 import io.siterecovery.platform.Subscription;
@@ -28,6 +29,7 @@ final class FailoverVerticle extends VerticleBase {
     private final TenantContext tenant;
     private final InstanceMetrics instanceMetrics;
     private final ActiveTenantLimiter limiter;
+    private final FailoverActivity failovers;
     private volatile boolean ready;
     private long resting = NONE;
     private List<Subscription> subscriptions = List.of();
@@ -35,10 +37,14 @@ final class FailoverVerticle extends VerticleBase {
     private Optional<TenantMetrics> metrics = Optional.empty();
 
     FailoverVerticle(
-            TenantContext tenant, InstanceMetrics instanceMetrics, ActiveTenantLimiter limiter) {
+            TenantContext tenant,
+            InstanceMetrics instanceMetrics,
+            ActiveTenantLimiter limiter,
+            FailoverActivity failovers) {
         this.tenant = tenant;
         this.instanceMetrics = instanceMetrics;
         this.limiter = limiter;
+        this.failovers = failovers;
     }
 
     boolean isReady() {
@@ -51,7 +57,7 @@ final class FailoverVerticle extends VerticleBase {
         TenantWork starting =
                 new TenantWork(
                         Ports.of(tenant),
-                        new VertxTenantExecutor(vertx, context, limiter),
+                        new VertxTenantExecutor(vertx, context, limiter, failovers),
                         new Decisions.Core(),
                         RandomGenerator.getDefault());
         TenantMetrics counts =

@@ -1,6 +1,7 @@
 package io.siterecovery.failover;
 
 import io.siterecovery.failover.runtime.ActiveTenantLimiter;
+import io.siterecovery.failover.runtime.FailoverActivity;
 import io.siterecovery.failover.runtime.TenantExecutor;
 import io.siterecovery.platform.flowcontrol.TimeSlice;
 import io.vertx.core.Context;
@@ -9,11 +10,16 @@ import java.time.Duration;
 
 /** Runs tasks on the virtual-thread context of a verticle. */
 public record VertxTenantExecutor(
-        Vertx vertx, Context context, ActiveTenantLimiter room, TimeSlice slice)
+        Vertx vertx,
+        Context context,
+        ActiveTenantLimiter room,
+        FailoverActivity failovers,
+        TimeSlice slice)
         implements TenantExecutor {
 
-    public VertxTenantExecutor(Vertx vertx, Context context, ActiveTenantLimiter room) {
-        this(vertx, context, room, new TimeSlice());
+    public VertxTenantExecutor(
+            Vertx vertx, Context context, ActiveTenantLimiter room, FailoverActivity failovers) {
+        this(vertx, context, room, failovers, new TimeSlice());
     }
 
     /** Vert.x runs all waiting tasks of a context on one thread, one after the other. */
@@ -41,5 +47,15 @@ public record VertxTenantExecutor(
     @Override
     public void leave() {
         room.leave(context);
+    }
+
+    @Override
+    public void failoverStepped() {
+        failovers.stepped(context);
+    }
+
+    @Override
+    public boolean doOthersFailOver() {
+        return failovers.isActiveBesides(context);
     }
 }

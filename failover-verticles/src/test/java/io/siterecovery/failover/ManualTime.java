@@ -18,6 +18,7 @@ public final class ManualTime extends Clock implements TenantExecutor {
 
     private final List<Due> waiting = new ArrayList<>();
     private Instant now;
+    private boolean othersFailOver;
 
     public ManualTime(Instant start) {
         now = start;
@@ -49,6 +50,15 @@ public final class ManualTime extends Clock implements TenantExecutor {
         Due due = new Due(now.plus(delay), work);
         waiting.add(due);
         return () -> waiting.remove(due);
+    }
+
+    public void letOthersFailOver(boolean theyDo) {
+        othersFailOver = theyDo;
+    }
+
+    @Override
+    public boolean doOthersFailOver() {
+        return othersFailOver;
     }
 
     @Override

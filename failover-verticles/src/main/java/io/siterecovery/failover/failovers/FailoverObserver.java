@@ -1,5 +1,6 @@
 package io.siterecovery.failover.failovers;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.failover.core.diagnosis.Diagnosis;
 import io.siterecovery.failover.core.failover.FailoverOrder;
@@ -54,6 +55,17 @@ public final class FailoverObserver {
                 stored.limits(),
                 crowded(),
                 leaving(subject));
+    }
+
+    /** Reads the spec without parsing it, because that would cost a flood of orders too much. */
+    OrderBacklog.Kind kindOf(JsonNode spec) {
+        String group = spec.path("protectionGroup").asText();
+        return new OrderBacklog.Kind(
+                views.groups().stream().anyMatch(g -> g.name().equals(group)) ? group : "",
+                tenant.siteOf(spec.path("targetCluster").asText()).orElse(""),
+                spec.path("failoverType").asText().equals("emergency"),
+                spec.path("force").asBoolean(),
+                spec.path("dryRun").asBoolean());
     }
 
     /** The group whose lock an order has, even if its status does not name the group yet. */

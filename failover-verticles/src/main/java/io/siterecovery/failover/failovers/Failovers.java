@@ -71,6 +71,7 @@ public final class Failovers implements Capability {
     private final FailoverEffectExecutor executor;
     private final ProgressReports progressReports;
     private final OpenFailovers open;
+    private final OrderBacklog backlog;
     private final Decisions decisions;
     private final Map<String, FailoverMemory> memories = new HashMap<>();
     private final Set<String> waitForRoom = new LinkedHashSet<>();
@@ -98,6 +99,8 @@ public final class Failovers implements Capability {
         this.open = new OpenFailovers(view, views, store, services.tenant().namespace());
         this.decisions = services.decisions();
         this.queue = runtime.queue(_ -> Urgency.NORMAL, this::drive);
+        this.backlog =
+                new OrderBacklog(runtime.executor(), services.ports().clock(), this::released);
         this.orphanedLocks =
                 new OrphanedLocks(runtime, views, observer, adapters, decisions, executor);
     }
@@ -126,7 +129,13 @@ public final class Failovers implements Capability {
     }
 
     @Override
+    public void rest() {
+        backlog.rest();
+    }
+
+    @Override
     public void close() {
+        backlog.close();
         queue.close();
         orphanedLocks.close();
         leases.close();
@@ -141,6 +150,11 @@ public final class Failovers implements Capability {
         for (int round = 0; round < ROUNDS && !runtime.isClosed(); round++) {
             Optional<CustomResourceFact> fact = store.seen(name);
             if (fact.isEmpty()) {
+                backlog.deleted(name);
+                return Optional.empty();
+            }
+            if (isHeldBack(name, fact.get())) {
+                open.suspend(name);
                 return Optional.empty();
             }
             FailoverMemory memory =
@@ -159,6 +173,18 @@ public final class Failovers implements Capability {
             }
         }
         return Optional.of(runtime.now());
+    }
+
+    /** Only an order that no instance has looked at may wait. */
+    private boolean isHeldBack(String name, CustomResourceFact order) {
+        return !memories.containsKey(order.meta().uid())
+                && order.status().isEmpty()
+                && backlog.holdsBack(name, () -> observer.kindOf(order.spec()));
+    }
+
+    private void released(String name) {
+        open.resume(name);
+        queue.wake(name);
     }
 
     private boolean look(Stored stored, FailoverMemory memory) {
@@ -234,6 +260,9 @@ public final class Failovers implements Capability {
                         case Rehearsed(var plan, _) -> progressReports.rehearsed(plan, now);
                         case Active _, Finished _ -> Progress.NONE;
                     };
+            if (next instanceof Finished) {
+                backlog.movedNothing(observer.kindOf(stored.fact().spec()));
+            }
             // Many orders may be refused at the same time. These writes have low priority.
             Urgency urgency = next instanceof Active ? urgency(stored) : Urgency.TELLS;
             urgency.during(

@@ -92,6 +92,15 @@ final class OpenFailovers {
         return concerned;
     }
 
+    /** A change of its group no longer concerns this failover, until {@link #resume}. */
+    void suspend(String name) {
+        groups.remove(name);
+    }
+
+    void resume(String name) {
+        store.seen(name).ifPresent(failover -> note(name, failover));
+    }
+
     private void note(String name, CustomResourceFact failover) {
         if (!RequestPolicy.hasEnded(failover) || FailoverStore.isHeld(failover)) {
             groups.put(name, failover.spec().path("protectionGroup").asText());

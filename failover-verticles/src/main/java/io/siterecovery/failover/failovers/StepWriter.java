@@ -63,6 +63,9 @@ final class StepWriter {
         if (from.equals(to) && stored.status().step() != null) {
             return;
         }
+        if (next instanceof Active) {
+            runtime.executor().failoverStepped();
+        }
         GroupId group = group(stored, next);
         String message = FailoverStore.message(stored, next, progress);
         Map<String, String> details = FailoverStore.details(stored, next, progress);

@@ -31,6 +31,14 @@ public interface TenantExecutor {
     /** The deployment is idle again, or stopped. */
     default void leave() {}
 
+    /** A failover of the deployment has begun a step. */
+    default void failoverStepped() {}
+
+    /** Whether a failover of another deployment needs the processors now. */
+    default boolean doOthersFailOver() {
+        return false;
+    }
+
     /** A task that will run later. */
     interface Timer {
         void cancel();

@@ -44,6 +44,10 @@ public final class TenantRuntime {
         return ports.instanceId();
     }
 
+    public TenantExecutor executor() {
+        return executor;
+    }
+
     public Instant now() {
         return ports.clock().instant().truncatedTo(ChronoUnit.MILLIS);
     }

@@ -39,9 +39,11 @@ import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class FailoversTest {
@@ -80,6 +82,8 @@ class FailoversTest {
     /** The step of the operation, as the group's loop sees it while a step is being stored. */
     private final List<String> seenMeanwhile = new ArrayList<>();
 
+    private final Set<Object> patched = new HashSet<>();
+
     private boolean stores = true;
 
     @Test
@@ -116,6 +120,33 @@ class FailoversTest {
         assertThat(step()).as("it could not be stored").contains("Closing");
     }
 
+    @Test
+    void a_flood_of_refused_orders_waits_while_another_deployment_fails_over() {
+        for (int i = 0; i < 100; i++) {
+            resource(
+                    ResourceKind.FAILOVER,
+                    "order-" + i,
+                    "uid-" + i,
+                    ResourceJson.mapper()
+                            .valueToTree(
+                                    Map.of(
+                                            "protectionGroup",
+                                            "g" + i,
+                                            "targetCluster",
+                                            "nowhere")));
+        }
+        stores = false;
+        time.letOthersFailOver(true);
+        new Failovers(SampleServices.of(view, cluster, new Decisions.Core(), time))
+                .changed(ChangeBatch.EVERYTHING);
+        time.pass(Duration.ofSeconds(1));
+        assertThat(patched).hasSize(21);
+
+        time.letOthersFailOver(false);
+        time.pass(Duration.ofSeconds(1));
+        assertThat(patched).hasSize(100);
+    }
+
     private Optional<String> step() {
         return services.views()
                 .observe(GROUP, "us", time.instant())
@@ -124,9 +155,13 @@ class FailoversTest {
     }
 
     private CustomResourceFact resource(ResourceKind kind, String name, JsonNode spec) {
+        return resource(kind, name, "uid", spec);
+    }
+
+    private CustomResourceFact resource(ResourceKind kind, String name, String uid, JsonNode spec) {
         CustomResourceFact fact =
                 new CustomResourceFact(
-                        new ObjectMeta("uid", "1", 1, NOW, null, Map.of()),
+                        new ObjectMeta(uid, "1", 1, NOW, null, Map.of()),
                         List.of(ApiGroups.FINALIZER),
                         spec,
                         ResourceJson.mapper().createObjectNode());
@@ -138,6 +173,7 @@ class FailoversTest {
         return switch (method) {
             case "name" -> "east";
             case "patchStatus" -> {
+                patched.add(arguments[2]);
                 seenMeanwhile.add(step().orElse(""));
                 yield stores
                         ? Future.succeededFuture(failover((JsonPatch) arguments[3]))

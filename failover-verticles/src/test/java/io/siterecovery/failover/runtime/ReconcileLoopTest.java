@@ -101,7 +101,10 @@ class ReconcileLoopTest {
                         start.with(
                                 new ReconcileLoop(
                                         new VertxTenantExecutor(
-                                                vertx, context, new ActiveTenantLimiter(1)),
+                                                vertx,
+                                                context,
+                                                new ActiveTenantLimiter(1),
+                                                new FailoverActivity(System::nanoTime)),
                                         Clock.systemUTC(),
                                         RandomGenerator.getDefault(),
                                         "prod",
