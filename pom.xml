@@ -66,6 +66,10 @@
     <long.tests>full | sample</long.tests>
     <!-- Where classes go; -Pquick has a folder of its own, since it compiles without ErrorProne. -->
     <output.folder>target</output.folder>
+    <!-- Tests start a hundred JVMs, which load only classes that javac has made. -->
+    <quick.start>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</quick.start>
+    <!-- Page faults are dear in virtual machines. Only Linux knows this option, and may refuse it. -->
+    <huge.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</huge.pages>
     <!-- The JIT compilers for unit tests that run hot loops; 1 is the first compiler only. -->
     <hot.loops.tier>4</hot.loops.tier>
   </properties>
@@ -182,7 +186,7 @@
           <version>3.6.1</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>-Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dkeystore.pkcs12.keyPbeIterationCount=1</argLine>
+            <argLine>-Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dkeystore.pkcs12.keyPbeIterationCount=1 ${quick.start} ${huge.pages}</argLine>
             <excludedGroups>${long.tests}</excludedGroups>
           </configuration>
         </plugin>
@@ -191,9 +195,9 @@
           <version>3.6.1</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dkeystore.pkcs12.keyPbeIterationCount=1</argLine>
+            <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dkeystore.pkcs12.keyPbeIterationCount=1 ${quick.start} ${huge.pages}</argLine>
             <!-- Most processes of tests end before early compilation has paid off. -->
-            <environmentVariables><SITE_RECOVERY_JAVA_OPTIONS>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=1</SITE_RECOVERY_JAVA_OPTIONS></environmentVariables>
+            <environmentVariables><SITE_RECOVERY_JAVA_OPTIONS>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=1 ${quick.start}</SITE_RECOVERY_JAVA_OPTIONS></environmentVariables>
             <excludedGroups>${long.tests}</excludedGroups>
             <includes>
               <include>**/*IT.java</include>

@@ -36,6 +36,11 @@ public final class WorkerPool implements AutoCloseable {
                     "-XX:FreqInlineSize=80",
                     "-XX:InlineSmallCode=700",
                     "-XX:LoopOptsCount=5",
+                    // Saves a twentieth in virtual machines. Only Linux knows the option, and its
+                    // refusal must not be printed between the outcomes.
+                    "-XX:+IgnoreUnrecognizedVMOptions",
+                    "-XX:+UseTransparentHugePages",
+                    "-Xlog:pagesize=off",
                     "-XX:+ExitOnOutOfMemoryError",
                     "--enable-native-access=ALL-UNNAMED",
                     "--sun-misc-unsafe-memory-access=allow",

@@ -114,6 +114,8 @@ class HelpPagesTest {
                                 "-Xmx128m",
                                 "-XX:+UseSerialGC",
                                 "-XX:TieredStopAtLevel=1",
+                                "-XX:+UnlockDiagnosticVMOptions",
+                                "-XX:-BytecodeVerificationRemote",
                                 "-Dstdout.encoding=UTF-8",
                                 "-cp",
                                 System.getProperty("java.class.path"),
