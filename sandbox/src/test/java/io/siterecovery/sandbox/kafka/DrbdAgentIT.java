@@ -315,8 +315,9 @@ class DrbdAgentIT {
                         .toList();
         assertThat(scores.subList(1, scores.size())).isSorted();
         assertThat(scores.size()).isLessThan(100);
-        assertThat(awaitCompleteBeat().sequence())
-                .isEqualTo(topic.highestSequence(state("r0").orElseThrow().incarnation()));
+        String incarnation = state("r0").orElseThrow().incarnation();
+        await().atMost(PATIENCE)
+                .until(() -> awaitCompleteBeat().sequence() == topic.highestSequence(incarnation));
     }
 
     @Test

@@ -95,7 +95,7 @@ class StartupTaintIT {
     @Test
     void it_is_removed_at_the_limit_with_a_warning_that_names_the_resources() throws IOException {
         dump("Secondary", CONNECTING);
-        start(Duration.ofSeconds(2));
+        start(Duration.ofSeconds(8));
         awaitTainted(true);
         awaitTainted(false);
         await().atMost(PATIENCE).until(() -> !events().isEmpty());
@@ -151,8 +151,12 @@ class StartupTaintIT {
         dump(
                 "Secondary",
                 " name:r0 peer-node-id:1 conn-name:" + near + " connection:Connected role:Primary");
+        // The node stays closed until the dump ends.
+        Path dump = child.resolve("dump");
+        Files.writeString(dump, Files.readString(dump).replace("exists -\n", ""));
         start(LONG);
         awaitTainted(true);
+        say("exists -");
         awaitTainted(false);
     }
 

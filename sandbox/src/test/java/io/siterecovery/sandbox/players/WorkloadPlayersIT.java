@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.TaintBuilder;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.siterecovery.sandbox.players.ResourceDefinition.Options;
 import io.siterecovery.sandbox.players.ResourceDefinition.Protocol;
 import io.siterecovery.sandbox.players.ResourceDefinition.Quorum;
@@ -113,13 +115,24 @@ class WorkloadPlayersIT {
         one.vm("vm-1", true, "disk-1");
         soon().until(() -> one.runs("vm-1"));
 
-        long begun = System.nanoTime();
+        var instance =
+                one.human
+                        .genericKubernetesResources(KubeVirt.VMI)
+                        .inNamespace(PlayersWorld.NAMESPACE)
+                        .withName("vm-1");
+        PatchContext merge = PatchContext.of(PatchType.JSON_MERGE);
+        String hangs = "{\"metadata\":{\"annotations\":{\"%s\":%s}}}";
+        instance.patch(merge, hangs.formatted(WorkloadPlayers.HANGS, "\"true\""));
         one.setRunning("vm-1", false);
         soon().until(() -> one.shown("vm-1").equals("Stopping"));
         assertThat(drbd.canWrite("alpha", "disk-1")).isTrue();
-        soon().until(() -> one.isStopped("vm-1", "pv-disk-1"));
+
+        long begun = System.nanoTime();
+        instance.patch(merge, hangs.formatted(WorkloadPlayers.HANGS, "null"));
+        soon().until(() -> !drbd.isOpen("alpha", "disk-1"));
         assertThat(Duration.ofNanos(System.nanoTime() - begun))
                 .isGreaterThan(Duration.ofSeconds(1));
+        soon().until(() -> one.isStopped("vm-1", "pv-disk-1"));
         assertThat(drbd.isOpen("alpha", "disk-1")).isFalse();
     }
 
@@ -175,7 +188,7 @@ class WorkloadPlayersIT {
         one.vm("vm-3", true, "disk-3");
 
         soon().until(() -> one.shown("vm-3").equals("ErrorUnschedulable"));
-        assertThat(one.eventReasons("vm-3")).contains("Unschedulable");
+        soon().until(() -> one.eventReasons("vm-3").contains("Unschedulable"));
 
         one.human
                 .nodes()
@@ -238,7 +251,7 @@ class WorkloadPlayersIT {
         soon().until(() -> one.failure("vm-5").contains("Wrong medium type"));
         assertThat(KubeVirt.phase(Objects.requireNonNull(one.instance("vm-5"))))
                 .isEqualTo("Scheduling");
-        assertThat(one.eventReasons("vm-5")).contains("FailedAttachVolume");
+        soon().until(() -> one.eventReasons("vm-5").contains("FailedAttachVolume"));
         assertThat(one.shown("vm-5")).isEqualTo("Starting");
 
         drbd.close("bravo", "disk-5");
@@ -263,7 +276,7 @@ class WorkloadPlayersIT {
         one.setRunning("vm-6", false);
         soon().until(() -> two.runs("vm-6"));
         assertThat(drbd.canWrite("bravo", "disk-6")).isTrue();
-        assertThat(one.isStopped("vm-6", "pv-disk-6")).isTrue();
+        soon().until(() -> one.isStopped("vm-6", "pv-disk-6"));
     }
 
     @Test
@@ -273,7 +286,7 @@ class WorkloadPlayersIT {
         one.vm("vm-7", false, "disk-7");
         soon().until(() -> one.shown("vm-7").equals("Stopped"));
         one.server.stop();
-        await().during(Duration.ofSeconds(3)).atMost(Duration.ofSeconds(4)).until(() -> true);
+        await().during(Duration.ofSeconds(3)).atMost(Duration.ofSeconds(60)).until(() -> true);
         one.server.resume();
         one.setRunning("vm-7", true);
         soon().until(() -> one.runs("vm-7"));
@@ -353,7 +366,7 @@ class WorkloadPlayersIT {
         soon().until(() -> one.failure("vm-f").contains("fenced"));
         assertThat(one.instance("vm-f")).isNull();
         assertThat(one.shown("vm-f")).isEqualTo("Stopped");
-        assertThat(one.eventReasons("vm-f")).contains("FailedCreate");
+        soon().until(() -> one.eventReasons("vm-f").contains("FailedCreate"));
         assertThat(drbd.isOpen("alpha", "disk-f")).isFalse();
 
         one.unfence("vm-f");

@@ -73,7 +73,11 @@ class KilledIT {
         world.healLink(NODE, PEER);
         awaitCounting(true);
 
-        String incarnation = view.counting(NODE, "r0").orElseThrow().incarnation();
+        String incarnation =
+                await().atMost(PATIENCE)
+                        .until(() -> view.counting(NODE, "r0"), Optional::isPresent)
+                        .orElseThrow()
+                        .incarnation();
         List<ProcessHandle> children = agent.descendants().toList();
         assertThat(children).isNotEmpty();
         children.forEach(ProcessHandle::destroyForcibly);

@@ -101,6 +101,14 @@ class CancelE2E {
                 () -> in.world.apiServer("cluster1").stop());
         try {
             what.run();
+            // The source stays away until the operation itself is cancelled.
+            String operation = "cluster2.default." + name;
+            await().atMost(PATIENCE)
+                    .until(
+                            () ->
+                                    in.quorum.field(
+                                            "failover", operation, "dr-prod", "{.spec.cancel}"),
+                            "true"::equals);
         } finally {
             in.world.apiServer("cluster1").resume();
         }

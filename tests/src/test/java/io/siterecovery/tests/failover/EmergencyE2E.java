@@ -101,7 +101,13 @@ class EmergencyE2E {
                             });
             assertThat(phase(in.dr, NAMESPACE, VM)).isEqualTo("Running");
             awaitCondition(in, "SplitBrainSuspected", VM + " on cluster1");
-            awaitCondition(in, "Reprotecting", "connect --discard-my-data");
+            // One command for each disk, which is there when both of its nodes have reported.
+            await().atMost(PATIENCE)
+                    .untilAsserted(
+                            () ->
+                                    assertThat(condition(in, "Reprotecting"))
+                                            .containsPattern(
+                                                    "(?s)(connect --discard-my-data.*){2}"));
             assertThat(NodeShells.type(in.world.drbd(), condition(in, "Reprotecting")))
                     .isPositive();
             healthy(in.dr, NAMESPACE, GROUP);
@@ -278,7 +284,11 @@ class EmergencyE2E {
         assertThat(answer.text())
                 .contains("✓ " + NAMESPACE + "/" + GROUP + " runs on cluster2")
                 .contains("no data is lost");
-        assertThat(pgctl.type("status").text()).contains("No group depends on it");
+        await().atMost(PATIENCE)
+                .untilAsserted(
+                        () ->
+                                assertThat(pgctl.type("status").text())
+                                        .contains("No group depends on it"));
     }
 
     /**

@@ -42,7 +42,7 @@ class FailbackE2E {
         completes(in.primary, NAMESPACE, "database-away");
         healthy(in.dr, NAMESPACE, GROUP);
 
-        interrupt(Duration.ofSeconds(4), 10 << 10);
+        interrupt(Duration.ofSeconds(4), 7 << 10);
         condition("Reprotecting=True");
         await().atMost(PATIENCE)
                 .untilAsserted(

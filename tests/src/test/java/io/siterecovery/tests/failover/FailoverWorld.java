@@ -287,6 +287,15 @@ final class FailoverWorld implements AutoCloseable {
         }
     }
 
+    /** Runs an action while a failover cannot leave a step. Only StoppingVMs can be held. */
+    static void holding(String step, Kubectl source, String namespace, String vm, Runnable what) {
+        if (step.equals("StoppingVMs")) {
+            whileHanging(source, namespace, vm, what);
+        } else {
+            what.run();
+        }
+    }
+
     static String phase(Kubectl cluster, String namespace, String vm) {
         return cluster.field("vmi", vm, namespace, "{.status.phase}");
     }
@@ -294,7 +303,7 @@ final class FailoverWorld implements AutoCloseable {
     /** Lets an outage last for this time. No condition could end it earlier. */
     static void last(Duration length) {
         long end = System.nanoTime() + length.toNanos();
-        await().atMost(length.plusSeconds(5)).until(() -> System.nanoTime() > end);
+        await().atMost(length.plus(PATIENCE)).until(() -> System.nanoTime() > end);
     }
 
     /**

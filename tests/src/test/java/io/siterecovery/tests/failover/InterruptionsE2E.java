@@ -110,11 +110,14 @@ class InterruptionsE2E {
 
     private void move(
             Kubectl from, String source, String target, String name, String step, Runnable what) {
-        in.at(
+        String order = failover(CANONICAL, NAMESPACE, name, GROUP, target);
+        String operation = source + "." + NAMESPACE + "." + name;
+        FailoverWorld.holding(
                 step,
-                source + "." + NAMESPACE + "." + name,
-                () -> from.apply(failover(CANONICAL, NAMESPACE, name, GROUP, target)),
-                what);
+                from,
+                NAMESPACE,
+                "prod-vm-1",
+                () -> in.at(step, operation, () -> from.apply(order), what));
         completes(from, NAMESPACE, name);
     }
 }

@@ -128,11 +128,13 @@ class OnboardingE2E {
                         api.post(PROD + ":cordon", "{\"cordoned\": true, \"reason\": \"audit\"}")
                                 .at("/cordoned"))
                 .isEqualTo("audit");
+        cordonIsSeen(true);
         in.primary.apply(failover(CANONICAL, "production", "planned-1", "group-1", "dr"));
         assertThat(refusal(in.primary, "production", "planned-1")).contains("cordoned (audit)");
         assertThat(api.call("DELETE", PROD + "?force=maybe", null).code()).isEqualTo(400);
         assertThat(api.post(PROD + ":cordon", "{\"cordoned\": false}").json().has("cordoned"))
                 .isFalse();
+        cordonIsSeen(false);
         in.primary.apply(failover(CANONICAL, "production", "planned-2", "group-1", "dr"));
         completes(in.primary, "production", "planned-2");
         await().atMost(PATIENCE).until(() -> api.get(PROD).at("/use/groups").equals("1"));
@@ -203,10 +205,14 @@ class OnboardingE2E {
                 .asString()
                 .contains("deployment prod does not exist");
         assertThat(onboarded.kafka("dr-prod.")).isEmpty();
-        assertThat(passwordAges()).noneMatch(line -> line.contains("\"prod\""));
-        assertThat(PublicOutputs.scrape(in.world.controlPlane(), "/metrics"))
-                .doesNotContain("\"prod\"")
-                .contains("\"staging\"");
+        await().atMost(PATIENCE)
+                .untilAsserted(
+                        () -> {
+                            assertThat(passwordAges()).noneMatch(line -> line.contains("\"prod\""));
+                            assertThat(PublicOutputs.scrape(in.world.controlPlane(), "/metrics"))
+                                    .doesNotContain("\"prod\"")
+                                    .contains("\"staging\"");
+                        });
         assertThat(in.quorum.ok("get", "groupownerships", "-A", "-o", "name"))
                 .doesNotContain("production");
         String vm = in.primary.ok("get", "vm", "group-1-vm-1", "-n", "production", "-o", "yaml");
@@ -236,6 +242,15 @@ class OnboardingE2E {
                 .lines()
                 .filter(line -> line.startsWith("site_recovery_kafka_credential_age_seconds{"))
                 .toList();
+    }
+
+    /** The control plane learns of a cordon by another watch than of an order. */
+    private void cordonIsSeen(boolean cordoned) {
+        String ready = "{.status.conditions[?(@.type==\"ReadyForFailover\")].message}";
+        await().atMost(PATIENCE)
+                .until(
+                        () -> in.primary.field("pg", "group-1", "production", ready),
+                        said -> said.contains(cordoned ? "cordoned (audit)" : "nothing prevents"));
     }
 
     private OnboardingApi as(String role) {

@@ -2,6 +2,7 @@ package io.siterecovery.tests.failover;
 
 import static io.siterecovery.tests.failover.FailoverWorld.phase;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,6 +67,18 @@ class PgctlE2E {
                     .as("pgctl %s does not print: %s%n%s", command, line, answer.text())
                     .isLessThan(lines.size());
             at++;
+        }
+        if (command.startsWith("create")) {
+            // The next commands read the status of each site once.
+            String ready = "{.status.conditions[?(@.type==\"ReadyForFailover\")].status}";
+            String synced = "{.status.conditions[?(@.type==\"Synced\")].status}";
+            FailoverWorld.healthy(in.primary, NAMESPACE, "production-pg");
+            for (Kubectl site : List.of(in.primary, in.dr)) {
+                await().atMost(FailoverWorld.PATIENCE)
+                        .until(
+                                () -> site.field("pg", "production-pg", NAMESPACE, ready + synced),
+                                "TrueTrue"::equals);
+            }
         }
         if (command.startsWith("failover") && !command.contains("--dry-run")) {
             assertThat(phase(in.dr, NAMESPACE, "prod-vm-1")).isEqualTo("Running");

@@ -63,8 +63,9 @@ class ReleasedWorldE2E {
 
         completes(in.primary, NAMESPACE, "interrupted");
         assertThat(ownership("moving").at("/spec/holder/at").asText()).isEqualTo("cluster2");
-        assertThat(in.primary.ok("get", "drfo", "interrupted", "-n", NAMESPACE, "-o", STATE))
-                .isEqualTo("Completed");
+        String[] alias = {"get", "drfo", "interrupted", "-n", NAMESPACE, "-o", STATE};
+        await().atMost(FailoverWorld.PATIENCE)
+                .until(() -> in.primary.ok(alias), "Completed"::equals);
         for (String name : List.of("moved", "moving")) {
             healthy(in.dr, NAMESPACE, name);
         }

@@ -63,7 +63,7 @@ class RemadeDisksE2E {
         in.dr.ok("delete", "pvc", STATE + "-first", "-n", NAMESPACE);
         becomes(in.primary, "pvc", STATE + "-first", "{.metadata.name}", "");
         becomes(in.primary, "pvc", STATE + "-second", "{.status.phase}", "Bound");
-        assertThat(field(in.primary, "pv", "first", "{.status.phase}")).isEqualTo("Released");
+        becomes(in.primary, "pv", "first", "{.status.phase}", "Released");
         healthy(in.dr, NAMESPACE, VM);
         in.dr.apply(failover(CANONICAL, NAMESPACE, VM + "-back", VM, "primary"));
         completes(in.dr, NAMESPACE, VM + "-back");

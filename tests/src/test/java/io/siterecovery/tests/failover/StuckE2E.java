@@ -42,15 +42,18 @@ class StuckE2E {
 
     @Test
     void a_guest_that_does_not_stop_is_named_and_the_group_is_given_back() {
-        in.primary.ok(
-                "annotate", "vmi", STUCK, "-n", NAMESPACE, WorkloadPlayers.HANGS + "=for good");
-        in.at(
-                "RollingBack",
-                "hangs",
-                () -> in.quorum.apply(order("hangs", "FAILOVER_TIMEOUT", 8)),
-                () -> isMixed(in.primary, "Stopping"));
-        assertThat(phase(in.dr, NAMESPACE, OTHER)).isEmpty();
-        in.primary.ok("annotate", "vmi", STUCK, "-n", NAMESPACE, WorkloadPlayers.HANGS + "-");
+        FailoverWorld.whileHanging(
+                in.primary,
+                NAMESPACE,
+                STUCK,
+                () -> {
+                    in.at(
+                            "RollingBack",
+                            "hangs",
+                            () -> in.quorum.apply(order("hangs", "FAILOVER_TIMEOUT", 12)),
+                            () -> isMixed(in.primary, "Starting Stopping"));
+                    assertThat(phase(in.dr, NAMESPACE, OTHER)).isEmpty();
+                });
         assertThat(refusal(in.quorum, HUB, "hangs"))
                 .startsWith("not all VMs stopped on cluster1: " + STUCK)
                 .doesNotContain(OTHER)
@@ -96,7 +99,7 @@ class StuckE2E {
         String node = nodeOf(STUCK);
         in.dr.ok("taint", "node", node, MAINTENANCE + "=x:NoSchedule");
         try {
-            in.quorum.apply(order("half", "VM_START_TIMEOUT", 5));
+            in.quorum.apply(order("half", "VM_START_TIMEOUT", 12));
             assertThat(refusal(in.quorum, HUB, "half")).contains(STUCK).doesNotContain(OTHER);
             String took =
                     in.quorum.ok(
@@ -106,7 +109,7 @@ class StuckE2E {
                             HUB,
                             "-o",
                             "jsonpath={.status.durations.StartingVMs}");
-            assertThat(Double.parseDouble(took)).as("its limit is 5 s").isLessThan(60);
+            assertThat(Double.parseDouble(took)).as("its limit is 12 s").isLessThan(60);
             isMixed(in.dr, "Starting ErrorUnschedulable");
         } finally {
             in.dr.ok("taint", "node", node, MAINTENANCE + "-");

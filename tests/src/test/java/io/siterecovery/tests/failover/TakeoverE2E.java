@@ -131,18 +131,14 @@ class TakeoverE2E {
         Kubectl from = there ? in.dr : in.primary;
         String name = called.toLowerCase(Locale.ROOT) + (there ? "-back" : "");
         healthy(from, NAMESPACE, GROUP);
-        in.at(
+        String operation = (there ? "cluster2." : "cluster1.") + NAMESPACE + "." + name;
+        String order = failover(CANONICAL, NAMESPACE, name, GROUP, there ? "cluster1" : "cluster2");
+        FailoverWorld.holding(
                 step,
-                (there ? "cluster2." : "cluster1.") + NAMESPACE + "." + name,
-                () ->
-                        from.apply(
-                                failover(
-                                        CANONICAL,
-                                        NAMESPACE,
-                                        name,
-                                        GROUP,
-                                        there ? "cluster1" : "cluster2")),
-                meanwhile);
+                from,
+                NAMESPACE,
+                "web-vm-1",
+                () -> in.at(step, operation, () -> from.apply(order), meanwhile));
         completes(from, NAMESPACE, name);
         healthy(there ? in.primary : in.dr, NAMESPACE, GROUP);
     }

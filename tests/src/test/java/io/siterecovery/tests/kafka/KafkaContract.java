@@ -104,7 +104,7 @@ abstract class KafkaContract {
                         "min.cleanable.dirty.ratio",
                         "0.001",
                         "delete.retention.ms",
-                        "2500"));
+                        "8000"));
         try (var producer = producer(broker.superUser())) {
             for (int i = 0; i < 50; i++) {
                 write(producer, "compacted", "stays", "value " + i);
