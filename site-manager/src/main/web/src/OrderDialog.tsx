@@ -10,7 +10,7 @@ import {Message} from './Message'
 import {cost, isOpen} from './model'
 import type {Surroundings} from './Shell'
 
-const PATIENCE_MS = 15_000
+const TIMEOUT_MS = 15_000
 
 /**
  * Asks the control plane what the order would do, and orders it only after that answer. A planned move without loss needs one click;
@@ -48,7 +48,7 @@ export function OrderDialog({name, deployment, now, wish, dryRunOnly, close}: Su
   const lossless = answer?.loss?.verdict === 'NoLoss'
   const needsWord = emergency || !lossless
   const confirmed = !needsWord || (typed === wish.group && reason.trim() !== '')
-  const late = question && !answer && at - question.at > PATIENCE_MS
+  const late = question && !answer && at - question.at > TIMEOUT_MS
 
   const leave = () => {
     if (!dryRunOnly) for (const one of asked.current) void forget(name, one).catch(() => {})

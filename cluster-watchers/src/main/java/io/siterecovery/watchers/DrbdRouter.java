@@ -36,7 +36,7 @@ final class DrbdRouter {
     private final String siteId;
     private final ResourceOwners owners;
     private final LatestStates routed;
-    private final BooleanSupplier hurry;
+    private final BooleanSupplier urgent;
     private final SiteListener listener = new SiteListener();
     private final Promise<Void> started = Promise.promise();
     private @Nullable SiteStates site;
@@ -47,7 +47,7 @@ final class DrbdRouter {
     /**
      * Prepares the routing; {@link #start} begins it.
      *
-     * @param hurry whether to forward heartbeats at once instead of once a second. True while a
+     * @param urgent whether to forward heartbeats at once instead of once a second. True while a
      *     site has a problem, because failovers may wait for the next heartbeat of the other site's
      *     nodes. Called on any thread
      */
@@ -58,7 +58,7 @@ final class DrbdRouter {
             String siteId,
             ResourceOwners owners,
             LatestStates routed,
-            BooleanSupplier hurry) {
+            BooleanSupplier urgent) {
         this.tenant = tenant;
         this.context = tenant.vertx().getOrCreateContext();
         this.sites = sites;
@@ -66,7 +66,7 @@ final class DrbdRouter {
         this.siteId = siteId;
         this.owners = owners;
         this.routed = routed;
-        this.hurry = hurry;
+        this.urgent = urgent;
     }
 
     void start() {
@@ -230,7 +230,7 @@ final class DrbdRouter {
         public boolean isUrgent(String node, RoutedBeat beat, boolean changed) {
             return pending.acknowledgedBy(node, beat.acknowledgedOffset())
                     || changed
-                    || hurry.getAsBoolean();
+                    || urgent.getAsBoolean();
         }
 
         @Override

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(VertxExtension.class)
 class LatestStatesTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     /** The end of the topic when it was read. */
     private static final long TERM = 40;
@@ -81,7 +81,7 @@ class LatestStatesTest {
         writes.get(0).answer().fail("no broker");
         writes.get(1).answer().fail("no broker");
         writes.get(2).answer().complete(1L);
-        await().atMost(PATIENCE).until(() -> writes.size() == 4);
+        await().atMost(TIMEOUT).until(() -> writes.size() == 4);
         assertThat(written()).containsExactly("k=1", "other=1", "other=2", "k=1");
     }
 
@@ -93,7 +93,7 @@ class LatestStatesTest {
         writes.get(1).answer().fail("no broker");
         put("k", "2");
         writes.get(2).answer().complete(1L);
-        await().atMost(PATIENCE).until(() -> writes.size() == 4);
+        await().atMost(TIMEOUT).until(() -> writes.size() == 4);
         assertThat(written()).containsExactly("k=1", "z=1", "k=2", "z=1");
     }
 
@@ -115,7 +115,7 @@ class LatestStatesTest {
         put("a", "1");
         Future<Void> settled = states.settled();
         writes.get(0).answer().fail("no broker");
-        await().atMost(PATIENCE).until(() -> writes.size() == 2);
+        await().atMost(TIMEOUT).until(() -> writes.size() == 2);
         assertThat(settled.isComplete()).isFalse();
         writes.get(1).answer().complete(1L);
         assertThat(settled.succeeded()).isTrue();

@@ -54,7 +54,7 @@ final class EventStream implements AutoCloseable {
     private final Executor loop;
     private final Listener listener;
     private final AtomicInteger waiting = new AtomicInteger();
-    private final Semaphore room = new Semaphore(MOST_CHUNKS);
+    private final Semaphore permits = new Semaphore(MOST_CHUNKS);
 
     private EventStream(Process child, Executor loop, Listener listener) {
         this.child = child;
@@ -118,7 +118,7 @@ final class EventStream implements AutoCloseable {
         try (InputStream out = child.getInputStream()) {
             for (int n = out.read(buffer); n >= 0; n = out.read(buffer)) {
                 byte[] bytes = Arrays.copyOf(buffer, n);
-                room.acquire();
+                permits.acquire();
                 waiting.incrementAndGet();
                 loop.execute(() -> hand(bytes));
             }
@@ -132,7 +132,7 @@ final class EventStream implements AutoCloseable {
     }
 
     private void hand(byte[] bytes) {
-        room.release();
+        permits.release();
         listener.read(bytes, waiting.decrementAndGet() > 0);
     }
 

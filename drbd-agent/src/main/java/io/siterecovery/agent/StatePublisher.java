@@ -130,7 +130,7 @@ final class StatePublisher {
     Set<String> dumpEnded(Set<String> existing) {
         Set<String> gone = new TreeSet<>(held);
         gone.removeAll(existing);
-        gone.removeIf(outbox::hasNewsOf);
+        gone.removeIf(outbox::hasUnsent);
         gone.forEach(resource -> put(resource, Optional.empty()));
         dumpEnded = true;
         return gone;
@@ -268,7 +268,7 @@ final class StatePublisher {
         if (sending.incarnation().equals(incarnation)) {
             dump.remove(sending.resource());
         }
-        if (sending.state() == null && !outbox.hasNewsOf(sending.resource())) {
+        if (sending.state() == null && !outbox.hasUnsent(sending.resource())) {
             held.remove(sending.resource());
         }
         send();

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Uses a real child process with output and exit codes from the test, and no Kafka. */
 class StreamFollowerTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     @TempDir private Path child;
 
@@ -114,7 +114,7 @@ class StreamFollowerTest {
                         + now
                         + "change device name:r0 volume:0 disk:UpToDate\n",
                 StandardOpenOption.APPEND);
-        await().atMost(PATIENCE).until(() -> state().role().raw().equals("Primary"));
+        await().atMost(TIMEOUT).until(() -> state().role().raw().equals("Primary"));
         assertThat(state().volumes().getFirst().disk().raw()).isEqualTo("UpToDate");
     }
 
@@ -157,7 +157,7 @@ class StreamFollowerTest {
         start();
         awaitHealth("Following");
         players().forEach(ProcessHandle::destroyForcibly);
-        await().atMost(PATIENCE).until(() -> !incarnations.isEmpty());
+        await().atMost(TIMEOUT).until(() -> !incarnations.isEmpty());
         awaitHealth("Following");
         assertThat(incarnations).hasSize(1);
     }
@@ -175,7 +175,7 @@ class StreamFollowerTest {
         awaitHealth("Following");
         assertThat(dialect).isEqualTo(EventsArguments.DELTAS);
         loop.execute(poller::figures);
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> state().volumes().getFirst().upperPending(), Long.valueOf(7)::equals);
         assertThat(state().role().raw())
                 .as("a figure is all that was asked for")
@@ -188,7 +188,7 @@ class StreamFollowerTest {
                 child.resolve("show"),
                 "[{\"resource\": \"r0\", \"options\": {\"quorum\": \"majority\"}}]");
         start();
-        await().atMost(PATIENCE).until(() -> told.containsKey("r0") && state().options() != null);
+        await().atMost(TIMEOUT).until(() -> told.containsKey("r0") && state().options() != null);
         assertThat(state().options()).isEqualTo(new DrbdResourceState.Options("majority", null));
     }
 
@@ -203,7 +203,7 @@ class StreamFollowerTest {
                         "exists device name:r0 volume:0",
                         "exists -"));
         say("change resource name:r0 rol");
-        await().atMost(PATIENCE).until(() -> !incarnations.isEmpty());
+        await().atMost(TIMEOUT).until(() -> !incarnations.isEmpty());
     }
 
     @Test
@@ -211,9 +211,9 @@ class StreamFollowerTest {
         start();
         awaitHealth("Following");
         say("change resource name:r0 rol");
-        await().atMost(PATIENCE).until(() -> commandsRun("--now") > 0);
+        await().atMost(TIMEOUT).until(() -> commandsRun("--now") > 0);
         say("change resource name:r0 role:Primary");
-        await().atMost(PATIENCE).until(() -> state().role().raw().equals("Primary"));
+        await().atMost(TIMEOUT).until(() -> state().role().raw().equals("Primary"));
         assertThat(incarnations).isEmpty();
     }
 
@@ -241,7 +241,7 @@ class StreamFollowerTest {
     }
 
     private void awaitHealth(String expected) {
-        await().atMost(PATIENCE).until(() -> health, expected::equals);
+        await().atMost(TIMEOUT).until(() -> health, expected::equals);
     }
 
     private static List<ProcessHandle> players() {

@@ -22,7 +22,7 @@ import java.util.random.RandomGenerator;
 final class FailoverVerticle extends VerticleBase {
 
     /** The state of a deployment is compressed if it was not read for this long. */
-    private static final Duration A_WHILE = Duration.ofSeconds(3);
+    private static final Duration IDLE_TIME = Duration.ofSeconds(3);
 
     private static final long NONE = -1;
 
@@ -80,7 +80,7 @@ final class FailoverVerticle extends VerticleBase {
                 .onSuccess(
                         _ -> {
                             starting.begin();
-                            resting = vertx.setPeriodic(A_WHILE.toMillis(), _ -> starting.rest());
+                            resting = vertx.setPeriodic(IDLE_TIME.toMillis(), _ -> starting.rest());
                             ready = true;
                         });
     }

@@ -62,7 +62,7 @@ public final class TenantWork {
     /** The answers to the writes for one group, and their consequences, come in bursts. */
     private static final Duration BURST = Duration.ofMillis(20);
 
-    private static final Duration A_MOMENT = Duration.ofMillis(250);
+    private static final Duration ALL_GROUPS_DELAY = Duration.ofMillis(250);
     private static final Duration A_SECOND = Duration.ofSeconds(1);
 
     private final Ports ports;
@@ -90,7 +90,7 @@ public final class TenantWork {
      * Whether the deployment has a place of the {@code ActiveTenantLimiter}. It keeps the place
      * until its state is compressed.
      */
-    private boolean inside;
+    private boolean hasPlace;
 
     private TenantExecutor.@Nullable Timer fullPass;
 
@@ -138,7 +138,7 @@ public final class TenantWork {
                         new InvalidGroupReports(services),
                         new RestoredClusters(services));
         policyQueue = runtime.queue(_ -> Urgency.NORMAL, this::installPolicies);
-        beginning = runtime.loop("beginning", this::whoActedUntilNow);
+        beginning = runtime.loop("beginning", this::readOwnerships);
     }
 
     /** A record of {@code dr-<d>.clusters}. */
@@ -171,7 +171,7 @@ public final class TenantWork {
     }
 
     /** Reads all ownerships. Before that, no loop may act for a group. */
-    private Optional<Instant> whoActedUntilNow() {
+    private Optional<Instant> readOwnerships() {
         runtime.begin(await(ownerships.readAll()));
         everythingChanged();
         return Optional.empty();
@@ -246,19 +246,19 @@ public final class TenantWork {
     public void rest() {
         views.forgetObservations();
         if (view.rest()) {
-            if (inside) {
-                inside = false;
+            if (hasPlace) {
+                hasPlace = false;
                 executor.leave();
             }
             views.rest();
             capabilities.forEach(Capability::rest);
-        } else if (begun && !inside) {
+        } else if (begun && !hasPlace) {
             wake();
         }
     }
 
     private void wake() {
-        inside = true;
+        hasPlace = true;
         executor.wake();
     }
 
@@ -352,15 +352,15 @@ public final class TenantWork {
      * wait for a place.
      */
     private boolean hasRoom() {
-        if (!inside && view.isAtRest() && !failovers.isAnyOpen()) {
-            inside = executor.enter(ports.tenant().isAutomatic(), this::admitted);
-            return inside;
+        if (!hasPlace && view.isAtRest() && !failovers.isAnyOpen()) {
+            hasPlace = executor.enter(ports.tenant().isAutomatic(), this::admitted);
+            return hasPlace;
         }
         return true;
     }
 
     private void admitted() {
-        inside = true;
+        hasPlace = true;
         everythingChanged();
     }
 
@@ -372,7 +372,7 @@ public final class TenantWork {
         if (!everyGroupAwaited) {
             everyGroupAwaited = true;
             executor.after(
-                    A_MOMENT,
+                    ALL_GROUPS_DELAY,
                     () -> {
                         everyGroupAwaited = false;
                         if (begun) {

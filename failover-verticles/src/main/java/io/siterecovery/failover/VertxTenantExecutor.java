@@ -12,14 +12,14 @@ import java.time.Duration;
 public record VertxTenantExecutor(
         Vertx vertx,
         Context context,
-        ActiveTenantLimiter room,
+        ActiveTenantLimiter limiter,
         FailoverActivity failovers,
         TimeSlice slice)
         implements TenantExecutor {
 
     public VertxTenantExecutor(
-            Vertx vertx, Context context, ActiveTenantLimiter room, FailoverActivity failovers) {
-        this(vertx, context, room, failovers, new TimeSlice());
+            Vertx vertx, Context context, ActiveTenantLimiter limiter, FailoverActivity failovers) {
+        this(vertx, context, limiter, failovers, new TimeSlice());
     }
 
     /** Vert.x runs all waiting tasks of a context on one thread, one after the other. */
@@ -36,17 +36,17 @@ public record VertxTenantExecutor(
 
     @Override
     public boolean enter(boolean urgent, Runnable admitted) {
-        return room.enter(context, urgent, () -> take(admitted));
+        return limiter.enter(context, urgent, () -> take(admitted));
     }
 
     @Override
     public void wake() {
-        room.wake(context);
+        limiter.wake(context);
     }
 
     @Override
     public void leave() {
-        room.leave(context);
+        limiter.leave(context);
     }
 
     @Override

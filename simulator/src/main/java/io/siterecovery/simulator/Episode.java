@@ -32,7 +32,7 @@ final class Episode {
 
     private static final Author PERSON = Author.person("person");
     private static final long SECOND = EventQueue.SECOND;
-    private static final long PATIENCE = 900 * SECOND;
+    private static final long TIMEOUT = 900 * SECOND;
     private static final long QUIET = 15 * SECOND;
     private static final long SEED = 1;
 
@@ -135,10 +135,10 @@ final class Episode {
     }
 
     private void settle() {
-        long patience = agenda.micros() + PATIENCE;
+        long deadline = agenda.micros() + TIMEOUT;
         do {
             until(agenda.micros() + SECOND);
-        } while (agenda.micros() < patience
+        } while (agenda.micros() < deadline
                 && !(oracle.end().open().isEmpty()
                         && !oracle.end().anyLocked()
                         && agenda.micros() - oracle.lastWrite() > QUIET));

@@ -11,7 +11,7 @@ import java.util.Set;
 /** Counts the schedules until a planted bug breaks a rule. */
 public final class MutantHunt {
 
-    private final WorkerPool crew;
+    private final WorkerPool workers;
     private final Set<Trouble> faults;
     private final long from;
     private final long most;
@@ -20,8 +20,8 @@ public final class MutantHunt {
      * @param from the first seed
      * @param most schedules before a bug counts as never found
      */
-    public MutantHunt(WorkerPool crew, Set<Trouble> faults, long from, long most) {
-        this.crew = crew;
+    public MutantHunt(WorkerPool workers, Set<Trouble> faults, long from, long most) {
+        this.workers = workers;
         this.faults = faults;
         this.from = from;
         this.most = most;
@@ -59,7 +59,7 @@ public final class MutantHunt {
         long start = from;
         while (true) {
             Trail trail = new Trail(mutant, start);
-            boolean done = crew.run(trail, (_, outcome) -> trail.ran(outcome));
+            boolean done = workers.run(trail, (_, outcome) -> trail.ran(outcome));
             Optional<Violation> also =
                     trail.first.filter(_ -> done).flatMap(found -> without(found.seed()));
             if (also.isEmpty()) {
@@ -78,7 +78,7 @@ public final class MutantHunt {
 
     private Optional<Violation> without(long seed) {
         Tracks tracks = new Tracks();
-        crew.run(
+        workers.run(
                 List.<Job>of(new Job.Seeded(seed, faults, "", false)).iterator(),
                 (_, outcome) -> tracks.ran(outcome));
         return tracks.violation;

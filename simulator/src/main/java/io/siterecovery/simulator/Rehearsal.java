@@ -39,7 +39,7 @@ final class Rehearsal {
 
     private static final Author PERSON = Author.person("person");
     private static final long SECOND = EventQueue.SECOND;
-    private static final long PATIENCE = 400 * SECOND;
+    private static final long TIMEOUT = 400 * SECOND;
     private static final long SEED = 1;
 
     private final EventQueue agenda = new EventQueue();
@@ -102,9 +102,9 @@ final class Rehearsal {
         until(5 * SECOND);
         interruption.begin(control);
         layout.groups().forEach(this::order);
-        long patience = agenda.micros() + PATIENCE;
+        long deadline = agenda.micros() + TIMEOUT;
         while (first == null
-                && agenda.micros() < patience
+                && agenda.micros() < deadline
                 && !layout.groups().stream().allMatch(this::isOver)) {
             until(agenda.micros() + SECOND);
         }

@@ -30,7 +30,7 @@ public final class Schedule {
      * After the last fault, all operations must end within this time, by the product's own
      * deadlines.
      */
-    private static final long PATIENCE = 700 * SECOND;
+    private static final long TIMEOUT = 700 * SECOND;
 
     /** Longer than a full pass. */
     private static final long QUIET = 310 * SECOND;
@@ -230,13 +230,13 @@ public final class Schedule {
         rescue.ifPresent(r -> r.run(this::until, this::failed, this::returns));
         earlyReturn.ifPresent(early -> until(agenda.micros() + early.length()));
         operators.repairUntilQuiet();
-        long patience = agenda.micros() + PATIENCE;
-        while (!settled() && agenda.micros() < patience && !failed()) {
+        long deadline = agenda.micros() + TIMEOUT;
+        while (!settled() && agenda.micros() < deadline && !failed()) {
             until(agenda.micros() + 5 * SECOND);
         }
         // The last edits of users and slow guests still have consequences.
         until(agenda.micros() + 30 * SECOND);
-        while (!isQuiet() && agenda.micros() < patience + 3 * QUIET && !failed()) {
+        while (!isQuiet() && agenda.micros() < deadline + 3 * QUIET && !failed()) {
             until(oracle.lastWrite() + quiet());
         }
         if (!failed()) {

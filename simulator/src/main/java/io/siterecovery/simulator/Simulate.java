@@ -118,11 +118,11 @@ public final class Simulate implements Callable<Integer> {
         }
         List<Mutant> mutants = mutants();
         boolean one = seed != null && seeds == null && mutants.size() < 2;
-        try (WorkerPool crew = new WorkerPool(one ? 1 : atATime)) {
+        try (WorkerPool workers = new WorkerPool(one ? 1 : atATime)) {
             if (one) {
-                return tell(crew, new Job.Seeded(first(), allowed, planted(), true), out);
+                return tell(workers, new Job.Seeded(first(), allowed, planted(), true), out);
             }
-            return mutants.isEmpty() ? many(crew, allowed, out) : hunt(crew, mutants, out);
+            return mutants.isEmpty() ? many(workers, allowed, out) : hunt(workers, mutants, out);
         }
     }
 
@@ -170,9 +170,9 @@ public final class Simulate implements Callable<Integer> {
         return seed == null ? 1 : seed;
     }
 
-    private int tell(WorkerPool crew, Job job, PrintWriter out) {
+    private int tell(WorkerPool workers, Job job, PrintWriter out) {
         Tally tally = new Tally();
-        crew.run(
+        workers.run(
                 List.of(job).iterator(),
                 (_, outcome) -> {
                     tally.add(outcome);
@@ -186,7 +186,7 @@ public final class Simulate implements Callable<Integer> {
         return tally.violations() > 0 ? 1 : 0;
     }
 
-    private int many(WorkerPool crew, Set<Trouble> allowed, PrintWriter out) {
+    private int many(WorkerPool workers, Set<Trouble> allowed, PrintWriter out) {
         long count = seeds == null ? SCHEDULES : seeds;
         Iterator<Job> jobs =
                 LongStream.range(first(), first() + count)
@@ -194,9 +194,9 @@ public final class Simulate implements Callable<Integer> {
                         .iterator();
         Tally tally = new Tally();
         Progress progress = new Progress(count, tally, out);
-        Thread interrupted = onInterrupt(crew, () -> tally.print(out, progress.seconds()));
+        Thread interrupted = onInterrupt(workers, () -> tally.print(out, progress.seconds()));
         boolean done =
-                crew.run(
+                workers.run(
                         jobs,
                         (_, outcome) -> {
                             tally.add(outcome);
@@ -233,13 +233,13 @@ public final class Simulate implements Callable<Integer> {
                 + (with.isEmpty() ? "" : " --mutant " + with);
     }
 
-    private int hunt(WorkerPool crew, List<Mutant> mutants, PrintWriter out) {
+    private int hunt(WorkerPool workers, List<Mutant> mutants, PrintWriter out) {
         long most = seeds == null ? SCHEDULES_FOR_A_MUTANT : seeds;
-        Thread interrupted = onInterrupt(crew, () -> out.println("stopped"));
+        Thread interrupted = onInterrupt(workers, () -> out.println("stopped"));
         int missed = 0;
         out.printf("%-28s %9s %8s  %-9s %s%n", "mutant", "schedules", "seconds", "found by", "");
         for (Mutant each : mutants) {
-            Catch result = new MutantHunt(crew, allowed(each.name()), first(), most).hunt(each);
+            Catch result = new MutantHunt(workers, allowed(each.name()), first(), most).hunt(each);
             if (result.stopped()) {
                 return stopped();
             }
@@ -269,12 +269,12 @@ public final class Simulate implements Callable<Integer> {
     private record Found(Outcome outcome, Violation violation) {}
 
     /** Prints the results and stops the workers after Ctrl-C. */
-    private Thread onInterrupt(WorkerPool crew, Runnable say) {
+    private Thread onInterrupt(WorkerPool workers, Runnable say) {
         Thread hook =
                 new Thread(
                         () -> {
                             stopping = true;
-                            crew.close();
+                            workers.close();
                             say.run();
                         });
         Runtime.getRuntime().addShutdownHook(hook);

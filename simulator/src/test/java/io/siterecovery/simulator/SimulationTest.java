@@ -80,13 +80,13 @@ class SimulationTest {
     }
 
     /** The traces of a few seeds. */
-    private static Set<List<String>> stories(WorkerPool crew, String bugs) {
+    private static Set<List<String>> stories(WorkerPool workers, String bugs) {
         Set<List<String>> stories = ConcurrentHashMap.newKeySet();
         List<Job> jobs =
                 LongStream.rangeClosed(101, 112)
                         .mapToObj(seed -> (Job) new Job.Seeded(seed, ALL, bugs, true))
                         .toList();
-        crew.run(jobs.iterator(), (_, outcome) -> stories.add(withoutUuids(outcome.story())));
+        workers.run(jobs.iterator(), (_, outcome) -> stories.add(withoutUuids(outcome.story())));
         return stories;
     }
 

@@ -40,7 +40,7 @@ class OidcLoginIT {
 
     private static final String CLIENT = "site-manager";
     private static final String ISSUER = "company";
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Vertx vertx = Vertx.vertx();
     private final HttpClient http = HttpClient.newHttpClient();
@@ -153,7 +153,7 @@ class OidcLoginIT {
         assertThat(get(login.callback(), login.cookie()).statusCode()).isEqualTo(403);
 
         Set<String> first = Set.copyOf(accepted);
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(
                         () ->
                                 get("/api/session", session).statusCode() == 200

@@ -43,7 +43,7 @@ class SiteManagerIT {
             "event: resource\ndata: {\"key\":\"cluster1/%s\",\"cluster\":\"cluster1\","
                     + "\"kind\":\"ProtectionGroup\",\"name\":\"%s\",\"object\":{}}\n\n";
     private static final String LISTED = "event: listed\ndata: {}\n\n";
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** Where a proxy such as Rancher's serves the quorum cluster. */
     private static final String QUORUM = "/k8s/clusters/quorum/";
@@ -210,7 +210,7 @@ class SiteManagerIT {
         // The first token has been due for renewal since then.
         await().pollDelay(Duration.ofSeconds(2)).until(() -> tokens.get() == before);
         issuerIsDown = false;
-        await().atMost(PATIENCE).until(() -> tokens.get() > before);
+        await().atMost(TIMEOUT).until(() -> tokens.get() > before);
         assertThat(get("/api/session", session).statusCode()).isEqualTo(200);
     }
 
@@ -234,7 +234,7 @@ class SiteManagerIT {
         assertThat(get(callback, cookie).statusCode()).isEqualTo(403);
 
         String first = callers.getLast();
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(
                         () -> {
                             get("/api/session", session);
@@ -257,10 +257,10 @@ class SiteManagerIT {
         for (int browser = 0; browser < 20; browser++) {
             browsers.add(follow(session));
         }
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> browsers.stream().allMatch(heard -> heard.contains("event: state")));
         upstreams.getFirst().write(GROUP.formatted("shop", "shop"));
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(
                         () ->
                                 browsers.stream()
@@ -271,18 +271,18 @@ class SiteManagerIT {
     @Test
     void whose_token_has_expired_is_told_so_and_the_others_see_on() throws Exception {
         List<String> ada = follow(logIn("ada", url));
-        await().atMost(PATIENCE).until(() -> ada.contains("event: state"));
+        await().atMost(TIMEOUT).until(() -> ada.contains("event: state"));
         List<String> bob = follow(logIn("bob", url));
-        await().atMost(PATIENCE).until(() -> bob.contains("event: state"));
+        await().atMost(TIMEOUT).until(() -> bob.contains("event: state"));
         assertThat(upstreams).hasSize(1);
 
         expired.add("Bearer ada");
         upstreams.getFirst().end();
-        await().atMost(PATIENCE).until(() -> ada.contains("event: ended"));
+        await().atMost(TIMEOUT).until(() -> ada.contains("event: ended"));
         assertThat(ada.toString()).contains("Your token has expired. Log in again.");
-        await().atMost(PATIENCE).until(() -> upstreams.size() == 2);
+        await().atMost(TIMEOUT).until(() -> upstreams.size() == 2);
         upstreams.getLast().write(GROUP.formatted("shop", "shop"));
-        await().atMost(PATIENCE).until(() -> bob.toString().contains("shop"));
+        await().atMost(TIMEOUT).until(() -> bob.toString().contains("shop"));
         assertThat(ada.toString()).doesNotContain("shop");
         assertThat(bob).doesNotContain("event: ended");
     }

@@ -115,7 +115,7 @@ public final class Outbox {
     }
 
     /** Whether a state of this resource is waiting or in flight. */
-    public boolean hasNewsOf(String resource) {
+    public boolean hasUnsent(String resource) {
         return waiting.containsKey(resource) || onTheWay.containsKey(resource);
     }
 

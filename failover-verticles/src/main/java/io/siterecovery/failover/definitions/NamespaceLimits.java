@@ -50,7 +50,7 @@ final class NamespaceLimits {
 
     private record Place(ClusterId site, String namespace) {}
 
-    private record Answer(Future<RemainingQuota> room, Instant at) {}
+    private record Answer(Future<RemainingQuota> remaining, Instant at) {}
 
     private final Ports ports;
     private final Map<Place, Answer> answers = new HashMap<>();
@@ -71,14 +71,14 @@ final class NamespaceLimits {
         Place place = new Place(way.to(), seen.group().namespace());
         Answer last = answers.get(place);
         if (last != null) {
-            List<String> before = await(last.room()).exceededBy(sizes);
+            List<String> before = await(last.remaining()).exceededBy(sizes);
             if (seen.now().isBefore(last.at().plus(before.isEmpty() ? VALID : EXCEEDED))) {
                 return before;
             }
         }
-        Future<RemainingQuota> room = room(place);
-        answers.put(place, new Answer(room, seen.now()));
-        return await(room).exceededBy(sizes);
+        Future<RemainingQuota> remaining = remaining(place);
+        answers.put(place, new Answer(remaining, seen.now()));
+        return await(remaining).exceededBy(sizes);
     }
 
     /**
@@ -100,7 +100,7 @@ final class NamespaceLimits {
                 .orElse(Map.of());
     }
 
-    private Future<RemainingQuota> room(Place place) {
+    private Future<RemainingQuota> remaining(Place place) {
         return Future.all(
                         read(place, ResourceKind.RESOURCE_QUOTA),
                         read(place, ResourceKind.LIMIT_RANGE))

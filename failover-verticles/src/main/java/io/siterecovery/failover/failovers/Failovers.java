@@ -74,7 +74,7 @@ public final class Failovers implements Capability {
     private final OrderBacklog backlog;
     private final Decisions decisions;
     private final Map<String, FailoverMemory> memories = new HashMap<>();
-    private final Set<String> waitForRoom = new LinkedHashSet<>();
+    private final Set<String> waitingForLimit = new LinkedHashSet<>();
 
     private final ReconcileQueue<String> queue;
     private final OrphanedLocks orphanedLocks;
@@ -164,7 +164,7 @@ public final class Failovers implements Capability {
             Instant begun = runtime.now();
             boolean acted = urgency(stored).during(() -> look(stored, memory));
             if (!acted && stored.state() instanceof Finished) {
-                roomIsMade();
+                wakeWaiting();
             }
             if (!acted) {
                 // The decision did not know a deadline that passed during this look. If it had
@@ -199,9 +199,9 @@ public final class Failovers implements Capability {
      * A failover has ended, so those that waited for the limit of concurrent failovers are looked
      * at again.
      */
-    private void roomIsMade() {
-        List.copyOf(waitForRoom).forEach(queue::wake);
-        waitForRoom.clear();
+    private void wakeWaiting() {
+        List.copyOf(waitingForLimit).forEach(queue::wake);
+        waitingForLimit.clear();
     }
 
     /**
@@ -245,7 +245,7 @@ public final class Failovers implements Capability {
         if (next instanceof Pending) {
             view.awaitBeats();
             if (seen.crowded().isPresent()) {
-                waitForRoom.add(stored.order().name());
+                waitingForLimit.add(stored.order().name());
             }
         }
         if (next.equals(pending) && stored.status().step() != null) {

@@ -38,7 +38,7 @@ final class ThrottledStatusWriter {
             return;
         }
         Progress seen = progress.get();
-        if (store.isNews(stored, same, seen)) {
+        if (store.wouldChange(stored, same, seen)) {
             written = now;
             // A failed write is repeated by the next one.
             onItsWay = store.store(stored, same, seen, now).otherwiseEmpty();

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 final class GroupStatuses {
 
     /** Delay after a change, because further changes usually follow. */
-    private static final Duration A_MOMENT = Duration.ofMillis(100);
+    private static final Duration AFTER_A_CHANGE = Duration.ofMillis(100);
 
     /**
      * Delay after a change that may concern all groups. These changes come in series, and most of
@@ -105,7 +105,7 @@ final class GroupStatuses {
 
     /** Something in the status of the group may have changed. */
     void renew(GroupId group) {
-        renew(group, A_MOMENT);
+        renew(group, AFTER_A_CHANGE);
     }
 
     /**

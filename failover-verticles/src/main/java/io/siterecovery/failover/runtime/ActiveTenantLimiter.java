@@ -24,7 +24,7 @@ public final class ActiveTenantLimiter {
     private record Waiting(boolean urgent, Runnable admitted) {}
 
     private final int places;
-    private final Set<Object> awake = new HashSet<>();
+    private final Set<Object> active = new HashSet<>();
     private final Map<Object, Waiting> waiting = new LinkedHashMap<>();
 
     ActiveTenantLimiter(int places) {
@@ -37,7 +37,7 @@ public final class ActiveTenantLimiter {
     }
 
     public synchronized boolean isFull() {
-        return awake.size() >= places;
+        return active.size() >= places;
     }
 
     /**
@@ -45,29 +45,29 @@ public final class ActiveTenantLimiter {
      *
      * @param admitted called when a place becomes free, if none is free now
      */
-    public synchronized boolean enter(Object who, boolean urgent, Runnable admitted) {
+    public synchronized boolean enter(Object deployment, boolean urgent, Runnable admitted) {
         if (!isFull()) {
-            awake.add(who);
+            active.add(deployment);
         }
-        if (!awake.contains(who)) {
-            waiting.putIfAbsent(who, new Waiting(urgent, admitted));
+        if (!active.contains(deployment)) {
+            waiting.putIfAbsent(deployment, new Waiting(urgent, admitted));
         }
-        return awake.contains(who);
+        return active.contains(deployment);
     }
 
     /** Counts the deployment as uncompressed, also if there is no free place. */
-    public synchronized void wake(Object who) {
-        awake.add(who);
+    public synchronized void wake(Object deployment) {
+        active.add(deployment);
     }
 
     /** Releases the deployment's place, or removes it from the queue. */
-    public void leave(Object who) {
-        next(who).ifPresent(next -> next.admitted().run());
+    public void leave(Object deployment) {
+        next(deployment).ifPresent(next -> next.admitted().run());
     }
 
     private synchronized Optional<Waiting> next(Object instead) {
         waiting.remove(instead);
-        awake.remove(instead);
+        active.remove(instead);
         if (isFull()) {
             return Optional.empty();
         }
@@ -75,7 +75,7 @@ public final class ActiveTenantLimiter {
                 waiting.entrySet().stream()
                         .min(Comparator.comparing(each -> !each.getValue().urgent()))
                         .map(Map.Entry::getKey);
-        next.ifPresent(awake::add);
+        next.ifPresent(active::add);
         return next.map(waiting::remove);
     }
 }

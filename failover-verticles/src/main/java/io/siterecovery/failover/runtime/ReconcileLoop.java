@@ -26,7 +26,7 @@ public final class ReconcileLoop {
     private static final Logger LOG = LoggerFactory.getLogger(ReconcileLoop.class);
     private static final Duration FIRST_RETRY = Duration.ofMillis(20);
     private static final Duration LAST_RETRY = Duration.ofSeconds(5);
-    private static final int ROUNDS_BEFORE_A_BREATH = 64;
+    private static final int ROUNDS_BEFORE_YIELD = 64;
 
     private final TenantExecutor executor;
     private final Clock clock;
@@ -77,7 +77,7 @@ public final class ReconcileLoop {
     private void rounds() {
         int rounds = 0;
         try {
-            while (woken && !closed && rounds++ < ROUNDS_BEFORE_A_BREATH) {
+            while (woken && !closed && rounds++ < ROUNDS_BEFORE_YIELD) {
                 woken = false;
                 cancelTimer();
                 Optional<Instant> next = step.run();

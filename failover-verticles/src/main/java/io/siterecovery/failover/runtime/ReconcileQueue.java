@@ -23,21 +23,21 @@ public final class ReconcileQueue<K> {
     private static final int FEWEST_TO_SWEEP = 64;
 
     private final Map<K, ReconcileLoop> queue = new LinkedHashMap<>();
-    private final BiFunction<String, ReconcileLoop.Step, ReconcileLoop> newLane;
+    private final BiFunction<String, ReconcileLoop.Step, ReconcileLoop> newLoop;
     private final Function<K, Urgency> urgency;
     private final Step<K> step;
     private int sweepAt = FEWEST_TO_SWEEP;
     private boolean closed;
 
     /**
-     * @param newLane creates the loop of a subject
+     * @param newLoop creates the loop of a subject
      * @param urgency of the calls to API servers in a step
      */
     ReconcileQueue(
-            BiFunction<String, ReconcileLoop.Step, ReconcileLoop> newLane,
+            BiFunction<String, ReconcileLoop.Step, ReconcileLoop> newLoop,
             Function<K, Urgency> urgency,
             Step<K> step) {
-        this.newLane = newLane;
+        this.newLoop = newLoop;
         this.urgency = urgency;
         this.step = step;
     }
@@ -49,7 +49,7 @@ public final class ReconcileQueue<K> {
         if (queue.size() >= sweepAt && !queue.containsKey(key)) {
             removeIdle();
         }
-        queue.computeIfAbsent(key, k -> newLane.apply(k.toString(), () -> look(k))).wake();
+        queue.computeIfAbsent(key, k -> newLoop.apply(k.toString(), () -> look(k))).wake();
     }
 
     /**

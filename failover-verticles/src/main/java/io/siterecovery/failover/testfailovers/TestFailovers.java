@@ -43,7 +43,7 @@ import java.util.Set;
  */
 public final class TestFailovers implements Capability {
 
-    private static final Duration A_SECOND = Duration.ofSeconds(1);
+    private static final Duration RECHECK = Duration.ofSeconds(1);
     private static final Duration WHILE_WRITES_WAIT = Duration.ofMillis(500);
 
     private final Ports ports;
@@ -258,7 +258,7 @@ public final class TestFailovers implements Capability {
     private Optional<Instant> remove(TestContext test) {
         return test.status().cluster() == null || isRemoved(test, objects(test))
                 ? progress.enter(test, test.status().removed(test.now()))
-                : Optional.of(test.now().plus(A_SECOND));
+                : Optional.of(test.now().plus(RECHECK));
     }
 
     /**

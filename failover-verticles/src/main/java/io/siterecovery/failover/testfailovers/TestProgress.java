@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 final class TestProgress {
 
     private static final Logger LOG = LoggerFactory.getLogger(TestProgress.class);
-    private static final Duration A_SECOND = Duration.ofSeconds(1);
+    private static final Duration RECHECK = Duration.ofSeconds(1);
 
     private static final Report NOTHING = new Report(null, null, null, null);
 
@@ -57,7 +57,7 @@ final class TestProgress {
         TestFailoverStatus next =
                 decided.of(test.group().toString()).orderedBy(orderer(test, decided));
         if (next.equals(before)) {
-            return Optional.of(test.now().plus(A_SECOND));
+            return Optional.of(test.now().plus(RECHECK));
         }
         store.store(test.id(), test.fact(), next);
         if (!Objects.equals(before.phase(), next.phase())) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Orders the snapshots of tests, one test at a time. */
 final class TestSnapshots {
 
-    private static final Duration A_SECOND = Duration.ofSeconds(1);
+    private static final Duration RECHECK = Duration.ofSeconds(1);
 
     /** Interval of the checks while another test uses the namespace or takes its snapshots. */
     private static final Duration TURN = Duration.ofSeconds(5);
@@ -64,7 +64,7 @@ final class TestSnapshots {
     /** Orders the snapshots of a test if it is its turn. Returns when to look again. */
     Optional<Instant> take(TestContext test) {
         if (planned != null) {
-            return Optional.of(test.now().plus(A_SECOND));
+            return Optional.of(test.now().plus(RECHECK));
         }
         planned = test.id();
         try {
@@ -83,7 +83,7 @@ final class TestSnapshots {
         }
         Optional<String> silence = planner.silence(test);
         if (silence.isPresent() && isPatient(test, unheardSince)) {
-            return Optional.of(test.now().plus(A_SECOND));
+            return Optional.of(test.now().plus(RECHECK));
         }
         unheardSince.remove(test.id());
         Optional<String> refusal = silence.or(() -> planner.refusal(test));
@@ -108,7 +108,7 @@ final class TestSnapshots {
                 // resumes the writes.
                 store.store(test.id(), test.fact(), next);
                 disks.order(test, next, () -> wake.accept(test.id()));
-                yield Optional.of(test.now().plus(A_SECOND));
+                yield Optional.of(test.now().plus(RECHECK));
             }
         };
     }

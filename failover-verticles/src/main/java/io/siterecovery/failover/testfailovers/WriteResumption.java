@@ -29,7 +29,7 @@ final class WriteResumption {
     /** LINSTOR usually needs less. Production waits, so the next call has to follow soon. */
     private static final Duration SHORT = Duration.ofSeconds(1);
 
-    private static final Duration A_SECOND = Duration.ofSeconds(1);
+    private static final Duration RETRY = Duration.ofSeconds(1);
 
     /** For the node agents to say that a disk takes writes, before it is resumed again. */
     private static final Duration TO_CONFIRM = Duration.ofSeconds(5);
@@ -58,7 +58,7 @@ final class WriteResumption {
     void resume(LinstorApi linstor, Collection<String> resources, Predicate<String> suspended) {
         for (String resource : resources) {
             Disk disk = disks.computeIfAbsent(resource, _ -> new Disk());
-            Duration pause = suspended.test(resource) ? A_SECOND : TO_CONFIRM;
+            Duration pause = suspended.test(resource) ? RETRY : TO_CONFIRM;
             if (clock.get().isBefore(disk.answered.plus(pause))) {
                 continue;
             }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(VertxExtension.class)
 class LookupBatcherTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final List<Set<String>> requests = new CopyOnWriteArrayList<>();
 
@@ -62,7 +62,7 @@ class LookupBatcherTest {
 
     private static int get(Future<Integer> found) {
         try {
-            return found.await(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            return found.await(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (java.util.concurrent.TimeoutException e) {
             throw new AssertionError(e);
         }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(VertxExtension.class)
 class RecentRecordsTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final RecentRecords recent = new RecentRecords();
 
@@ -40,7 +40,7 @@ class RecentRecordsTest {
         recent.deliver(second);
         second.caughtUpAt(3, 8);
 
-        second.caughtUp().await(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+        second.caughtUp().await(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         assertThat(heard).containsExactly(3L, 5L);
     }
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(VertxExtension.class)
 abstract class ClusterScene {
 
-    static final Duration PATIENCE = Duration.ofSeconds(20);
+    static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     /** Long enough for a first TLS handshake on a busy machine. */
     static final Duration DEADLINE = Duration.ofSeconds(15);

@@ -171,7 +171,7 @@ class KubernetesClusterTest extends ClusterScene {
         AddressRules strict = new AddressRules(List.of(), List.of());
         try (ApiConnection connection = new ApiConnection(vertx, server.kubeconfig(), strict)) {
             assertThat(connection.send(ApiPath.of("/version"), null))
-                    .failsWithin(PATIENCE)
+                    .failsWithin(TIMEOUT)
                     .withThrowableOfType(ExecutionException.class)
                     .withRootCauseInstanceOf(AddressRules.Forbidden.class);
         }
@@ -182,13 +182,13 @@ class KubernetesClusterTest extends ClusterScene {
     void no_more_than_32_calls_are_under_way(Vertx vertx) throws Exception {
         server.held = new CountDownLatch(1);
         try (KubernetesCluster patient =
-                KubernetesCluster.of(vertx, "x", server.kubeconfig(), PATIENCE, null)) {
+                KubernetesCluster.of(vertx, "x", server.kubeconfig(), TIMEOUT, null)) {
             List<Future<?>> calls =
                     IntStream.range(0, 80)
                             .<Future<?>>mapToObj(
                                     i -> patient.get(ResourceKind.CONFIG_MAP, "ns", "a" + i))
                             .toList();
-            await().atMost(PATIENCE).until(() -> server.running.get() == 32);
+            await().atMost(TIMEOUT).until(() -> server.running.get() == 32);
             server.held.countDown();
             for (Future<?> call : calls) {
                 get(call);
@@ -224,7 +224,7 @@ class KubernetesClusterTest extends ClusterScene {
         // cancel.
         other.setTimer(300, timer -> fired.set(true));
         KubernetesCluster.of(other, "c", server.kubeconfig(), DEADLINE, null).close();
-        await().atMost(PATIENCE).untilTrue(fired);
+        await().atMost(TIMEOUT).untilTrue(fired);
         other.close().await();
     }
 
@@ -242,9 +242,9 @@ class KubernetesClusterTest extends ClusterScene {
                 IntStream.range(0, 40)
                         .<Future<?>>mapToObj(i -> cluster.get(ResourceKind.CONFIG_MAP, "ns", "a"))
                         .toList();
-        await().atMost(PATIENCE).until(() -> server.running.get() == 32);
+        await().atMost(TIMEOUT).until(() -> server.running.get() == 32);
         Future<Void> probe = cluster.probe(DEADLINE);
-        await().atMost(PATIENCE).until(() -> server.running.get() == 33);
+        await().atMost(TIMEOUT).until(() -> server.running.get() == 33);
         server.held.countDown();
         get(probe);
         for (Future<?> call : stuck) {

@@ -43,7 +43,7 @@ class KubernetesFollowTest extends ClusterScene {
         }
         follow();
         awaitSeen("a=1", "b=1", "c=1", "d=1", "e=1", "listed");
-        await().atMost(PATIENCE).until(() -> server.watches() == 1);
+        await().atMost(TIMEOUT).until(() -> server.watches() == 1);
         server.emit(ScriptedApiServer.event("MODIFIED", server.put("b", "2")));
         server.emit(ScriptedApiServer.event("DELETED", server.remove("c")));
         server.emit(ScriptedApiServer.event("ADDED", server.put("f", "1")));
@@ -57,7 +57,7 @@ class KubernetesFollowTest extends ClusterScene {
         cluster = client(vertx, shared);
         follow();
         awaitSeen("listed");
-        await().atMost(PATIENCE).until(() -> server.watches() == 1);
+        await().atMost(TIMEOUT).until(() -> server.watches() == 1);
         server.emit(ScriptedApiServer.event("ADDED", server.put("a", "told")));
         awaitSeen("listed", "a=told");
         String version = server.versionOf("a");
@@ -92,7 +92,7 @@ class KubernetesFollowTest extends ClusterScene {
     void the_deletion_of_an_unknown_object_is_not_reported() {
         follow();
         awaitSeen("listed");
-        await().atMost(PATIENCE).until(() -> server.watches() == 1);
+        await().atMost(TIMEOUT).until(() -> server.watches() == 1);
         byte[] added = ScriptedApiServer.event("ADDED", server.put("a", "1"));
         byte[] deleted = ScriptedApiServer.event("DELETED", server.put("a", "1"));
         server.emit(deleted, added);
@@ -106,7 +106,7 @@ class KubernetesFollowTest extends ClusterScene {
     void a_character_of_several_bytes_may_be_cut_anywhere() {
         follow();
         awaitSeen("listed");
-        await().atMost(PATIENCE).until(() -> server.watches() == 1);
+        await().atMost(TIMEOUT).until(() -> server.watches() == 1);
         byte[] probe = ScriptedApiServer.event("ADDED", server.configMap("n", "café 漢 😀"));
         int from = new String(probe, StandardCharsets.UTF_8).indexOf("café");
         for (int cut = from; cut < probe.length; cut++) {
@@ -115,7 +115,7 @@ class KubernetesFollowTest extends ClusterScene {
                     Arrays.copyOfRange(event, 0, cut),
                     Arrays.copyOfRange(event, cut, event.length));
             int told = 2 + cut - from;
-            await().pollInterval(A_MOMENT).atMost(PATIENCE).until(() -> seen.size() == told);
+            await().pollInterval(A_MOMENT).atMost(TIMEOUT).until(() -> seen.size() == told);
         }
         assertThat(seen.subList(1, seen.size())).containsOnly("n=café 漢 😀");
     }
@@ -123,14 +123,14 @@ class KubernetesFollowTest extends ClusterScene {
     @Test
     void of_a_flood_little_is_told_and_the_last_word_is() {
         follow();
-        await().atMost(PATIENCE).until(() -> server.watches() == 1);
+        await().atMost(TIMEOUT).until(() -> server.watches() == 1);
         ByteArrayOutputStream flood = new ByteArrayOutputStream();
         for (int i = 1; i <= FLOOD; i++) {
             flood.writeBytes(
                     ScriptedApiServer.event("MODIFIED", server.configMap("a", String.valueOf(i))));
         }
         server.emit(flood.toByteArray());
-        await().atMost(PATIENCE).until(() -> seen.getLast().equals("a=" + FLOOD));
+        await().atMost(TIMEOUT).until(() -> seen.getLast().equals("a=" + FLOOD));
         assertThat(seen).hasSizeLessThan(FLOOD / 10);
     }
 
@@ -139,7 +139,7 @@ class KubernetesFollowTest extends ClusterScene {
         server.put("a", "1");
         follow();
         awaitSeen("a=1", "listed");
-        await().atMost(PATIENCE).until(() -> server.watches() == 1);
+        await().atMost(TIMEOUT).until(() -> server.watches() == 1);
         ObjectNode status = KubernetesJson.mapper().createObjectNode();
         status.put("kind", "Status").put("code", 410).put("reason", "Expired");
         server.objects.remove("a");
@@ -152,12 +152,12 @@ class KubernetesFollowTest extends ClusterScene {
     void a_watch_that_ends_in_time_goes_on_from_its_version_without_a_list() {
         follow();
         awaitSeen("listed");
-        await().atMost(PATIENCE).until(() -> server.watches() == 1);
+        await().atMost(TIMEOUT).until(() -> server.watches() == 1);
         server.emit(ScriptedApiServer.event("ADDED", server.put("a", "1")));
         awaitSeen("listed", "a=1");
         String version = server.versionOf("a");
         server.endWatches();
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(
                         () ->
                                 server.requests.stream()
@@ -177,9 +177,9 @@ class KubernetesFollowTest extends ClusterScene {
     void a_watch_from_a_version_reports_only_later_changes() {
         Watch first = follow();
         awaitSeen("listed");
-        await().atMost(PATIENCE).until(() -> server.watches() == 1);
+        await().atMost(TIMEOUT).until(() -> server.watches() == 1);
         server.emit(ScriptedApiServer.event("ADDED", server.put("a", "1")));
-        await().atMost(PATIENCE).until(() -> first.version().equals(server.versionOf("a")));
+        await().atMost(TIMEOUT).until(() -> first.version().equals(server.versionOf("a")));
         first.close();
         cluster.follow(
                 ResourceKind.CONFIG_MAP,
@@ -187,7 +187,7 @@ class KubernetesFollowTest extends ClusterScene {
                 Selector.ALL,
                 new NameTrackingFollower(recorder()),
                 first.version());
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(
                         () ->
                                 server.requests
@@ -206,7 +206,7 @@ class KubernetesFollowTest extends ClusterScene {
         follow();
         awaitSeen("a=1", "b=1", "listed");
         server.stop();
-        await().atMost(PATIENCE).until(() -> seen.contains("lost UNREACHABLE"));
+        await().atMost(TIMEOUT).until(() -> seen.contains("lost UNREACHABLE"));
         server.objects.remove("a");
         server.put("c", "1");
         server.start();
@@ -222,11 +222,11 @@ class KubernetesFollowTest extends ClusterScene {
         for (int i = 0; i < 8; i++) {
             follow();
         }
-        await().atMost(PATIENCE).until(() -> Collections.frequency(seen, "listed") == 8);
+        await().atMost(TIMEOUT).until(() -> Collections.frequency(seen, "listed") == 8);
         server.stop();
-        await().atMost(PATIENCE).until(() -> Collections.frequency(seen, "lost UNREACHABLE") == 8);
+        await().atMost(TIMEOUT).until(() -> Collections.frequency(seen, "lost UNREACHABLE") == 8);
         server.start();
-        await().atMost(PATIENCE).until(() -> Collections.frequency(seen, "listed") == 16);
+        await().atMost(TIMEOUT).until(() -> Collections.frequency(seen, "listed") == 16);
     }
 
     @Test
@@ -249,9 +249,9 @@ class KubernetesFollowTest extends ClusterScene {
     void nothing_is_told_after_close() {
         Watch watch = follow();
         awaitSeen("listed");
-        await().atMost(PATIENCE).until(() -> server.watches() == 1);
+        await().atMost(TIMEOUT).until(() -> server.watches() == 1);
         watch.close();
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(
                         () -> {
                             server.put("z", "1");
@@ -299,6 +299,6 @@ class KubernetesFollowTest extends ClusterScene {
     }
 
     private void awaitSeen(String... expected) {
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(seen).containsExactly(expected));
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(seen).containsExactly(expected));
     }
 }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("thorough")
 class TenantSupervisorTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final List<String> log = new CopyOnWriteArrayList<>();
     private final AtomicInteger failures = new AtomicInteger();
@@ -34,7 +34,7 @@ class TenantSupervisorTest {
     void a_start_that_fails_is_tried_again(Vertx vertx) {
         failures.set(2);
         TenantSupervisor run = run(vertx, tenant("a"));
-        await().atMost(PATIENCE).until(() -> log.contains("started a"));
+        await().atMost(TIMEOUT).until(() -> log.contains("started a"));
         assertThat(log).containsExactly("failed a", "failed a", "started a");
         assertThat(run.notReady()).isEmpty();
     }
@@ -43,8 +43,8 @@ class TenantSupervisorTest {
     void a_start_that_failed_says_why_until_it_succeeds(Vertx vertx) {
         failures.set(1_000);
         TenantSupervisor run = run(vertx, tenant("a"));
-        await().atMost(PATIENCE).until(() -> log.contains("failed a"));
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT).until(() -> log.contains("failed a"));
+        await().atMost(TIMEOUT)
                 .until(() -> run.notReady().orElse("").equals("start failed: no luck"));
     }
 
@@ -59,7 +59,7 @@ class TenantSupervisorTest {
                     run.get().want(tenant("b"));
                     run.get().want(tenant("c"));
                 });
-        await().atMost(PATIENCE).until(() -> log.contains("started c"));
+        await().atMost(TIMEOUT).until(() -> log.contains("started c"));
         assertThat(log).containsExactly("started a", "stopped a", "started c");
         context.runOnContext(now -> run.get().want(tenant("c")));
         end(run.get());
@@ -77,7 +77,7 @@ class TenantSupervisorTest {
                     run.get().kubeconfigWritten("same");
                     run.get().kubeconfigWritten("new");
                 });
-        await().atMost(PATIENCE).until(() -> log.size() == 3);
+        await().atMost(TIMEOUT).until(() -> log.size() == 3);
         assertThat(log).containsExactly("started a", "stopped a", "started a");
         context.runOnContext(now -> run.get().kubeconfigWritten("same"));
         end(run.get());
@@ -98,9 +98,9 @@ class TenantSupervisorTest {
                             runs.add(newRun(vertx, "last", line));
                             runs.getLast().want(tenant("last"));
                         });
-        await().atMost(PATIENCE).until(() -> log.contains("started last"));
+        await().atMost(TIMEOUT).until(() -> log.contains("started last"));
         runs.forEach(TenantSupervisor::end);
-        await().atMost(PATIENCE).until(() -> log.contains("stopped last"));
+        await().atMost(TIMEOUT).until(() -> log.contains("stopped last"));
         assertThat(log).doesNotContain("stopped stuck");
     }
 
@@ -109,18 +109,18 @@ class TenantSupervisorTest {
     void a_deployment_that_ends_before_its_retry_ends_once(Vertx vertx) {
         failures.set(1);
         TenantSupervisor run = run(vertx, tenant("a"));
-        await().atMost(PATIENCE).until(() -> run.notReady().orElse("").contains("no luck"));
+        await().atMost(TIMEOUT).until(() -> run.notReady().orElse("").contains("no luck"));
         end(run);
         assertThat(log).containsExactly("failed a", "gone");
         // The timer of the retry has no effect.
-        await().pollDelay(Duration.ofMillis(900)).atMost(PATIENCE).until(() -> true);
+        await().pollDelay(Duration.ofMillis(900)).atMost(TIMEOUT).until(() -> true);
         assertThat(log).containsExactly("failed a", "gone");
     }
 
     /** The listener is called a moment before the log line is written. */
     private void end(TenantSupervisor run) {
         run.end().await();
-        await().atMost(PATIENCE).until(() -> log.contains("gone"));
+        await().atMost(TIMEOUT).until(() -> log.contains("gone"));
     }
 
     private TenantSupervisor run(Vertx vertx, Tenant tenant) {
@@ -132,7 +132,7 @@ class TenantSupervisorTest {
                             made.want(tenant);
                             run.set(made);
                         });
-        await().atMost(PATIENCE).until(() -> run.get() != null);
+        await().atMost(TIMEOUT).until(() -> run.get() != null);
         return run.get();
     }
 

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * they must not run on an event loop.
  */
 public final class KubernetesApiServer implements AutoCloseable {
-    private static final long PATIENCE_SECONDS = 30;
+    private static final long TIMEOUT_SECONDS = 30;
     private static final String DEFINITIONS = "customresourcedefinitions.";
 
     /**
@@ -283,7 +283,7 @@ public final class KubernetesApiServer implements AutoCloseable {
 
     private static <T> T await(Future<T> future) {
         try {
-            return future.await(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            return future.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
             throw new IllegalStateException("the embedded API server did not answer in time", e);
         }

@@ -26,7 +26,7 @@ public final class BareWorld implements AutoCloseable {
                     .map(name -> new Machine("staging", name, Machine.REPLICATED, true))
                     .toList();
 
-    private final CleanupStack lifeline = new CleanupStack();
+    private final CleanupStack cleanup = new CleanupStack();
     private final Path folder;
     private final Map<Role, String> administrators;
     private final EmbeddedKafka kafka;
@@ -37,15 +37,15 @@ public final class BareWorld implements AutoCloseable {
         this.folder = folder;
         this.administrators = administrators;
         Vertx vertx = Vertx.vertx();
-        lifeline.hold(
+        cleanup.hold(
                 () ->
                         vertx.close()
                                 .toCompletionStage()
                                 .toCompletableFuture()
                                 .get(5, TimeUnit.SECONDS));
-        kafka = lifeline.hold(EmbeddedKafka.start(folder.resolve("kafka"), 0));
+        kafka = cleanup.hold(EmbeddedKafka.start(folder.resolve("kafka"), 0));
         messaging = new Messaging(kafka).prepareAnew(kafka);
-        drbd = lifeline.hold(DrbdWorld.start());
+        drbd = cleanup.hold(DrbdWorld.start());
         startMachines(vertx, guests);
     }
 
@@ -58,7 +58,7 @@ public final class BareWorld implements AutoCloseable {
     }
 
     private void startMachines(Vertx vertx, Delays guests) {
-        StateFolder files = lifeline.hold(StateFolder.take(folder.resolve("kubeconfigs")));
+        StateFolder files = cleanup.hold(StateFolder.take(folder.resolve("kubeconfigs")));
         for (Role role : List.of(Role.PRIMARY, Role.DR)) {
             WorkloadPlayers.installCrds(administrator(role));
             role.nodes().forEach(node -> drbd.addNode(role.cluster(), node));
@@ -67,7 +67,7 @@ public final class BareWorld implements AutoCloseable {
                 Stream.of(Role.PRIMARY, Role.DR)
                         .map(
                                 role ->
-                                        lifeline.hold(
+                                        cleanup.hold(
                                                 SiteApi.connect(
                                                         vertx,
                                                         role,
@@ -79,7 +79,7 @@ public final class BareWorld implements AutoCloseable {
         estate.prepareClusters(List.of(ESTATE));
         for (SiteApi site : sites) {
             Role role = site.role();
-            lifeline.hold(
+            cleanup.hold(
                     WorkloadPlayers.start(
                             role.cluster(), administrator(role), drbd, guests, role.nodes()));
         }
@@ -106,6 +106,6 @@ public final class BareWorld implements AutoCloseable {
 
     @Override
     public void close() {
-        lifeline.close();
+        cleanup.close();
     }
 }

@@ -15,8 +15,8 @@ record Demonstration(
         WebPage page,
         QuickstartOptions options,
         StateFolder state,
-        CleanupStack lifeline,
-        ProgressPrinter narrator) {
+        CleanupStack cleanup,
+        ProgressPrinter progress) {
 
     private static final Duration GROUPS_READY = Duration.ofMinutes(2);
     private static final Duration FAILOVER_END = Duration.ofSeconds(330);
@@ -28,19 +28,19 @@ record Demonstration(
         WatchReports groups = new WatchReports();
         watchGroups(groups, plan);
         apply(kubectl, plan);
-        new GroupWait(groups, narrator).until(plan, GROUPS_READY);
-        narrator.say("up in %.1f s", ProgressPrinter.seconds(narrator.sinceStart()));
+        new GroupWait(groups, progress).until(plan, GROUPS_READY);
+        progress.say("up in %.1f s", ProgressPrinter.seconds(progress.sinceStart()));
 
         WatchReports sightings = new WatchReports();
         watchMove(sightings, plan.move());
         Path manifest = state.write("manifests/failover.yaml", plan.move().manifest());
-        narrator.line("");
-        narrator.line("$ kubectl apply -f %s", state.shown("manifests/failover.yaml"));
-        narrator.line("%s", kubectl.run("apply", "-f", manifest.toString()));
+        progress.line("");
+        progress.line("$ kubectl apply -f %s", state.shown("manifests/failover.yaml"));
+        progress.line("%s", kubectl.run("apply", "-f", manifest.toString()));
         Outcome outcome =
-                new FailoverWatch(plan.move(), sightings, narrator)
+                new FailoverWatch(plan.move(), sightings, progress)
                         .follow(FAILOVER_END.plus(options.longestDelay()));
-        new Summary(plan, page, options, state, narrator).print(outcome);
+        new Summary(plan, page, options, state, progress).print(outcome);
         return outcome.completed();
     }
 
@@ -51,7 +51,7 @@ record Demonstration(
             plan.groups().forEach(group -> all.append("---\n").append(group.manifest()));
             Path file = state.write("manifests/groups.yaml", all.toString());
             kubectl.run("apply", "-f", file.toString());
-            narrator.say("%d groups applied", plan.groups().size());
+            progress.say("%d groups applied", plan.groups().size());
             return;
         }
         for (Group group : plan.groups()) {
@@ -59,7 +59,7 @@ record Demonstration(
                     state.write(
                             "manifests/%s-%s.yaml".formatted(group.namespace(), group.name()),
                             group.manifest());
-            narrator.say("%s", kubectl.run("apply", "-f", file.toString()));
+            progress.say("%s", kubectl.run("apply", "-f", file.toString()));
         }
     }
 
@@ -68,22 +68,21 @@ record Demonstration(
         Set<Place> places = new LinkedHashSet<>();
         plan.groups().forEach(group -> places.add(new Place(group.kind(), group.namespace())));
         for (Place place : places) {
-            lifeline.hold(
-                    sightings.watch(world.api(Role.PRIMARY), place.kind(), place.namespace()));
+            cleanup.hold(sightings.watch(world.api(Role.PRIMARY), place.kind(), place.namespace()));
         }
     }
 
     private void watchMove(WatchReports sightings, Plan.Move move) {
         String namespace = move.group().namespace();
         SiteApi primary = world.api(Role.PRIMARY);
-        lifeline.hold(sightings.watch(primary, move.kind(), namespace));
-        lifeline.hold(
+        cleanup.hold(sightings.watch(primary, move.kind(), namespace));
+        cleanup.hold(
                 sightings.watch(
                         world.api(Role.QUORUM),
                         ResourceKind.FAILOVER,
                         move.group().deployment().namespace()));
         for (SiteApi site : List.of(primary, world.api(Role.DR))) {
-            lifeline.hold(sightings.watch(site, ResourceKind.VIRTUAL_MACHINE_INSTANCE, namespace));
+            cleanup.hold(sightings.watch(site, ResourceKind.VIRTUAL_MACHINE_INSTANCE, namespace));
         }
     }
 }

@@ -18,15 +18,15 @@ import java.util.stream.Stream;
  */
 public final class EmbeddedWorld implements AutoCloseable {
 
-    private final CleanupStack lifeline;
+    private final CleanupStack cleanup;
     private final StateFolder state;
     private final World world;
     private final int kafkaPort;
     private EmbeddedKafka kafka;
     private int kafkas;
 
-    private EmbeddedWorld(CleanupStack lifeline, StateFolder state, World world) {
-        this.lifeline = lifeline;
+    private EmbeddedWorld(CleanupStack cleanup, StateFolder state, World world) {
+        this.cleanup = cleanup;
         this.state = state;
         this.world = world;
         this.kafka = world.kafka();
@@ -146,8 +146,8 @@ public final class EmbeddedWorld implements AutoCloseable {
             Replicas replicas,
             TenantLayout inhabitants,
             boolean startupTaint) {
-        CleanupStack lifeline = new CleanupStack();
-        StateFolder state = lifeline.hold(StateFolder.take(options.state()));
+        CleanupStack cleanup = new CleanupStack();
+        StateFolder state = cleanup.hold(StateFolder.take(options.state()));
         try {
             World world =
                     World.start(
@@ -155,13 +155,13 @@ public final class EmbeddedWorld implements AutoCloseable {
                             replicas,
                             inhabitants,
                             state,
-                            lifeline,
+                            cleanup,
                             new ProgressPrinter(System.out),
                             home,
                             startupTaint);
-            return new EmbeddedWorld(lifeline, state, world);
+            return new EmbeddedWorld(cleanup, state, world);
         } catch (RuntimeException e) {
-            lifeline.close();
+            cleanup.close();
             throw e;
         }
     }
@@ -210,7 +210,7 @@ public final class EmbeddedWorld implements AutoCloseable {
 
     /** Starts Kafka on the same port, with the same data. */
     public void startKafka() {
-        kafka = lifeline.hold(EmbeddedKafka.start(state.subfolder("kafka"), kafkaPort));
+        kafka = cleanup.hold(EmbeddedKafka.start(state.subfolder("kafka"), kafkaPort));
     }
 
     /**
@@ -218,7 +218,7 @@ public final class EmbeddedWorld implements AutoCloseable {
      * disks.
      */
     public void startEmptyKafka() {
-        kafka = lifeline.hold(EmbeddedKafka.start(state.subfolder("kafka-" + ++kafkas), kafkaPort));
+        kafka = cleanup.hold(EmbeddedKafka.start(state.subfolder("kafka-" + ++kafkas), kafkaPort));
         world.messaging().prepareAnew(kafka);
     }
 
@@ -337,6 +337,6 @@ public final class EmbeddedWorld implements AutoCloseable {
 
     @Override
     public void close() {
-        lifeline.close();
+        cleanup.close();
     }
 }

@@ -26,7 +26,7 @@ final class FailoverWatch {
 
     private final Move move;
     private final WatchReports sightings;
-    private final ProgressPrinter narrator;
+    private final ProgressPrinter progress;
     private final Map<String, Duration> steps = new LinkedHashMap<>();
     private final Set<String> running = new TreeSet<>();
     private String step = "";
@@ -34,10 +34,10 @@ final class FailoverWatch {
     private long begun;
     private long stepBegun;
 
-    FailoverWatch(Move move, WatchReports sightings, ProgressPrinter narrator) {
+    FailoverWatch(Move move, WatchReports sightings, ProgressPrinter progress) {
         this.move = move;
         this.sightings = sightings;
-        this.narrator = narrator;
+        this.progress = progress;
     }
 
     /** The end, or what was seen last when the deadline passes. */
@@ -135,7 +135,7 @@ final class FailoverWatch {
     }
 
     private void tell(long now, String what, String detail) {
-        narrator.line(
+        progress.line(
                 "         %7.3f s  %-16s %s",
                 ProgressPrinter.seconds(sinceBegin(now)), what, detail);
     }

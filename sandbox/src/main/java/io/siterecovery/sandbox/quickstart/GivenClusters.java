@@ -7,7 +7,7 @@ import java.nio.file.Path;
  * Existing API servers, found by the kubeconfigs in a folder. Site Recovery gets ServiceAccounts of
  * its own there, so that the servers can tell it from people.
  */
-record GivenClusters(Path folder, ProgressPrinter narrator, boolean two) implements Clusters {
+record GivenClusters(Path folder, ProgressPrinter progress, boolean two) implements Clusters {
 
     private static final String NAMESPACE = "site-recovery";
     private static final String TOKEN_LIFETIME = "24h";
@@ -15,8 +15,8 @@ record GivenClusters(Path folder, ProgressPrinter narrator, boolean two) impleme
     /**
      * @param two the DR cluster is the control plane's, too
      */
-    static GivenClusters in(Path folder, ProgressPrinter narrator, boolean two) {
-        GivenClusters clusters = new GivenClusters(folder, narrator, two);
+    static GivenClusters in(Path folder, ProgressPrinter progress, boolean two) {
+        GivenClusters clusters = new GivenClusters(folder, progress, two);
         for (Role role : Role.values()) {
             if (!Files.isReadable(clusters.file(role))) {
                 throw new QuickstartFailure(
@@ -86,7 +86,7 @@ record GivenClusters(Path folder, ProgressPrinter narrator, boolean two) impleme
                             NAMESPACE,
                             "--duration=" + TOKEN_LIFETIME);
         } catch (QuickstartFailure e) {
-            narrator.say(
+            progress.say(
                     "%s issues no ServiceAccount tokens: %s acts there as you",
                     role.cluster(), name);
             return administrator(role);

@@ -12,12 +12,12 @@ import java.util.Optional;
 final class GroupWait {
 
     private final WatchReports sightings;
-    private final ProgressPrinter narrator;
+    private final ProgressPrinter progress;
     private final Map<String, String> missing = new LinkedHashMap<>();
 
-    GroupWait(WatchReports sightings, ProgressPrinter narrator) {
+    GroupWait(WatchReports sightings, ProgressPrinter progress) {
         this.sightings = sightings;
-        this.narrator = narrator;
+        this.progress = progress;
     }
 
     /**
@@ -57,7 +57,7 @@ final class GroupWait {
                 && health.equals("Healthy")
                 && current.equals("running")) {
             missing.remove(key(group));
-            narrator.say(
+            progress.say(
                     "group %s: %s, %s VMs, %s",
                     key(group), state, seen.text("/status/vmCount"), health);
         } else {

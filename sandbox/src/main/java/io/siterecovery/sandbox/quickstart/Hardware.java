@@ -21,16 +21,16 @@ final class Hardware {
 
     private final Clusters clusters;
     private final DrbdWorld drbd;
-    private final CleanupStack lifeline;
+    private final CleanupStack cleanup;
     private final Map<String, AgentConfig> configs = new HashMap<>();
     private final Map<String, DrbdAgent> agents = new HashMap<>();
     private final Set<Role> dark = EnumSet.noneOf(Role.class);
     private @Nullable DrbdOperator operator;
 
-    Hardware(Clusters clusters, DrbdWorld drbd, CleanupStack lifeline) {
+    Hardware(Clusters clusters, DrbdWorld drbd, CleanupStack cleanup) {
         this.clusters = clusters;
         this.drbd = drbd;
-        this.lifeline = lifeline;
+        this.cleanup = cleanup;
     }
 
     /** Runs the agent of a node, now and whenever the node starts. */
@@ -92,7 +92,7 @@ final class Hardware {
     synchronized void startAgent(String node) {
         AgentConfig config = configs.get(node);
         if (config != null && !agents.containsKey(node)) {
-            DrbdAgent agent = lifeline.hold(new DrbdAgent(config));
+            DrbdAgent agent = cleanup.hold(new DrbdAgent(config));
             agents.put(node, agent);
             agent.start();
         }

@@ -18,7 +18,7 @@ final class OrderPolicies {
      * Installs the policies. An older API server does not support them, and failovers then do not
      * show who ordered them.
      */
-    static void apply(SiteApi api, Path home, ProgressPrinter narrator) {
+    static void apply(SiteApi api, Path home, ProgressPrinter progress) {
         List<String> files =
                 api.role() == Role.QUORUM
                         ? List.of("policy-orders.yaml", "policy-orders-of-all.yaml")
@@ -28,7 +28,7 @@ final class OrderPolicies {
                 read(home.resolve("deploy").resolve(file))
                         .forEach(policy -> api.ensure(kind(policy), policy));
             } catch (QuickstartFailure e) {
-                narrator.say(
+                progress.say(
                         "not all failovers will show who ordered them: %s",
                         String.valueOf(e.getMessage()));
                 return;

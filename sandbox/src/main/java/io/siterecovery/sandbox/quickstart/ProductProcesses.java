@@ -24,8 +24,8 @@ final class ProductProcesses {
     private final SiteApi quorum;
     private final Messaging messaging;
     private final StateFolder state;
-    private final CleanupStack lifeline;
-    private final ProgressPrinter narrator;
+    private final CleanupStack cleanup;
+    private final ProgressPrinter progress;
     private final Map<String, String> settings = new HashMap<>();
     private @Nullable PlatformStaff staff;
     private @Nullable ServiceProcess tenantManager;
@@ -40,15 +40,15 @@ final class ProductProcesses {
             SiteApi quorum,
             Messaging messaging,
             StateFolder state,
-            CleanupStack lifeline,
-            ProgressPrinter narrator) {
+            CleanupStack cleanup,
+            ProgressPrinter progress) {
         this.home = home;
         this.clusters = clusters;
         this.quorum = quorum;
         this.messaging = messaging;
         this.state = state;
-        this.lifeline = lifeline;
-        this.narrator = narrator;
+        this.cleanup = cleanup;
+        this.progress = progress;
     }
 
     /** Starts the tenant-manager, and has a platform administrator log in there. */
@@ -69,13 +69,13 @@ final class ProductProcesses {
         int port = freePort();
         environment.put(ServiceProcess.PORT, String.valueOf(port));
         ServiceProcess process =
-                lifeline.hold(
+                cleanup.hold(
                         ServiceProcess.start(
                                 home.resolve("bin/tenant-manager"),
                                 environment,
                                 state,
                                 "tenant-manager",
-                                narrator));
+                                progress));
         tenantManager = process;
         PlatformStaff.hire(quorum, PlatformStaff.ADMINISTRATOR);
         String url = "http://127.0.0.1:" + port;
@@ -83,7 +83,7 @@ final class ProductProcesses {
         state.write("platform-admin.token", token);
         PlatformStaff administrator = new PlatformStaff(url, token, quorum);
         staff = administrator;
-        narrator.say(
+        progress.say(
                 "tenant-manager: process %d, API on %s/api/v1, log %s",
                 process.pid(), url, state.shown("tenant-manager.log"));
         return administrator;
@@ -99,7 +99,7 @@ final class ProductProcesses {
 
     /** Starts another process with the same settings. */
     ServiceProcess anotherControlPlane(String name) {
-        return lifeline.hold(startControlPlane(home, settings, state, name, narrator));
+        return cleanup.hold(startControlPlane(home, settings, state, name, progress));
     }
 
     /** A control plane that runs a single deployment. */
@@ -107,8 +107,8 @@ final class ProductProcesses {
         Map<String, String> all = new HashMap<>(settings);
         all.putAll(own);
         String name = "control-plane-of-" + deployment;
-        return lifeline.hold(
-                startControlPlane(home, all, state, name, narrator, "--deployment", deployment));
+        return cleanup.hold(
+                startControlPlane(home, all, state, name, progress, "--deployment", deployment));
     }
 
     static ServiceProcess startControlPlane(
@@ -116,7 +116,7 @@ final class ProductProcesses {
             Map<String, String> settings,
             StateFolder state,
             String name,
-            ProgressPrinter narrator,
+            ProgressPrinter progress,
             String... arguments) {
         int port = freePort();
         Map<String, String> environment = new HashMap<>(settings);
@@ -127,9 +127,9 @@ final class ProductProcesses {
                         environment,
                         state,
                         name,
-                        narrator,
+                        progress,
                         arguments);
-        narrator.say(
+        progress.say(
                 "control plane: process %d, health and metrics on http://127.0.0.1:%d, log %s",
                 process.pid(), port, state.shown(name + ".log"));
         return process;
@@ -137,8 +137,8 @@ final class ProductProcesses {
 
     /** Starts the web page; possible only where deployments are onboarded. */
     WebPage startWebPage() {
-        WebPage page = WebPage.start(home, onboardingApi(), quorum, freePort(), state, narrator);
-        lifeline.hold(page.process());
+        WebPage page = WebPage.start(home, onboardingApi(), quorum, freePort(), state, progress);
+        cleanup.hold(page.process());
         return page;
     }
 

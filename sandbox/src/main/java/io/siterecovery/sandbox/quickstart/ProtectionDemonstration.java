@@ -16,8 +16,8 @@ record ProtectionDemonstration(
         WebPage page,
         QuickstartOptions options,
         StateFolder state,
-        CleanupStack lifeline,
-        ProgressPrinter narrator) {
+        CleanupStack cleanup,
+        ProgressPrinter progress) {
 
     private static final Duration LONGEST = Duration.ofMinutes(5);
     private static final String NAMESPACE = "dr-deployment";
@@ -35,7 +35,7 @@ record ProtectionDemonstration(
         state.subfolder("manifests");
         apply(Role.QUORUM, "drbd-replication-policy.yaml", ProtectionManifests.policy(NAMESPACE));
         WatchReports reports = new WatchReports();
-        lifeline.hold(
+        cleanup.hold(
                 reports.watch(world.api(Role.QUORUM), ResourceKind.PROTECTION_REQUEST, NAMESPACE));
         apply(
                 Role.QUORUM,
@@ -44,11 +44,11 @@ record ProtectionDemonstration(
         boolean hasMoved = follow(reports) && move();
         long writes = world.drbd().writes().of(VM);
         List<String> lost = world.drbd().writes().lost();
-        narrator.line("");
-        narrator.line(
+        progress.line("");
+        progress.line(
                 "the guest of web-server has written %d times; %s",
                 writes, lost.isEmpty() ? "no write is lost" : "LOST: " + lost);
-        page.describe(narrator);
+        page.describe(progress);
         commands();
         return hasMoved && lost.isEmpty();
     }
@@ -57,15 +57,15 @@ record ProtectionDemonstration(
         Move move = new Move(ResourceKind.FAILOVER, "web-failover", GROUP, "cluster2");
         SiteApi primary = world.api(Role.PRIMARY);
         WatchReports groups = new WatchReports();
-        lifeline.hold(groups.watch(primary, GROUP.kind(), GROUP.namespace()));
+        cleanup.hold(groups.watch(primary, GROUP.kind(), GROUP.namespace()));
         apply(Role.PRIMARY, "group.yaml", GROUP.manifest());
-        new GroupWait(groups, narrator).until(new Plan(List.of(GROUP), move), LONGEST);
+        new GroupWait(groups, progress).until(new Plan(List.of(GROUP), move), LONGEST);
         WatchReports moves = new WatchReports();
-        lifeline.hold(moves.watch(primary, move.kind(), GROUP.namespace()));
-        lifeline.hold(moves.watch(world.api(Role.QUORUM), move.kind(), NAMESPACE));
+        cleanup.hold(moves.watch(primary, move.kind(), GROUP.namespace()));
+        cleanup.hold(moves.watch(world.api(Role.QUORUM), move.kind(), NAMESPACE));
         apply(Role.PRIMARY, "failover.yaml", move.manifest());
-        Outcome outcome = new FailoverWatch(move, moves, narrator).follow(LONGEST);
-        narrator.line(
+        Outcome outcome = new FailoverWatch(move, moves, progress).follow(LONGEST);
+        progress.line(
                 "failover %s after %.2f s: %s",
                 outcome.completed() ? "completed" : "failed",
                 ProgressPrinter.seconds(outcome.total()),
@@ -75,9 +75,9 @@ record ProtectionDemonstration(
 
     private void apply(Role role, String name, String manifest) {
         Path file = state.write("manifests/" + name, manifest);
-        narrator.line("");
-        narrator.line("$ kubectl apply -f %s", state.shown("manifests/" + name));
-        narrator.line(
+        progress.line("");
+        progress.line("$ kubectl apply -f %s", state.shown("manifests/" + name));
+        progress.line(
                 "%s",
                 new Kubectl(world.api(role).kubeconfig()).run("apply", "-f", file.toString()));
     }
@@ -96,7 +96,7 @@ record ProtectionDemonstration(
                 continue;
             }
             shown = words;
-            narrator.say("%-16s %s", phase, next.get().text("/status/message"));
+            progress.say("%-16s %s", phase, next.get().text("/status/message"));
             if (phase.equals("Protected") || phase.equals("Failed")) {
                 return phase.equals("Protected");
             }
@@ -108,8 +108,8 @@ record ProtectionDemonstration(
         Path quorum = state.shown("quorum.kubeconfig");
         Move back = new Move(ResourceKind.FAILOVER, "web-failback", GROUP, "cluster1");
         state.write("manifests/failback.yaml", back.manifest());
-        narrator.line("");
-        narrator.line("  Try:");
+        progress.line("");
+        progress.line("  Try:");
         suggest(quorum, "get protect -n dr-deployment -o wide");
         // Without a quorum cluster, volumes are seen where they are only.
         suggest(
@@ -120,10 +120,10 @@ record ProtectionDemonstration(
         suggest(primary, "apply -f " + state.shown("manifests/failback.yaml"));
         suggest(primary, "delete pg web -n production");
         suggest(quorum, "delete protect protect-web-server -n dr-deployment");
-        narrator.line("");
+        progress.line("");
     }
 
     private void suggest(Path kubeconfig, String command) {
-        narrator.line("  kubectl --kubeconfig %s %s", kubeconfig, command);
+        progress.line("  kubectl --kubeconfig %s %s", kubeconfig, command);
     }
 }

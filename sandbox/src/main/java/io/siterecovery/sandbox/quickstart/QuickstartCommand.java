@@ -100,19 +100,19 @@ public final class QuickstartCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         QuickstartOptions options = options();
-        ProgressPrinter narrator = new ProgressPrinter(System.out);
-        CleanupStack lifeline = new CleanupStack();
-        Thread atEnd = new Thread(lifeline::close, "stop");
+        ProgressPrinter progress = new ProgressPrinter(System.out);
+        CleanupStack cleanup = new CleanupStack();
+        Thread atEnd = new Thread(cleanup::close, "stop");
         Runtime.getRuntime().addShutdownHook(atEnd);
         try {
-            boolean completed = run(options, storage.equals(OPERATOR), narrator, lifeline);
+            boolean completed = run(options, storage.equals(OPERATOR), progress, cleanup);
             if (!options.exit()) {
-                narrator.line("Ctrl-C stops everything.");
+                progress.line("Ctrl-C stops everything.");
                 new CountDownLatch(1).await();
             }
             return completed ? 0 : 1;
         } catch (QuickstartFailure e) {
-            if (!lifeline.isClosed()) {
+            if (!cleanup.isClosed()) {
                 System.err.println("quickstart: " + e.getMessage());
             }
             return 1;
@@ -120,16 +120,16 @@ public final class QuickstartCommand implements Callable<Integer> {
             Thread.currentThread().interrupt();
             return 1;
         } finally {
-            lifeline.close();
+            cleanup.close();
         }
     }
 
     private static boolean run(
             QuickstartOptions options,
             boolean operator,
-            ProgressPrinter narrator,
-            CleanupStack lifeline) {
-        StateFolder state = lifeline.hold(StateFolder.take(options.state()));
+            ProgressPrinter progress,
+            CleanupStack cleanup) {
+        StateFolder state = cleanup.hold(StateFolder.take(options.state()));
         // The setting is read when the first logger is created, so nothing may log before.
         System.setProperty("site-recovery.log", state.resolve("sandbox.log").toString());
         try {
@@ -142,15 +142,15 @@ public final class QuickstartCommand implements Callable<Integer> {
                                             "deployment", "production", "web-server", "database")
                                     : TenantLayout.onboarded(options),
                             state,
-                            lifeline,
-                            narrator,
+                            cleanup,
+                            progress,
                             home());
             WebPage page = world.processes().startWebPage();
             if (operator) {
-                return new ProtectionDemonstration(world, page, options, state, lifeline, narrator)
+                return new ProtectionDemonstration(world, page, options, state, cleanup, progress)
                         .run();
             }
-            return new Demonstration(world, page, options, state, lifeline, narrator).run();
+            return new Demonstration(world, page, options, state, cleanup, progress).run();
         } catch (QuickstartFailure e) {
             throw e;
         } catch (RuntimeException e) {

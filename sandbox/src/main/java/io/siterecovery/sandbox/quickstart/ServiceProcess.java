@@ -32,7 +32,7 @@ public final class ServiceProcess implements AutoCloseable {
     private final Map<String, String> environment;
     private final Path log;
     private final Path pidFile;
-    private final ProgressPrinter narrator;
+    private final ProgressPrinter progress;
     private @Nullable Process process;
     private int earlyEnds;
     private boolean staysDown;
@@ -43,14 +43,14 @@ public final class ServiceProcess implements AutoCloseable {
             Map<String, String> environment,
             StateFolder state,
             String name,
-            ProgressPrinter narrator,
+            ProgressPrinter progress,
             List<String> arguments) {
         this.program = program;
         this.command = Stream.concat(Stream.of(program.toString()), arguments.stream()).toList();
         this.environment = environment;
         this.log = state.resolve(name + ".log");
         this.pidFile = state.resolve(name + ".pid");
-        this.narrator = narrator;
+        this.progress = progress;
     }
 
     /**
@@ -63,10 +63,10 @@ public final class ServiceProcess implements AutoCloseable {
             Map<String, String> environment,
             StateFolder state,
             String name,
-            ProgressPrinter narrator,
+            ProgressPrinter progress,
             String... arguments) {
         ServiceProcess started =
-                new ServiceProcess(program, environment, state, name, narrator, List.of(arguments));
+                new ServiceProcess(program, environment, state, name, progress, List.of(arguments));
         started.launch();
         return started;
     }
@@ -134,12 +134,12 @@ public final class ServiceProcess implements AutoCloseable {
         boolean early = !killed && System.nanoTime() - begun < EARLY.toNanos();
         earlyEnds = early ? earlyEnds + 1 : 0;
         if (earlyEnds >= EARLY_ENDS) {
-            narrator.say(
+            progress.say(
                     "%s ended with %d again, %d times in a row: see %s",
                     program.getFileName(), ended.exitValue(), earlyEnds, log);
             return;
         }
-        narrator.say(
+        progress.say(
                 "%s ended with %d: starting it again", program.getFileName(), ended.exitValue());
         CompletableFuture.delayedExecutor(RESTART_AFTER.toMillis(), TimeUnit.MILLISECONDS)
                 .execute(this::launch);

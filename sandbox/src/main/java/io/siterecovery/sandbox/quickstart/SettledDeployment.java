@@ -92,7 +92,7 @@ public final class SettledDeployment {
      * @param deployment the only one there; no other text contains its name
      */
     public static SettledDeployment of(EmbeddedWorld world, String deployment) {
-        SettledDeployment specimen = new SettledDeployment();
+        SettledDeployment original = new SettledDeployment();
         Map<String, String> marks = new LinkedHashMap<>();
         for (Role role : Role.values()) {
             String uid = world.apiServer(role.cluster()).kubeSystemUid();
@@ -102,14 +102,14 @@ public final class SettledDeployment {
             marks.putAll(uids(world.apiServer(role.cluster()), deployment));
         }
         for (Role role : Role.values()) {
-            specimen.keep(role, world.apiServer(role.cluster()).objects(), deployment, marks);
+            original.keep(role, world.apiServer(role.cluster()).objects(), deployment, marks);
         }
         for (Role role : List.of(Role.PRIMARY, Role.DR)) {
             String uid = world.apiServer(role.cluster()).kubeSystemUid();
             String topic = Topics.siteDrbd(uid.substring(0, SITE_ID_LENGTH));
-            specimen.listen(role, lastWords(world.kafka(), topic), deployment, marks);
+            original.listen(role, lastWords(world.kafka(), topic), deployment, marks);
         }
-        return specimen;
+        return original;
     }
 
     /** Objects that every cluster has. */

@@ -14,31 +14,31 @@ record Summary(
         WebPage page,
         QuickstartOptions options,
         StateFolder state,
-        ProgressPrinter narrator) {
+        ProgressPrinter progress) {
 
     void print(Outcome outcome) {
-        narrator.line("");
+        progress.line("");
         outcome.steps()
                 .forEach(
                         (step, time) ->
-                                narrator.line(
+                                progress.line(
                                         "  %-18s %8.3f s", step, ProgressPrinter.seconds(time)));
-        narrator.line("");
-        narrator.line(
+        progress.line("");
+        progress.line(
                 "  kubeconfigs  %s (primary), cluster2 (dr), cluster3 (quorum)",
                 state.shown("cluster1.kubeconfig"));
-        page.describe(narrator);
-        narrator.line("  logs         %s, sandbox.log", state.shown("control-plane.log"));
-        narrator.line("  memory       %d MiB in all processes", memoryMebibytes());
+        page.describe(progress);
+        progress.line("  logs         %s, sandbox.log", state.shown("control-plane.log"));
+        progress.line("  memory       %d MiB in all processes", memoryMebibytes());
         commands();
-        narrator.line("");
+        progress.line("");
         if (outcome.completed()) {
             Duration ours = outcome.total().minus(options.longestDelay());
-            narrator.line(
+            progress.line(
                     "failover completed: total %.2f s, control plane %d ms",
                     ProgressPrinter.seconds(outcome.total()), ours.toMillis());
         } else {
-            narrator.line(
+            progress.line(
                     "failover failed after %.2f s: %s",
                     ProgressPrinter.seconds(outcome.total()), outcome.message());
         }
@@ -49,8 +49,8 @@ record Summary(
         Path primary = state.shown("cluster1.kubeconfig");
         Path dr = state.shown("cluster2.kubeconfig");
         Path quorum = state.shown("cluster3.kubeconfig");
-        narrator.line("");
-        narrator.line("  Try:");
+        progress.line("");
+        progress.line("  Try:");
         suggest(dr, "get vmi -n " + group.namespace());
         suggest(primary, "get %s -A -o wide".formatted(group.resource()));
         suggest(quorum, "describe failover -n %s".formatted(group.deployment().namespace()));
@@ -59,7 +59,7 @@ record Summary(
     }
 
     private void suggest(Path kubeconfig, String command) {
-        narrator.line("  kubectl --kubeconfig %s %s", kubeconfig, command);
+        progress.line("  kubectl --kubeconfig %s %s", kubeconfig, command);
     }
 
     private Path backManifest() {

@@ -38,11 +38,11 @@ public final class TenantFleet implements AutoCloseable {
 
     private static final int SITE_ID_LENGTH = 12;
 
-    private final CleanupStack lifeline = new CleanupStack();
-    private final SettledDeployment specimen;
+    private final CleanupStack cleanup = new CleanupStack();
+    private final SettledDeployment original;
     private final StateFolder state;
     private final Path home;
-    private final ProgressPrinter narrator = new ProgressPrinter(System.out);
+    private final ProgressPrinter progress = new ProgressPrinter(System.out);
     private final Vertx vertx = Vertx.vertx();
     private final List<Map<Role, KubernetesApiServer>> pairs = new ArrayList<>();
     private final KubernetesApiServer quorum;
@@ -50,11 +50,11 @@ public final class TenantFleet implements AutoCloseable {
     private final KafkaProducer<String, byte[]> agents;
     private final Map<String, String> settings = new HashMap<>();
 
-    private TenantFleet(SettledDeployment specimen, Path folder, Path home, int copies, int pairs) {
-        this.specimen = specimen;
+    private TenantFleet(SettledDeployment original, Path folder, Path home, int copies, int pairs) {
+        this.original = original;
         this.home = home;
-        this.state = lifeline.hold(StateFolder.take(folder));
-        lifeline.hold(() -> vertx.close().await(5, TimeUnit.SECONDS));
+        this.state = cleanup.hold(StateFolder.take(folder));
+        cleanup.hold(() -> vertx.close().await(5, TimeUnit.SECONDS));
         this.quorum = cluster(Role.QUORUM, "quorum");
         for (int pair = 1; pair <= pairs; pair++) {
             Map<Role, KubernetesApiServer> sites = new EnumMap<>(Role.class);
@@ -63,9 +63,9 @@ public final class TenantFleet implements AutoCloseable {
             }
             this.pairs.add(sites);
         }
-        this.kafka = lifeline.hold(EmbeddedKafka.start(state.subfolder("kafka"), 0));
+        this.kafka = cleanup.hold(EmbeddedKafka.start(state.subfolder("kafka"), 0));
         this.agents =
-                lifeline.hold(
+                cleanup.hold(
                         new KafkaProducer<>(
                                 Map.copyOf(kafka.adminProperties()),
                                 new StringSerializer(),
@@ -89,18 +89,18 @@ public final class TenantFleet implements AutoCloseable {
                                 quorum.kubeconfig("site-recovery", EmbeddedClusters.CONTROL_PLANE))
                         .toString());
         settings.put("SITE_RECOVERY_HTTP_HOST", "127.0.0.1");
-        narrator.say("%d deployments on %d pairs of clusters", copies, pairs);
+        progress.say("%d deployments on %d pairs of clusters", copies, pairs);
     }
 
     public static TenantFleet of(
-            SettledDeployment specimen, Path folder, Path home, int copies, int pairs) {
-        return new TenantFleet(specimen, folder, home, copies, pairs);
+            SettledDeployment original, Path folder, Path home, int copies, int pairs) {
+        return new TenantFleet(original, folder, home, copies, pairs);
     }
 
     /** Starts a control plane for these deployments. It runs until it is closed. */
     public ServiceProcess controlPlane(String name) {
-        return lifeline.hold(
-                ProductProcesses.startControlPlane(home, settings, state, name, narrator));
+        return cleanup.hold(
+                ProductProcesses.startControlPlane(home, settings, state, name, progress));
     }
 
     /** The kubeconfig of an administrator of the quorum cluster. */
@@ -128,12 +128,12 @@ public final class TenantFleet implements AutoCloseable {
 
     private KubernetesApiServer cluster(Role role, String name) {
         KubernetesApiServer server =
-                lifeline.hold(
+                cleanup.hold(
                         KubernetesApiServer.start(
                                 vertx,
                                 new KubernetesApiServer.Options(
                                         name, state.subfolder("clusters/" + name), 0)));
-        specimen.shared(role).forEach(server::put);
+        original.shared(role).forEach(server::put);
         return server;
     }
 
@@ -157,16 +157,16 @@ public final class TenantFleet implements AutoCloseable {
         Copy copy = new Copy(name, number, kubeSystem, kubeconfigs);
         sites.forEach(
                 (role, site) -> {
-                    specimen.own(role).forEach(object -> site.put(copy.of(object)));
-                    specimen.states(role).forEach(word -> say(site, copy.of(word)));
+                    original.own(role).forEach(object -> site.put(copy.of(object)));
+                    original.states(role).forEach(word -> say(site, copy.of(word)));
                 });
         // The label is set last, because it makes the namespace a deployment.
-        specimen.own(Role.QUORUM).forEach(object -> quorum.put(copy.of(object)));
+        original.own(Role.QUORUM).forEach(object -> quorum.put(copy.of(object)));
     }
 
     private void letAgentsBeat() {
         ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
-        lifeline.hold(clock::shutdownNow);
+        cleanup.hold(clock::shutdownNow);
         var _ =
                 clock.scheduleAtFixedRate(
                         () ->
@@ -174,7 +174,7 @@ public final class TenantFleet implements AutoCloseable {
                                         sites ->
                                                 sites.forEach(
                                                         (role, site) ->
-                                                                specimen.beats(role)
+                                                                original.beats(role)
                                                                         .forEach(
                                                                                 beat ->
                                                                                         say(
@@ -209,6 +209,6 @@ public final class TenantFleet implements AutoCloseable {
 
     @Override
     public void close() {
-        lifeline.close();
+        cleanup.close();
     }
 }

@@ -25,7 +25,7 @@ record WebPage(String url, Path token, ServiceProcess process) {
             SiteApi quorum,
             int port,
             StateFolder state,
-            ProgressPrinter narrator) {
+            ProgressPrinter progress) {
         PlatformStaff.hire(quorum, OPERATOR);
         Path token = state.write(OPERATOR + ".token", PlatformStaff.token(quorum, OPERATOR));
         ServiceProcess process =
@@ -42,17 +42,17 @@ record WebPage(String url, Path token, ServiceProcess process) {
                                 String.valueOf(port)),
                         state,
                         "site-manager",
-                        narrator);
+                        progress);
         String url = "http://127.0.0.1:" + port;
-        narrator.say(
+        progress.say(
                 "Site Manager: process %d, page on %s, log %s",
                 process.pid(), url, state.shown("site-manager.log"));
         return new WebPage(url, token, process);
     }
 
     /** Prints how to open the page and log in. */
-    void describe(ProgressPrinter narrator) {
-        narrator.line(
+    void describe(ProgressPrinter progress) {
+        progress.line(
                 "  web page     %s, log in with the token in %s", url, StateFolder.shown(token));
     }
 }

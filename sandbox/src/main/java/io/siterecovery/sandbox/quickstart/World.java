@@ -44,8 +44,8 @@ final class World {
     private final Replicas replicas;
     private final TenantLayout inhabitants;
     private final StateFolder state;
-    private final CleanupStack lifeline;
-    private final ProgressPrinter narrator;
+    private final CleanupStack cleanup;
+    private final ProgressPrinter progress;
     private final boolean startupTaint;
     private final Map<Role, SiteApi> apis = new EnumMap<>(Role.class);
     private final List<WorkloadPlayers> players = new ArrayList<>();
@@ -65,15 +65,15 @@ final class World {
             Replicas replicas,
             TenantLayout inhabitants,
             StateFolder state,
-            CleanupStack lifeline,
-            ProgressPrinter narrator,
+            CleanupStack cleanup,
+            ProgressPrinter progress,
             boolean startupTaint) {
         this.options = options;
         this.replicas = replicas;
         this.inhabitants = inhabitants;
         this.state = state;
-        this.lifeline = lifeline;
-        this.narrator = narrator;
+        this.cleanup = cleanup;
+        this.progress = progress;
         this.startupTaint = startupTaint;
     }
 
@@ -82,10 +82,10 @@ final class World {
             Replicas replicas,
             TenantLayout inhabitants,
             StateFolder state,
-            CleanupStack lifeline,
-            ProgressPrinter narrator,
+            CleanupStack cleanup,
+            ProgressPrinter progress,
             Path home) {
-        return start(options, replicas, inhabitants, state, lifeline, narrator, home, false);
+        return start(options, replicas, inhabitants, state, cleanup, progress, home, false);
     }
 
     /**
@@ -97,12 +97,12 @@ final class World {
             Replicas replicas,
             TenantLayout inhabitants,
             StateFolder state,
-            CleanupStack lifeline,
-            ProgressPrinter narrator,
+            CleanupStack cleanup,
+            ProgressPrinter progress,
             Path home,
             boolean startupTaint) {
         World world =
-                new World(options, replicas, inhabitants, state, lifeline, narrator, startupTaint);
+                new World(options, replicas, inhabitants, state, cleanup, progress, startupTaint);
         world.start(home);
         return world;
     }
@@ -141,7 +141,7 @@ final class World {
 
     private void start(Path home) {
         Vertx vertx = Vertx.vertx();
-        lifeline.hold(
+        cleanup.hold(
                 () ->
                         vertx.close()
                                 .toCompletionStage()
@@ -150,23 +150,23 @@ final class World {
         try (ExecutorService beside = Executors.newVirtualThreadPerTaskExecutor()) {
             CompletableFuture<EmbeddedKafka> kafkaStarts =
                     CompletableFuture.supplyAsync(
-                            () -> lifeline.hold(EmbeddedKafka.start(state.subfolder("kafka"), 0)),
+                            () -> cleanup.hold(EmbeddedKafka.start(state.subfolder("kafka"), 0)),
                             beside);
             Clusters clusters = startClusters(vertx, home);
             this.clusters = clusters;
             SiteConnections ways =
-                    lifeline.hold(new SiteConnections(clusters, inhabitants.relayed()));
+                    cleanup.hold(new SiteConnections(clusters, inhabitants.relayed()));
             this.ways = ways;
             Onboarding onboarding = new Onboarding(ways, apis);
             installDefinitions(clusters, onboarding);
             EmbeddedKafka kafka = kafkaStarts.join();
             this.kafka = kafka;
-            narrator.say("Kafka listens on %s", kafka.bootstrap());
+            progress.say("Kafka listens on %s", kafka.bootstrap());
             Messaging messaging = new Messaging(kafka);
             this.messaging = messaging;
             ProductProcesses processes =
                     new ProductProcesses(
-                            home, clusters, api(Role.QUORUM), messaging, state, lifeline, narrator);
+                            home, clusters, api(Role.QUORUM), messaging, state, cleanup, progress);
             this.processes = processes;
             if (inhabitants.onboarded()) {
                 messaging.prepare(List.of());
@@ -179,16 +179,16 @@ final class World {
                 inhabitants.deployments().forEach(onboarding::onboard);
                 processes.startControlPlane();
             }
-            narrator.say(
+            progress.say(
                     inhabitants.deployments().size() == 1
                             ? "%s is set up"
                             : "deployments %s are set up",
                     inhabitants.deployments().stream()
                             .map(Deployment::name)
                             .collect(Collectors.joining(" and ")));
-            DrbdWorld drbd = lifeline.hold(DrbdWorld.start());
+            DrbdWorld drbd = cleanup.hold(DrbdWorld.start());
             this.drbd = drbd;
-            Hardware hardware = new Hardware(clusters, drbd, lifeline);
+            Hardware hardware = new Hardware(clusters, drbd, cleanup);
             this.hardware = hardware;
             startMachines(clusters, drbd);
             startLinstor(clusters, drbd);
@@ -196,7 +196,7 @@ final class World {
                 startDrbdOperator(clusters, drbd);
             }
             startAgents(home, drbd, messaging);
-            lifeline.hold(ControlChannel.open(state, new HardwareOrders(hardware)));
+            cleanup.hold(ControlChannel.open(state, new HardwareOrders(hardware)));
         }
     }
 
@@ -204,24 +204,24 @@ final class World {
         Clusters clusters =
                 options.clusters().isPresent()
                         ? GivenClusters.in(
-                                options.clusters().get(), narrator, options.twoClusters())
+                                options.clusters().get(), progress, options.twoClusters())
                         : EmbeddedClusters.start(
                                 vertx, state.subfolder("clusters"), options.twoClusters());
-        lifeline.hold(clusters);
+        cleanup.hold(clusters);
         for (Role role : Role.values()) {
             String kubeconfig = clusters.administrator(role);
             Path file = state.write(role.cluster() + ".kubeconfig", kubeconfig);
             state.write(role.word() + ".kubeconfig", kubeconfig);
-            SiteApi api = lifeline.hold(SiteApi.connect(vertx, role, file));
+            SiteApi api = cleanup.hold(SiteApi.connect(vertx, role, file));
             apis.put(role, api);
             if (clusters instanceof EmbeddedClusters embedded) {
                 embedded.grant(api, home);
             } else {
                 new EarlierRun(api).clear();
             }
-            OrderPolicies.apply(api, home, narrator);
+            OrderPolicies.apply(api, home, progress);
         }
-        narrator.say(
+        progress.say(
                 "API servers %s: cluster1 (primary), cluster2 (%s",
                 options.clusters().map(folder -> "of " + folder).orElse("in this process"),
                 options.twoClusters()
@@ -243,7 +243,7 @@ final class World {
         for (Role role : List.of(Role.PRIMARY, Role.DR)) {
             role.nodes().forEach(node -> drbd.addNode(role.cluster(), node));
             players.add(
-                    lifeline.hold(
+                    cleanup.hold(
                             WorkloadPlayers.start(
                                     role.cluster(),
                                     clusters.players(role),
@@ -253,7 +253,7 @@ final class World {
         }
         List<Machine> machines = inhabitants.machines();
         estate.place(machines);
-        narrator.say(
+        progress.say(
                 machines.stream().allMatch(Machine::isPlain)
                         ? "%d VMs on cluster1, on ordinary disks"
                         : "%d VMs on cluster1, replicas of their disks on cluster2",
@@ -278,10 +278,10 @@ final class World {
             kubeconfigs.put(role.cluster(), clusters.players(role));
             nodes.put(role.cluster(), role.nodes());
         }
-        DrbdOperator started = lifeline.hold(DrbdOperator.start(drbd, kubeconfigs, nodes));
+        DrbdOperator started = cleanup.hold(DrbdOperator.start(drbd, kubeconfigs, nodes));
         operator = started;
         hardware().install(started);
-        narrator.say("DRBD Operator on cluster1 and cluster2");
+        progress.say("DRBD Operator on cluster1 and cluster2");
     }
 
     /** Adds a deployment whose VMs are on ordinary disks. Later calls only add VMs to it. */
@@ -337,7 +337,7 @@ final class World {
                                         .orElse(agent));
             }
         }
-        narrator.say("node agents read drbdsetup on 6 nodes");
+        progress.say("node agents read drbdsetup on 6 nodes");
     }
 
     Hardware hardware() {

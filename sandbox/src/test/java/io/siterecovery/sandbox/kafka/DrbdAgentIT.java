@@ -44,7 +44,7 @@ class DrbdAgentIT {
 
     private static final String SITE = "0123456789ab";
     private static final String TOPIC = Topics.siteDrbd(SITE);
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration BEATS = Duration.ofMillis(200);
 
     /** Longer than a test, so that records can only be sent for another reason. */
@@ -125,7 +125,7 @@ class DrbdAgentIT {
         kafka.createUser("agent", "another");
         dump(DUMP.subList(0, 4));
         agent.start();
-        await().pollDelay(Duration.ofSeconds(2)).atMost(PATIENCE).until(() -> true);
+        await().pollDelay(Duration.ofSeconds(2)).atMost(TIMEOUT).until(() -> true);
         assertThat(topic.all()).isEmpty();
         kafka.createUser("agent", "secret");
         assertThat(awaitState("r0").role().is(Role.PRIMARY)).isTrue();
@@ -135,10 +135,10 @@ class DrbdAgentIT {
     void tells_nothing_before_the_dump_is_complete() throws IOException {
         Files.write(child.resolve("dump"), DUMP.subList(0, 2));
         agent.start();
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> topic.last("n1").flatMap(seen -> seen.beat()), b -> b.isPresent());
         say(DUMP.get(2), DUMP.get(3));
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(
                         () ->
                                 topic.all().stream().filter(seen -> seen.beat().isPresent()).count()
@@ -163,7 +163,7 @@ class DrbdAgentIT {
                         + " role:Unknown",
                 "change peer-device name:r0 peer-node-id:1 conn-name:n2 volume:0 replication:Off"
                         + " peer-disk:DUnknown");
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(
                         () -> state("r0"),
                         state ->
@@ -176,11 +176,11 @@ class DrbdAgentIT {
         assertThat(state("r0").orElseThrow().peers().getFirst().volumes().getFirst().peerDisk())
                 .matches(word -> word.is(DiskState.DUNKNOWN));
         await("beats in haste, since an emergency may wait for them")
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> beatsInHaste() > 5);
 
         say("destroy resource name:r1");
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> topic.last("n1/r1"), last -> last.isPresent() && last.get().deleted());
     }
 
@@ -200,7 +200,7 @@ class DrbdAgentIT {
                         "change connection name:r0 peer-node-id:1 conn-name:n2 ap-in-flight:0"));
 
         say("change resource name:r0 role:Secondary may_promote:yes promotion_score:10102");
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> state("r0"), state -> DemotionWatch.isQuiet(state.orElseThrow()));
 
         assertThat(questions()).isGreaterThan(before);
@@ -218,13 +218,13 @@ class DrbdAgentIT {
         dump(DUMP.subList(0, 4));
         playerProcesses().forEach(ProcessHandle::destroyForcibly);
 
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(
                         () -> state("r0"),
                         state -> !state.orElseThrow().incarnation().equals(incarnation));
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> topic.last("n1/r1"), last -> last.isPresent() && last.get().deleted());
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(
                         () -> topic.last("n1").orElseThrow().beat().orElseThrow(),
                         beat -> beat.streamComplete() && !beat.incarnation().equals(incarnation));
@@ -242,7 +242,7 @@ class DrbdAgentIT {
         dump(DUMP.subList(0, 4));
         agent = new DrbdAgent(config("n1", child));
         agent.start();
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> topic.last("n1/r1"), last -> last.isPresent() && last.get().deleted());
         assertThat(state("r0")).isPresent();
     }
@@ -257,12 +257,12 @@ class DrbdAgentIT {
         awaitCompleteBeat();
         say("change resource name:r0 role:Secondary may_promote:yes promotion_score:10102");
         SiteTopicReader.Seen change =
-                await().atMost(PATIENCE)
+                await().atMost(TIMEOUT)
                         .until(
                                 () -> topic.last("n1/r0").orElseThrow(),
                                 seen -> seen.state().orElseThrow().role().is(Role.SECONDARY));
         await("not only with the next regular beat")
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> topic.all().stream().anyMatch(seen -> names(seen, change.offset())));
 
         topic.all().stream()
@@ -294,18 +294,18 @@ class DrbdAgentIT {
         say("destroy resource name:r1");
         // Longer than the client keeps unsent records.
         Instant back = Instant.now().plusSeconds(4);
-        await().atMost(PATIENCE).until(() -> Instant.now().isAfter(back));
+        await().atMost(TIMEOUT).until(() -> Instant.now().isAfter(back));
         kafka = EmbeddedKafka.start(kafkaDir, port);
         topic = new SiteTopicReader(kafka.adminProperties(), TOPIC);
 
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(
                         () -> state("r0"),
                         state ->
                                 state.isPresent()
                                         && Integer.valueOf(500)
                                                 .equals(state.get().promotionScore()));
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> topic.last("n1/r1"), last -> last.isPresent() && last.get().deleted());
         List<Integer> scores =
                 topic.all().stream()
@@ -316,7 +316,7 @@ class DrbdAgentIT {
         assertThat(scores.subList(1, scores.size())).isSorted();
         assertThat(scores.size()).isLessThan(100);
         String incarnation = state("r0").orElseThrow().incarnation();
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> awaitCompleteBeat().sequence() == topic.highestSequence(incarnation));
     }
 
@@ -345,7 +345,7 @@ class DrbdAgentIT {
         Files.write(child.resolve("recording"), recording);
         Files.writeString(child.resolve("speed"), "100");
         agent.start();
-        await().atMost(PATIENCE).until(() -> state("a0").map(DrbdAgentIT::said).equals(end));
+        await().atMost(TIMEOUT).until(() -> state("a0").map(DrbdAgentIT::said).equals(end));
         List<JsonNode> told =
                 topic.all().stream()
                         .flatMap(seen -> seen.state().stream())
@@ -373,14 +373,14 @@ class DrbdAgentIT {
             }
             for (int i = 2; i <= 5; i++) {
                 String key = "n" + i + "/r" + i;
-                await().atMost(PATIENCE).until(() -> topic.last(key).isPresent());
+                await().atMost(TIMEOUT).until(() -> topic.last(key).isPresent());
                 assertThat(topic.last(key).orElseThrow().state().orElseThrow().node())
                         .isEqualTo("n" + i);
             }
         } finally {
             agents.values().forEach(DrbdAgent::close);
         }
-        await().atMost(PATIENCE).until(() -> playerProcesses().isEmpty());
+        await().atMost(TIMEOUT).until(() -> playerProcesses().isEmpty());
     }
 
     private AgentConfig config(String node, Path folder) {
@@ -440,7 +440,7 @@ class DrbdAgentIT {
     }
 
     private DrbdResourceState awaitState(String resource) {
-        return await().atMost(PATIENCE)
+        return await().atMost(TIMEOUT)
                 .until(() -> state(resource), Optional::isPresent)
                 .orElseThrow();
     }
@@ -453,7 +453,7 @@ class DrbdAgentIT {
     }
 
     private AgentBeat awaitCompleteBeat() {
-        return await().atMost(PATIENCE)
+        return await().atMost(TIMEOUT)
                 .until(
                         () -> topic.last("n1").flatMap(SiteTopicReader.Seen::beat),
                         beat -> beat.isPresent() && beat.get().streamComplete())

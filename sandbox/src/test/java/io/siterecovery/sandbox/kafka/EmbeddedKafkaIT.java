@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class EmbeddedKafkaIT {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     @TempDir Path dir;
     private EmbeddedKafka kafka;
@@ -162,13 +162,13 @@ class EmbeddedKafkaIT {
                         new StringDeserializer(),
                         new StringDeserializer())) {
             List<TopicPartition> partitions =
-                    consumer.partitionsFor(topic, PATIENCE).stream()
+                    consumer.partitionsFor(topic, TIMEOUT).stream()
                             .map(info -> new TopicPartition(info.topic(), info.partition()))
                             .toList();
             consumer.assign(partitions);
             consumer.seekToBeginning(partitions);
             List<ConsumerRecord<String, String>> records = new ArrayList<>();
-            Instant deadline = Instant.now().plus(PATIENCE);
+            Instant deadline = Instant.now().plus(TIMEOUT);
             while (records.size() < count && Instant.now().isBefore(deadline)) {
                 consumer.poll(Duration.ofMillis(100)).forEach(records::add);
             }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Deletes the records of agents whose Nodes were deleted. */
 class GoneNodesIT {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration GONE_AFTER = Duration.ofMillis(500);
 
     @TempDir private Path dir;
@@ -36,16 +36,16 @@ class GoneNodesIT {
             for (String node : List.of("silent", "gone")) {
                 try (DrbdAgent agent = agent(cluster, node)) {
                     agent.start();
-                    await().atMost(PATIENCE).until(() -> last(topic, node + "/r0").isPresent());
+                    await().atMost(TIMEOUT).until(() -> last(topic, node + "/r0").isPresent());
                 }
             }
             try (DrbdAgent agent = agent(cluster, "stays")) {
                 agent.start();
-                await().atMost(PATIENCE).until(() -> last(topic, "stays/r0").isPresent());
+                await().atMost(TIMEOUT).until(() -> last(topic, "stays/r0").isPresent());
                 // The Node still exists, so its agent is only silent.
                 assertThat(last(topic, "gone")).isPresent();
                 cluster.admin.nodes().withName("gone").delete();
-                await().atMost(PATIENCE).until(() -> topic.last("gone").orElseThrow().deleted());
+                await().atMost(TIMEOUT).until(() -> topic.last("gone").orElseThrow().deleted());
                 assertThat(topic.last("gone/r0").orElseThrow().deleted()).isTrue();
                 assertThat(last(topic, "silent")).isPresent();
                 assertThat(last(topic, "silent/r0")).isPresent();

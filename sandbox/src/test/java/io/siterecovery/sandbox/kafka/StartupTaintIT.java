@@ -35,7 +35,7 @@ class StartupTaintIT {
     private static final String NOT_READY = "siterecovery.trilio.io/not-ready";
     private static final String PRIMARIES = "siterecovery.trilio.io/drbd-primaries";
     private static final String UNRELEASED = "siterecovery.trilio.io/drbd-unreleased";
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration LONG = Duration.ofMinutes(2);
     private static final String PEER = " name:r0 peer-node-id:1 conn-name:bravo";
     private static final String CONNECTED = PEER + " connection:Connected role:Secondary";
@@ -81,7 +81,7 @@ class StartupTaintIT {
         dump("Secondary", CONNECTING);
         long begun = System.nanoTime();
         start(LONG);
-        await().atMost(PATIENCE).until(() -> Files.exists(child.resolve("commands")));
+        await().atMost(TIMEOUT).until(() -> Files.exists(child.resolve("commands")));
         // The agent waits one second for a slow API server, then reads the stream all the same.
         if (Duration.ofNanos(System.nanoTime() - begun).toSeconds() < 1) {
             assertThat(taints()).contains(NOT_READY);
@@ -98,7 +98,7 @@ class StartupTaintIT {
         start(Duration.ofSeconds(8));
         awaitTainted(true);
         awaitTainted(false);
-        await().atMost(PATIENCE).until(() -> !events().isEmpty());
+        await().atMost(TIMEOUT).until(() -> !events().isEmpty());
         Event warning = events().getFirst();
         assertThat(warning.getType()).isEqualTo("Warning");
         assertThat(warning.getMessage()).contains("r0 (bravo is Connecting)");
@@ -110,13 +110,13 @@ class StartupTaintIT {
         dump("Primary", CONNECTED);
         start(LONG);
         awaitTainted(false);
-        await().atMost(PATIENCE).until(() -> "r0".equals(annotation(PRIMARIES)));
+        await().atMost(TIMEOUT).until(() -> "r0".equals(annotation(PRIMARIES)));
         // A power failure, so the agent never sees a demotion.
         agent.ifPresent(DrbdAgent::close);
         dump("Secondary", CONNECTING);
         start(Duration.ofSeconds(2));
         awaitTainted(true);
-        await().atMost(PATIENCE).until(() -> !events().isEmpty());
+        await().atMost(TIMEOUT).until(() -> !events().isEmpty());
         assertThat(taints()).contains(NOT_READY);
         String command =
                 "kubectl annotate node " + name + " siterecovery.trilio.io/drbd-release=r0";
@@ -124,7 +124,7 @@ class StartupTaintIT {
 
         annotate("siterecovery.trilio.io/drbd-release", "r0");
         awaitTainted(false);
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> annotation("siterecovery.trilio.io/drbd-release").isEmpty());
         assertThat(annotation(PRIMARIES)).isEmpty();
     }
@@ -137,14 +137,14 @@ class StartupTaintIT {
         remember("r0");
         dump("Secondary", PEER + " connection:Connected role:Primary");
         start(LONG);
-        await().atMost(PATIENCE).until(() -> "r0".equals(annotation(UNRELEASED)));
+        await().atMost(TIMEOUT).until(() -> "r0".equals(annotation(UNRELEASED)));
         assertThat(node().getSpec().getTaints())
                 .filteredOn(taint -> taint.getKey().equals(NOT_READY))
                 .extracting(Taint::getValue)
                 .containsExactly("unreleased");
         annotate("siterecovery.trilio.io/drbd-release", "r0");
         awaitTainted(false);
-        await().atMost(PATIENCE).until(() -> annotation(UNRELEASED).isEmpty());
+        await().atMost(TIMEOUT).until(() -> annotation(UNRELEASED).isEmpty());
 
         agent.ifPresent(DrbdAgent::close);
         remember("r0");
@@ -186,7 +186,7 @@ class StartupTaintIT {
         for (int i = 0; i < 30; i++) {
             annotate("others", String.valueOf(i));
         }
-        await().atMost(PATIENCE).until(() -> !events().isEmpty());
+        await().atMost(TIMEOUT).until(() -> !events().isEmpty());
         assertThat(taints()).containsOnlyOnce(NOT_READY);
         say("change connection" + CONNECTED);
         for (int i = 0; i < 30; i++) {
@@ -203,7 +203,7 @@ class StartupTaintIT {
         cluster.addNode(foreign);
         access = cluster.access(foreign);
         start(LONG);
-        await().atMost(PATIENCE).until(() -> Files.exists(child.resolve("commands")));
+        await().atMost(TIMEOUT).until(() -> Files.exists(child.resolve("commands")));
         assertThat(taints()).doesNotContain(NOT_READY);
     }
 
@@ -239,7 +239,7 @@ class StartupTaintIT {
     }
 
     private void awaitTainted(boolean tainted) {
-        await().atMost(PATIENCE).until(() -> taints().contains(NOT_READY) == tainted);
+        await().atMost(TIMEOUT).until(() -> taints().contains(NOT_READY) == tainted);
     }
 
     private Node node() {

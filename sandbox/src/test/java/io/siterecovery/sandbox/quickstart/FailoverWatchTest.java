@@ -95,9 +95,9 @@ class FailoverWatchTest {
     }
 
     private Outcome follow() {
-        ProgressPrinter narrator =
+        ProgressPrinter progress =
                 new ProgressPrinter(new PrintStream(printed, true, StandardCharsets.UTF_8));
-        return new FailoverWatch(plan.move(), sightings, narrator).follow(Duration.ofMillis(50));
+        return new FailoverWatch(plan.move(), sightings, progress).follow(Duration.ofMillis(50));
     }
 
     private String text() {

@@ -26,7 +26,7 @@ class HardwareOrdersTest {
 
     @TempDir private Path folder;
     private final DrbdWorld drbd = DrbdWorld.start();
-    private final CleanupStack lifeline = new CleanupStack();
+    private final CleanupStack cleanup = new CleanupStack();
 
     private HardwareOrders orders;
 
@@ -34,7 +34,7 @@ class HardwareOrdersTest {
     void there_are_machines() {
         // A world on given API servers, which these tests never call.
         Clusters clusters = new GivenClusters(folder, new ProgressPrinter(System.out), false);
-        orders = new HardwareOrders(new Hardware(clusters, drbd, lifeline));
+        orders = new HardwareOrders(new Hardware(clusters, drbd, cleanup));
         for (Role site : List.of(Role.PRIMARY, Role.DR)) {
             site.nodes().forEach(node -> drbd.addNode(site.cluster(), node));
         }
@@ -45,7 +45,7 @@ class HardwareOrdersTest {
 
     @AfterEach
     void stop() {
-        lifeline.close();
+        cleanup.close();
         drbd.close();
     }
 

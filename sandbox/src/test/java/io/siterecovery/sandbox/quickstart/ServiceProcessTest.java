@@ -23,7 +23,7 @@ class ServiceProcessTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 
     private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
-    private final ProgressPrinter narrator =
+    private final ProgressPrinter progress =
             new ProgressPrinter(new PrintStream(printed, true, StandardCharsets.UTF_8));
     @TempDir private Path home;
     private StateFolder state;
@@ -73,7 +73,7 @@ class ServiceProcessTest {
                 Map.of("SITE_RECOVERY_KAFKA_USER", "planner"),
                 state,
                 "control-plane",
-                narrator);
+                progress);
     }
 
     private void launcher(String script) throws IOException {

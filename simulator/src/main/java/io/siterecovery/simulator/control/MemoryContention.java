@@ -6,7 +6,7 @@ import java.time.Duration;
 /** Delays work for all deployments, as if others had the memory. */
 final class MemoryContention implements TenantExecutor {
 
-    private static final Duration A_WHILE = Duration.ofSeconds(20);
+    private static final Duration LONGEST_WAIT = Duration.ofSeconds(20);
 
     private final TenantExecutor turns;
     private boolean waits;
@@ -30,7 +30,7 @@ final class MemoryContention implements TenantExecutor {
         if (!waits) {
             waits = true;
             turns.after(
-                    A_WHILE,
+                    LONGEST_WAIT,
                     () -> {
                         waits = false;
                         admitted.run();

@@ -100,7 +100,7 @@ final class BootRules {
                 .filter(other -> other.comesAfter(machine))
                 .filter(other -> isDefined(site, other))
                 .flatMap(other -> world.kubeVirt(site).guest(other).stream())
-                .filter(guest -> guest.hasRun() && !guest.isOff() && !isNews(site, guest))
+                .filter(guest -> guest.hasRun() && !guest.isOff() && !isExcused(site, guest))
                 .forEach(
                         guest ->
                                 found.accept(
@@ -119,7 +119,7 @@ final class BootRules {
      * Whether a user has started the VM since the beginning, or the control plane may not know of
      * its start yet.
      */
-    private boolean isNews(String site, Guest guest) {
+    private boolean isExcused(String site, Guest guest) {
         long began = world.kubeVirt(site).lastRun(guest.machine());
         return began > EventQueue.SECOND && (guest.startedByPeople() || isRecent(began));
     }

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 
 /** A minimal client between a benchmark and an API server, with connections that stay open. */
 final class ApiConnection implements AutoCloseable {
-    private static final long PATIENCE_SECONDS = 30;
+    private static final long TIMEOUT_SECONDS = 30;
 
     private final HttpClient client;
     private final HttpClient watcher;
@@ -63,7 +63,7 @@ final class ApiConnection implements AutoCloseable {
                                     request.putHeader("Content-Type", contentType)
                                             .send(Buffer.buffer(body)))
                     .compose(ApiConnection::success)
-                    .await(PATIENCE_SECONDS, TimeUnit.SECONDS);
+                    .await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
             throw new IllegalStateException(method + " " + path + " does not answer", e);
         }
@@ -75,7 +75,7 @@ final class ApiConnection implements AutoCloseable {
             watcher.request(request(HttpMethod.GET, path))
                     .compose(request -> request.send())
                     .onSuccess(response -> response.handler(bytes::accept))
-                    .await(PATIENCE_SECONDS, TimeUnit.SECONDS);
+                    .await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
             throw new IllegalStateException("no watch on " + path, e);
         }

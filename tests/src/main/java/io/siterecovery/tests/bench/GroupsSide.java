@@ -28,7 +28,7 @@ final class GroupsSide implements AutoCloseable {
     /** The use of limits is counted every ten seconds until the deployment is idle. */
     private static final Duration QUIET = Duration.ofSeconds(22);
 
-    private static final Duration PATIENCE = Duration.ofMinutes(15);
+    private static final Duration TIMEOUT = Duration.ofMinutes(15);
     private static final int FIRST_SIZE = 1024;
 
     /** A change of one field of one VM to a value that no VM has had. */
@@ -109,7 +109,7 @@ final class GroupsSide implements AutoCloseable {
                             all.stream()
                                     .allMatch(
                                             g -> isSynced(WatchedCollection.in(groups, g.name()))),
-                    PATIENCE);
+                    TIMEOUT);
         }
     }
 
@@ -151,7 +151,7 @@ final class GroupsSide implements AutoCloseable {
     /** Returns when it has written nothing for a while. */
     void awaitQuiet() {
         Awaitility.await()
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(500))
                 .until(() -> System.nanoTime() - lastWrite() > QUIET.toNanos());
     }

@@ -28,7 +28,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 final class StateWatch implements AutoCloseable {
 
     private static final String CLUSTER = "bench";
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
 
     private final KafkaConsumer<String, byte[]> consumer;
     private final TenantView view = new TenantView(change -> {});
@@ -84,7 +84,7 @@ final class StateWatch implements AutoCloseable {
 
     private void until(BooleanSupplier fits, String what)
             throws InterruptedException, TimeoutException {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         while (!fits.getAsBoolean()) {
             long left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
             if (left <= 0) {

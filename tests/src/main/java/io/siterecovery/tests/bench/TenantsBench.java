@@ -49,7 +49,7 @@ import picocli.CommandLine.Option;
         })
 final class TenantsBench implements Callable<Integer> {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(15);
+    private static final Duration TIMEOUT = Duration.ofMinutes(15);
 
     /** The answer lists all deployments, so asking more often would cost what is measured. */
     private static final Duration RETRY = Duration.ofMillis(500);
@@ -118,11 +118,11 @@ final class TenantsBench implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Path home = Path.of(System.getProperty("site-recovery.home", "")).toAbsolutePath();
-        SettledDeployment specimen = specimen(home, vms);
+        SettledDeployment original = original(home, vms);
         List<FleetCost> costs = new ArrayList<>();
         for (int tenants : sizes) {
-            try (TenantFleet crowd = crowd(home, specimen, tenants)) {
-                costs.add(measure(crowd, tenants));
+            try (TenantFleet tenantFleet = tenantFleet(home, original, tenants)) {
+                costs.add(measure(tenantFleet, tenants));
             }
             System.out.println(costs.getLast());
         }
@@ -157,20 +157,20 @@ final class TenantsBench implements Callable<Integer> {
     }
 
     private long heap(Path home, int tenants, int vms) throws IOException {
-        try (TenantFleet crowd = crowd(home, specimen(home, vms), tenants)) {
-            ServiceProcess process = crowd.controlPlane("control-plane");
-            start(crowd, process, tenants);
+        try (TenantFleet tenantFleet = tenantFleet(home, original(home, vms), tenants)) {
+            ServiceProcess process = tenantFleet.controlPlane("control-plane");
+            start(tenantFleet, process, tenants);
             untilAtRest();
             return new JavaProcess(process.pid()).heapBytes();
         }
     }
 
-    private TenantFleet crowd(Path home, SettledDeployment specimen, int tenants)
+    private TenantFleet tenantFleet(Path home, SettledDeployment original, int tenants)
             throws IOException {
-        return TenantFleet.of(specimen, BenchFolders.folder("bench-tenants"), home, tenants, pairs);
+        return TenantFleet.of(original, BenchFolders.folder("bench-tenants"), home, tenants, pairs);
     }
 
-    private SettledDeployment specimen(Path home, int vms) throws IOException {
+    private SettledDeployment original(Path home, int vms) throws IOException {
         Path folder = BenchFolders.folder("bench-tenant");
         try (Fleet fleet = Fleet.start(folder, home, 1, groups, vms)) {
             List<Group> all = Fleet.groups(1, groups);
@@ -181,20 +181,20 @@ final class TenantsBench implements Callable<Integer> {
         }
     }
 
-    private FleetCost measure(TenantFleet crowd, int tenants) {
-        ServiceProcess first = crowd.controlPlane("control-plane");
-        Duration start = start(crowd, first, tenants);
+    private FleetCost measure(TenantFleet tenantFleet, int tenants) {
+        ServiceProcess first = tenantFleet.controlPlane("control-plane");
+        Duration start = start(tenantFleet, first, tenants);
         JavaProcess process = new JavaProcess(first.pid());
         Duration before = process.cpu();
-        long written = crowd.writes();
+        long written = tenantFleet.writes();
         untilAtRest();
         Duration cpu = process.cpu().minus(before);
-        long writes = crowd.writes() - written;
+        long writes = tenantFleet.writes() - written;
         long heap = process.heapBytes();
         long threads = threads(first.pid());
         long connections = connections(first.pid());
-        int watches = crowd.openWatches();
-        try (ServiceProcess second = crowd.controlPlane("second")) {
+        int watches = tenantFleet.openWatches();
+        try (ServiceProcess second = tenantFleet.controlPlane("second")) {
             untilShared(first, second, tenants);
             // The only deployment may be assigned to the second instance.
             String deployment =
@@ -213,12 +213,12 @@ final class TenantsBench implements Callable<Integer> {
                     watches,
                     writes,
                     start,
-                    takeOver(crowd, first, second, deployment, tenants));
+                    takeOver(tenantFleet, first, second, deployment, tenants));
         }
     }
 
     private static Takeover takeOver(
-            TenantFleet crowd,
+            TenantFleet tenantFleet,
             ServiceProcess first,
             ServiceProcess second,
             String deployment,
@@ -228,10 +228,10 @@ final class TenantsBench implements Callable<Integer> {
         JavaProcess clusters = new JavaProcess(ProcessHandle.current().pid());
         Duration before = successor.cpu();
         Duration clustersBefore = clusters.cpu();
-        long written = crowd.writes();
+        long written = tenantFleet.writes();
         long killed = System.nanoTime();
         first.kill();
-        orderFailover(crowd, deployment);
+        orderFailover(tenantFleet, deployment);
         Duration awaited = Duration.ofNanos(System.nanoTime() - killed);
         until(second, tenants);
         return new Takeover(
@@ -239,15 +239,15 @@ final class TenantsBench implements Callable<Integer> {
                 awaited,
                 successor.cpu().minus(before).dividedBy(moving),
                 clusters.cpu().minus(clustersBefore).dividedBy(moving),
-                crowd.writes() - written);
+                tenantFleet.writes() - written);
     }
 
     /** Returns when the Failover has a status. */
-    private static void orderFailover(TenantFleet crowd, String deployment) {
+    private static void orderFailover(TenantFleet tenantFleet, String deployment) {
         String path =
                 "/apis/siterecovery.trilio.io/v1alpha1/namespaces/dr-%s/failovers"
                         .formatted(deployment);
-        try (BareApi quorum = new BareApi(crowd.quorumKubeconfig());
+        try (BareApi quorum = new BareApi(tenantFleet.quorumKubeconfig());
                 WatchedCollection orders = new WatchedCollection(quorum, path)) {
             quorum.create(path, ORDER).join();
             orders.until(
@@ -259,15 +259,15 @@ final class TenantsBench implements Callable<Integer> {
      * Returns when there is no more activity. The result is the duration of a start that has
      * nothing to change.
      */
-    private static Duration start(TenantFleet crowd, ServiceProcess process, int tenants) {
+    private static Duration start(TenantFleet tenantFleet, ServiceProcess process, int tenants) {
         until(process, tenants);
-        untilQuiet(crowd);
+        untilQuiet(tenantFleet);
         process.kill();
         long begun = System.nanoTime();
         process.revive();
         until(process, tenants);
         Duration start = Duration.ofNanos(System.nanoTime() - begun);
-        untilQuiet(crowd);
+        untilQuiet(tenantFleet);
         return start;
     }
 
@@ -277,17 +277,17 @@ final class TenantsBench implements Callable<Integer> {
     }
 
     /** Returns when nothing has been written for a while. */
-    private static void untilQuiet(TenantFleet crowd) {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+    private static void untilQuiet(TenantFleet tenantFleet) {
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         long before;
         do {
-            before = crowd.writes();
+            before = tenantFleet.writes();
             waitOrGiveUp(end, QUIET);
-        } while (crowd.writes() != before);
+        } while (tenantFleet.writes() != before);
     }
 
     private static void untilShared(ServiceProcess first, ServiceProcess second, int tenants) {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (running(first) + running(second) != tenants || running(second) < 0) {
             waitOrGiveUp(end, RETRY);
         }
@@ -295,7 +295,7 @@ final class TenantsBench implements Callable<Integer> {
 
     /** Returns when the process runs all deployments and is ready. */
     static void until(ServiceProcess process, int tenants) {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (running(process) != tenants) {
             waitOrGiveUp(end, RETRY);
         }
@@ -303,7 +303,7 @@ final class TenantsBench implements Callable<Integer> {
 
     private static void waitOrGiveUp(long end, Duration next) {
         if (System.nanoTime() > end) {
-            throw new IllegalStateException("not within " + PATIENCE);
+            throw new IllegalStateException("not within " + TIMEOUT);
         }
         pause(next);
     }

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /** The objects of one collection from a watch, with methods that wait for a state. */
 final class WatchedCollection implements AutoCloseable {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private final Map<String, JsonNode> objects = new HashMap<>();
     private final Stream<JsonNode> events;
@@ -47,12 +47,12 @@ final class WatchedCollection implements AutoCloseable {
 
     /** Returns when the objects fulfil a condition. */
     void until(Predicate<Map<String, JsonNode>> fits) {
-        until(fits, PATIENCE);
+        until(fits, TIMEOUT);
     }
 
     /** Returns when the objects fulfil a condition. */
-    synchronized void until(Predicate<Map<String, JsonNode>> fits, Duration patience) {
-        long end = System.nanoTime() + patience.toNanos();
+    synchronized void until(Predicate<Map<String, JsonNode>> fits, Duration timeout) {
+        long end = System.nanoTime() + timeout.toNanos();
         try {
             while (!fits.test(objects)) {
                 long left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());

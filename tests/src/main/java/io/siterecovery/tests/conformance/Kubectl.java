@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The real kubectl from the PATH, with a home of its own. */
 public final class Kubectl {
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
 
     /** The output and the exit code of a command. */
     public record Outcome(int exit, String out, String err) {
@@ -70,7 +70,7 @@ public final class Kubectl {
                             .redirectOutput(out.toFile())
                             .redirectError(err.toFile())
                             .start();
-            if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+            if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
                 throw new AssertionError("kubectl hangs: " + String.join(" ", arguments));
             }

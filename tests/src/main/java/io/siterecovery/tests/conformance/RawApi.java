@@ -21,7 +21,7 @@ import java.util.concurrent.TimeoutException;
 public final class RawApi implements AutoCloseable {
     public static final ObjectMapper JSON = new ObjectMapper();
 
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     /** Status code, headers and body of an answer. */
     public record Answer(HttpResponse<byte[]> response) {
@@ -124,7 +124,7 @@ public final class RawApi implements AutoCloseable {
 
     private HttpRequest.Builder request(String path) {
         HttpRequest.Builder request =
-                HttpRequest.newBuilder(URI.create(server + path)).timeout(PATIENCE);
+                HttpRequest.newBuilder(URI.create(server + path)).timeout(TIMEOUT);
         return token.isEmpty() ? request : request.header("Authorization", "Bearer " + token);
     }
 
@@ -136,12 +136,12 @@ public final class RawApi implements AutoCloseable {
         CompletableFuture<HttpResponse<byte[]>> answer =
                 http.sendAsync(request.build(), BodyHandlers.ofByteArray());
         try {
-            return new Answer(answer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+            return new Answer(answer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
         } catch (ExecutionException e) {
             throw new IOException(e.getCause());
         } catch (TimeoutException e) {
             answer.cancel(true);
-            throw new IOException("no end of the answer within " + PATIENCE, e);
+            throw new IOException("no end of the answer within " + TIMEOUT, e);
         }
     }
 

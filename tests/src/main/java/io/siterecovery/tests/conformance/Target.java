@@ -27,7 +27,7 @@ public final class Target implements AutoCloseable {
     /**
      * Timeout for changes that a server applies a moment later, such as a new policy or definition.
      */
-    public static final Duration PATIENCE = Duration.ofSeconds(30);
+    public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private static final String CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
     private static final int RUN_BOUND = 1 << 24;
@@ -210,7 +210,7 @@ public final class Target implements AutoCloseable {
 
     /** Repeats the assertion until it holds. */
     public static void eventually(org.awaitility.core.ThrowingRunnable assertion) {
-        await().atMost(PATIENCE).pollInterval(POLL).untilAsserted(assertion);
+        await().atMost(TIMEOUT).pollInterval(POLL).untilAsserted(assertion);
     }
 
     private static final Duration POLL = Duration.ofMillis(20);

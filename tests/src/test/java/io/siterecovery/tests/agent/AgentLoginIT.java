@@ -33,7 +33,7 @@ class AgentLoginIT {
     private static final String SITE = "0123456789ab";
     private static final String TOPIC = Topics.siteDrbd(SITE);
     private static final String NODE = "alpha";
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir private Path dir;
 
@@ -80,11 +80,11 @@ class AgentLoginIT {
                             AgentMain.class,
                             List.of("run"));
             try (SiteReader view = new SiteReader(kafka.adminProperties(), SITE)) {
-                await().atMost(PATIENCE).until(() -> view.counting(NODE, "r0").isPresent());
+                await().atMost(TIMEOUT).until(() -> view.counting(NODE, "r0").isPresent());
                 takeRights(kafka, "first");
-                await().atMost(PATIENCE).until(() -> view.counting(NODE, "r0").isEmpty());
+                await().atMost(TIMEOUT).until(() -> view.counting(NODE, "r0").isEmpty());
                 replace(login, "second");
-                await().atMost(PATIENCE).until(() -> view.counting(NODE, "r0").isPresent());
+                await().atMost(TIMEOUT).until(() -> view.counting(NODE, "r0").isPresent());
             } finally {
                 agent.destroyForcibly().waitFor(10, TimeUnit.SECONDS);
             }

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class DrbdFactsIT {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final Duration STATISTICS = Duration.ofMillis(300);
     private static final long SIZE = 64L << 20;
     private static final List<String> NODES = List.of("alpha", "bravo", "charlie");
@@ -143,7 +143,7 @@ class DrbdFactsIT {
             assertThat(peer(other, "alpha").role().is(Role.UNKNOWN)).isTrue();
             assertThat(disk(other).quorum()).isTrue();
         }
-        Awaitility.await().atMost(PATIENCE).until(() -> view.counting("alpha", "r0").isEmpty());
+        Awaitility.await().atMost(TIMEOUT).until(() -> view.counting("alpha", "r0").isEmpty());
         await("bravo", state -> !connected(state, "alpha"));
     }
 
@@ -206,7 +206,7 @@ class DrbdFactsIT {
 
     private DrbdResourceState await(String node, Predicate<DrbdResourceState> condition) {
         return Awaitility.await(node)
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(
                         () -> view.counting(node, "r0"),
                         state -> state.filter(condition).isPresent())

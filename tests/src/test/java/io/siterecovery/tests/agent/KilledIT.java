@@ -31,7 +31,7 @@ class KilledIT {
     private static final String SITE = "0123456789ab";
     private static final String NODE = "alpha";
     private static final String PEER = "bravo";
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir private Path dir;
     private DrbdWorld world;
@@ -67,14 +67,14 @@ class KilledIT {
 
         agent.destroyForcibly().waitFor(10, TimeUnit.SECONDS);
         world.cutLink(NODE, PEER);
-        await().atMost(PATIENCE).until(() -> view.counting(NODE, "r0").isEmpty());
+        await().atMost(TIMEOUT).until(() -> view.counting(NODE, "r0").isEmpty());
         agent = startAgent();
         awaitFirstWord(false);
         world.healLink(NODE, PEER);
         awaitCounting(true);
 
         String incarnation =
-                await().atMost(PATIENCE)
+                await().atMost(TIMEOUT)
                         .until(() -> view.counting(NODE, "r0"), Optional::isPresent)
                         .orElseThrow()
                         .incarnation();
@@ -83,7 +83,7 @@ class KilledIT {
         children.forEach(ProcessHandle::destroyForcibly);
         world.cutLink(NODE, PEER);
         DrbdResourceState anew =
-                await().atMost(PATIENCE)
+                await().atMost(TIMEOUT)
                         .until(
                                 () ->
                                         view.counting(NODE, "r0")
@@ -96,13 +96,13 @@ class KilledIT {
 
         broker.kill();
         world.cutLink(NODE, PEER);
-        await().atMost(PATIENCE).until(() -> view.counting(NODE, "r0").isEmpty());
+        await().atMost(TIMEOUT).until(() -> view.counting(NODE, "r0").isEmpty());
         broker = BrokerProcess.start(dir.resolve("kafka"), SITE, broker.port());
         awaitFirstWord(false);
     }
 
     private void awaitCounting(boolean connected) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(
                         () -> view.counting(NODE, "r0"),
                         state -> state.filter(s -> isConnected(s) == connected).isPresent());
@@ -111,7 +111,7 @@ class KilledIT {
     /** After a silence, the first report that counts again must be true. */
     private void awaitFirstWord(boolean connected) {
         assertThat(
-                        await().atMost(PATIENCE)
+                        await().atMost(TIMEOUT)
                                 .until(() -> view.counting(NODE, "r0"), Optional::isPresent)
                                 .map(KilledIT::isConnected))
                 .contains(connected);

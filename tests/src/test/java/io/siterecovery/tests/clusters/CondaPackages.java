@@ -18,7 +18,7 @@ public final class CondaPackages {
 
     private static final Path CACHE =
             Path.of(System.getProperty("user.home"), ".cache", "site-recovery", "conda");
-    private static final long PATIENCE_MINUTES = 10;
+    private static final long TIMEOUT_MINUTES = 10;
 
     /** The packages cannot be installed on this machine. */
     public static final class Unavailable extends Exception {
@@ -70,7 +70,7 @@ public final class CondaPackages {
         } catch (IOException e) {
             throw new Unavailable("micromamba is needed on the PATH to install " + packages);
         }
-        if (!micromamba.waitFor(PATIENCE_MINUTES, TimeUnit.MINUTES)) {
+        if (!micromamba.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES)) {
             micromamba.destroyForcibly().waitFor();
         }
         if (micromamba.exitValue() != 0) {

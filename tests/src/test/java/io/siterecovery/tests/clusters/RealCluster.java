@@ -36,7 +36,7 @@ public final class RealCluster implements TestCluster {
     private static final String ETCD = "3.4.16";
     private static final String SNAPSHOT = "snapshot.db";
     private static final int WRITES_UNTIL_STOP = 100;
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final String CONTROLLERS =
             "namespace,garbagecollector,serviceaccount,serviceaccount-token,root-ca-cert-publisher,"
                     + "clusterrole-aggregation,resourcequota,persistentvolume-binder,"
@@ -191,7 +191,7 @@ public final class RealCluster implements TestCluster {
 
     private ConditionFactory starting(String what) {
         return await(name + " " + what)
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .failFast(
                         "a program has ended, see its log in " + dir,
                         () -> !processes.stream().allMatch(Process::isAlive))
@@ -222,7 +222,7 @@ public final class RealCluster implements TestCluster {
 
     private void etcdctl(List<String> arguments) {
         Process etcdctl = launch("etcdctl", arguments);
-        await().atMost(PATIENCE).until(() -> !etcdctl.isAlive());
+        await().atMost(TIMEOUT).until(() -> !etcdctl.isAlive());
         assertThat(etcdctl.exitValue()).as("see %s", dir.resolve("etcdctl.log")).isZero();
     }
 

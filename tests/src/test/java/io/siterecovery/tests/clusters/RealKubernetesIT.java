@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RealKubernetesIT {
 
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
-    private static final Duration PATIENCE = Duration.ofMinutes(4);
+    private static final Duration TIMEOUT = Duration.ofMinutes(4);
     private static final String GROUP = "pg/web-tier";
     private static final String OWNED = "{.status.conditions[?(@.type==\"Owned\")].%s}";
     private static final String GUESTS =
@@ -62,7 +62,7 @@ class RealKubernetesIT {
                         .redirectErrorStream(true)
                         .redirectOutput(log.toFile())
                         .start());
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(
                         () ->
                                 !quickstart.getFirst().isAlive()
@@ -156,7 +156,7 @@ class RealKubernetesIT {
     }
 
     private static ConditionFactory patiently() {
-        return await().atMost(PATIENCE).pollInterval(Duration.ofMillis(500));
+        return await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(500));
     }
 
     /** Returns the output of a command that must succeed. */

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** fabric8 as the product uses it: HTTP/2 watches through the JDK client. */
 class InformerIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir Path dir;
 
@@ -35,7 +35,7 @@ class InformerIT {
             informer.exceptionHandler((started, failure) -> true);
             informer.start();
             write(client, "before", "1");
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(seen(informer)).containsKey("before"));
             int port = cluster.server().port();
 
@@ -48,7 +48,7 @@ class InformerIT {
             cluster.server().resume();
             write(client, "before", "2");
 
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(
                             () ->
                                     assertThat(seen(informer))

@@ -44,7 +44,7 @@ class AutomaticE2E {
 
             in.world.isolate("cluster1");
             in.world.isolate("cluster2");
-            await().atMost(FailoverWorld.PATIENCE)
+            await().atMost(FailoverWorld.TIMEOUT)
                     .untilAsserted(() -> assertThat(zone(in)).contains("cluster1 is Unknown"));
             last(CUT_OFF);
             assertThat(orders(in)).isEmpty();

@@ -1,7 +1,7 @@
 package io.siterecovery.tests.failover;
 
 import static io.siterecovery.tests.failover.FailoverWorld.CANONICAL;
-import static io.siterecovery.tests.failover.FailoverWorld.PATIENCE;
+import static io.siterecovery.tests.failover.FailoverWorld.TIMEOUT;
 import static io.siterecovery.tests.failover.FailoverWorld.completes;
 import static io.siterecovery.tests.failover.FailoverWorld.failover;
 import static io.siterecovery.tests.failover.FailoverWorld.group;
@@ -64,7 +64,7 @@ class CancelE2E {
                                 "{\"spec\":{\"cancel\":true}}"));
         assertThat(refusal(in.dr, NAMESPACE, "stopped-short"))
                 .startsWith("cancelled; given back to cluster1");
-        await().atMost(PATIENCE).until(() -> phase(in.primary, NAMESPACE, VM), "Running"::equals);
+        await().atMost(TIMEOUT).until(() -> phase(in.primary, NAMESPACE, VM), "Running"::equals);
     }
 
     @Test
@@ -79,14 +79,14 @@ class CancelE2E {
                                 "-n",
                                 NAMESPACE,
                                 "--wait=false"));
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(
                         () ->
                                 in.dr.run("get", "failover", "thrown-away", "-n", NAMESPACE).code()
                                         != 0);
         assertThat(refusal(in.quorum, "dr-prod", "cluster2.default.thrown-away"))
                 .startsWith("cancelled; given back to cluster1");
-        await().atMost(PATIENCE).until(() -> phase(in.primary, NAMESPACE, VM), "Running"::equals);
+        await().atMost(TIMEOUT).until(() -> phase(in.primary, NAMESPACE, VM), "Running"::equals);
     }
 
     private void duringAnOutageOfTheSource(String name, Runnable what) {
@@ -103,7 +103,7 @@ class CancelE2E {
             what.run();
             // The source stays away until the operation itself is cancelled.
             String operation = "cluster2.default." + name;
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(
                             () ->
                                     in.quorum.field(

@@ -1,7 +1,7 @@
 package io.siterecovery.tests.failover;
 
 import static io.siterecovery.tests.failover.FailoverWorld.CANONICAL;
-import static io.siterecovery.tests.failover.FailoverWorld.PATIENCE;
+import static io.siterecovery.tests.failover.FailoverWorld.TIMEOUT;
 import static io.siterecovery.tests.failover.FailoverWorld.completes;
 import static io.siterecovery.tests.failover.FailoverWorld.failover;
 import static io.siterecovery.tests.failover.FailoverWorld.group;
@@ -215,7 +215,7 @@ class DefinitionsE2E {
         said(in.primary, "group-5", "Synced", "True Copied all 6 definitions stand on cluster2");
         in.primary.apply(group(CANONICAL, NAMESPACE, "group-5", "group-5-vm-1"));
         for (String object : new String[] {"vm/group-5-vm-2", "pvc/group-5-vm-2-disk"}) {
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> in.dr.run("get", object, "-n", NAMESPACE).code() != 0);
         }
         becomes(
@@ -255,7 +255,7 @@ class DefinitionsE2E {
                 "jsonpath={range .items[*]}{.metadata.name} {.metadata.resourceVersion}"
                         + " {.status.conditions[?(@.type==\"ValidationFailed\")].status}"
                         + " {.status.conditions[?(@.type==\"ValidationFailed\")].message}{\"\\n\"}{end}";
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(
                         () ->
                                 assertThat(
@@ -268,7 +268,7 @@ class DefinitionsE2E {
                                                 line ->
                                                         line.matches(
                                                                 "odd-\\d+ \\d+ True .*(VM|spec).*")));
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(
                         () -> {
                             String before =
@@ -319,7 +319,7 @@ class DefinitionsE2E {
     private static void comesBack(Kubectl cluster, String kind, String name) {
         String before = field(cluster, kind, name, "{.metadata.uid}");
         cluster.ok("delete", kind, name, "-n", NAMESPACE, "--wait=false");
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(
                         () -> {
                             String now = field(cluster, kind, name, "{.metadata.uid}");
@@ -359,7 +359,7 @@ class DefinitionsE2E {
 
     private static void becomes(
             Kubectl cluster, String kind, String name, String path, String value) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(field(cluster, kind, name, path)).isEqualTo(value));
     }
 
@@ -367,7 +367,7 @@ class DefinitionsE2E {
         String path =
                 "{range .status.conditions[?(@.type==\"%s\")]}{.status} {.reason} {.message}{end}"
                         .formatted(condition);
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(
                         () -> assertThat(field(cluster, "pg", group, path)).contains(sentence));
     }

@@ -1,7 +1,7 @@
 package io.siterecovery.tests.failover;
 
 import static io.siterecovery.tests.failover.FailoverWorld.CANONICAL;
-import static io.siterecovery.tests.failover.FailoverWorld.PATIENCE;
+import static io.siterecovery.tests.failover.FailoverWorld.TIMEOUT;
 import static io.siterecovery.tests.failover.FailoverWorld.completes;
 import static io.siterecovery.tests.failover.FailoverWorld.emergency;
 import static io.siterecovery.tests.failover.FailoverWorld.failover;
@@ -93,7 +93,7 @@ class EmergencyE2E {
                     .contains("nothing proved that cluster1 had stopped");
 
             in.world.reach("cluster1");
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(
                             () -> {
                                 assertThat(phase(in.primary, NAMESPACE, VM)).isEmpty();
@@ -102,7 +102,7 @@ class EmergencyE2E {
             assertThat(phase(in.dr, NAMESPACE, VM)).isEqualTo("Running");
             awaitCondition(in, "SplitBrainSuspected", VM + " on cluster1");
             // One command for each disk, which is there when both of its nodes have reported.
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(
                             () ->
                                     assertThat(condition(in, "Reprotecting"))
@@ -118,7 +118,7 @@ class EmergencyE2E {
     }
 
     private static void awaitCondition(FailoverWorld in, String type, String words) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(condition(in, type)).contains(words));
     }
 
@@ -183,7 +183,7 @@ class EmergencyE2E {
             in.world.powerOff("cluster1");
             Path kubeconfig = in.world.kubeconfig("cluster2");
             type(kubeconfig, byHand());
-            await().atMost(PATIENCE).until(() -> phase(in.dr, NAMESPACE, VM).equals("Running"));
+            await().atMost(TIMEOUT).until(() -> phase(in.dr, NAMESPACE, VM).equals("Running"));
 
             in.world.apiServer("cluster3").resume();
             awaitCondition(in, "Owned", "kubectl patch groupownership");
@@ -198,7 +198,7 @@ class EmergencyE2E {
             healthy(in.dr, NAMESPACE, GROUP);
             assertThat(halted(in.primary)).isTrue();
             // The instance from before the loss goes after its VM was halted.
-            await().atMost(PATIENCE).until(() -> phase(in.primary, NAMESPACE, VM).isEmpty());
+            await().atMost(TIMEOUT).until(() -> phase(in.primary, NAMESPACE, VM).isEmpty());
             assertThat(in.world.drbd().doubleUses()).isEmpty();
         }
     }
@@ -241,9 +241,9 @@ class EmergencyE2E {
     private static void returnsBeforeTheControlPlane(FailoverWorld in, Duration away) {
         in.world.controlPlane().kill();
         in.world.powerOn("cluster1");
-        await().atMost(PATIENCE).until(() -> taints(in).contains(NOT_READY + "=unreleased"));
+        await().atMost(TIMEOUT).until(() -> taints(in).contains(NOT_READY + "=unreleased"));
         await().during(away)
-                .atMost(away.plus(PATIENCE))
+                .atMost(away.plus(TIMEOUT))
                 .untilAsserted(
                         () -> {
                             assertThat(in.world.drbd().doubleUses()).isEmpty();
@@ -252,7 +252,7 @@ class EmergencyE2E {
                         });
         assertThat(halted(in.primary)).isFalse();
         in.world.controlPlane().revive();
-        await().atMost(PATIENCE).until(() -> halted(in.primary));
+        await().atMost(TIMEOUT).until(() -> halted(in.primary));
         await().atMost(SOON).until(() -> !taints(in).contains(NOT_READY));
         assertThat(in.world.drbd().doubleUses()).isEmpty();
         assertThat(phase(in.dr, NAMESPACE, VM)).isEqualTo("Running");
@@ -270,7 +270,7 @@ class EmergencyE2E {
     private static void typeWhatStatusPrints(FailoverWorld in) {
         PgctlPrompt pgctl = new PgctlPrompt(in.world);
         String[] command = {""};
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(
                         () -> {
                             Matcher printed =
@@ -284,7 +284,7 @@ class EmergencyE2E {
         assertThat(answer.text())
                 .contains("✓ " + NAMESPACE + "/" + GROUP + " runs on cluster2")
                 .contains("no data is lost");
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(
                         () ->
                                 assertThat(pgctl.type("status").text())
@@ -324,7 +324,7 @@ class EmergencyE2E {
     }
 
     private static void becomes(Kubectl site, String kind, String name, String path, String value) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(
                         () ->
                                 assertThat(

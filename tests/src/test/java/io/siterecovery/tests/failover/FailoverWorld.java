@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 final class FailoverWorld implements AutoCloseable {
 
     /** A deadline for failures only, so it suits the slowest machine. */
-    static final Duration PATIENCE = Duration.ofMinutes(5);
+    static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     static final String CANONICAL = "siterecovery.trilio.io";
     static final String ALIAS = "dr.linstor.io";
@@ -133,7 +133,7 @@ final class FailoverWorld implements AutoCloseable {
 
     /** Returns once no API server has got a write request for that long. */
     void isLeftAlone(Duration length) {
-        await().atMost(length.plus(PATIENCE))
+        await().atMost(length.plus(TIMEOUT))
                 .untilAsserted(
                         () -> {
                             long since = System.nanoTime() - length.toNanos();
@@ -202,7 +202,7 @@ final class FailoverWorld implements AutoCloseable {
 
     static void healthy(Kubectl cluster, String namespace, String group) {
         // A Failover that was created through an alias appears a moment later.
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> cluster.run("get", "pg", group, "-n", namespace).code() == 0);
         for (String field :
                 List.of("state=Active", "replicationHealth=Healthy", "currentState=running")) {
@@ -270,9 +270,9 @@ final class FailoverWorld implements AutoCloseable {
         };
         try (Kubectl.Printing steps = quorum.start(words)) {
             // Logged when the server has begun the watch: no step is missed from then on.
-            steps.until(".*watch=true.*200 OK.*", PATIENCE);
+            steps.until(".*watch=true.*200 OK.*", TIMEOUT);
             order.run();
-            steps.until(".*\\b" + operation + " (" + step + ")", PATIENCE);
+            steps.until(".*\\b" + operation + " (" + step + ")", TIMEOUT);
             then.run();
         }
     }
@@ -303,7 +303,7 @@ final class FailoverWorld implements AutoCloseable {
     /** Lets an outage last for this time. No condition could end it earlier. */
     static void last(Duration length) {
         long end = System.nanoTime() + length.toNanos();
-        await().atMost(length.plus(PATIENCE)).until(() -> System.nanoTime() > end);
+        await().atMost(length.plus(TIMEOUT)).until(() -> System.nanoTime() > end);
     }
 
     /**

@@ -60,7 +60,7 @@ final class HostileTool implements AutoCloseable {
     }
 
     void hasTried(int times) {
-        await().atMost(FailoverWorld.PATIENCE)
+        await().atMost(FailoverWorld.TIMEOUT)
                 .until(
                         () -> {
                             synchronized (codes) {

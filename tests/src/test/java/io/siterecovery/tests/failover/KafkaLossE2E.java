@@ -1,7 +1,7 @@
 package io.siterecovery.tests.failover;
 
 import static io.siterecovery.tests.failover.FailoverWorld.CANONICAL;
-import static io.siterecovery.tests.failover.FailoverWorld.PATIENCE;
+import static io.siterecovery.tests.failover.FailoverWorld.TIMEOUT;
 import static io.siterecovery.tests.failover.FailoverWorld.completes;
 import static io.siterecovery.tests.failover.FailoverWorld.failover;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -50,16 +50,15 @@ class KafkaLossE2E {
         }
         assertThat(deletions).hasSizeGreaterThan(5);
         in.world.kafka().admin().alterUserScramCredentials(deletions).all().get();
-        await().atMost(PATIENCE)
-                .until(() -> before.equals(Set.copyOf(onboarded.kafka("dr-prod."))));
-        await().atMost(PATIENCE).until(() -> !onboarded.kafka("site-").isEmpty());
+        await().atMost(TIMEOUT).until(() -> before.equals(Set.copyOf(onboarded.kafka("dr-prod."))));
+        await().atMost(TIMEOUT).until(() -> !onboarded.kafka("site-").isEmpty());
     }
 
     @Test
     void kafka_starts_empty_and_all_goes_on_without_a_restart() throws Exception {
         in.world.stopKafka();
         in.world.startEmptyKafka();
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> onboarded.kafka("dr-prod.").contains("topic dr-prod.operations"));
         in.primary.apply(failover(CANONICAL, "production", "without-past", "group-1", "dr"));
         completes(in.primary, "production", "without-past");

@@ -1,7 +1,7 @@
 package io.siterecovery.tests.failover;
 
 import static io.siterecovery.tests.failover.FailoverWorld.CANONICAL;
-import static io.siterecovery.tests.failover.FailoverWorld.PATIENCE;
+import static io.siterecovery.tests.failover.FailoverWorld.TIMEOUT;
 import static io.siterecovery.tests.failover.FailoverWorld.completes;
 import static io.siterecovery.tests.failover.FailoverWorld.failover;
 import static io.siterecovery.tests.failover.FailoverWorld.group;
@@ -101,7 +101,7 @@ class KilledProtectionE2E {
 
     /** Kills the control plane at a step. It is started again automatically. */
     private void killAt(Kubectl.Printing steps, String step) {
-        steps.until(step + " *", PATIENCE);
+        steps.until(step + " *", TIMEOUT);
         FailoverWorld.signal("KILL", in.world.controlPlanePid());
     }
 
@@ -112,7 +112,7 @@ class KilledProtectionE2E {
         in.world.cutReplication();
         try {
             in.quorum.apply(request("chat"));
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> vms.message("chat").contains("check ports 7000 to 7999"));
             assertThat(vms.message("chat")).contains("The VM runs on as before");
             assertThat(vms.guest("chat")).isEqualTo(guest);
@@ -122,7 +122,7 @@ class KilledProtectionE2E {
         vms.reaches("chat", "Protected");
         in.world.cutReplication();
         try {
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> vms.message("chat").contains("kept for the other cluster"));
             vms.unprotect("chat");
         } finally {
@@ -142,7 +142,7 @@ class KilledProtectionE2E {
         Kubectl.Answer answer = new PgctlPrompt(in.world).type("test pair -n " + NAMESPACE);
         assertThat(answer.code()).as(answer.text()).isZero();
         assertThat(answer.text()).contains("2 of 2 VMs work");
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> in.dr.ok("get", "vgs,vs,vsc", "-A", "-o", "name").isBlank());
         assertThat(vms.lost()).isEmpty();
     }

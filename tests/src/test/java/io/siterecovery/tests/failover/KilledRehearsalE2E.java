@@ -1,7 +1,7 @@
 package io.siterecovery.tests.failover;
 
 import static io.siterecovery.tests.failover.FailoverWorld.CANONICAL;
-import static io.siterecovery.tests.failover.FailoverWorld.PATIENCE;
+import static io.siterecovery.tests.failover.FailoverWorld.TIMEOUT;
 import static io.siterecovery.tests.failover.FailoverWorld.group;
 import static io.siterecovery.tests.failover.FailoverWorld.healthy;
 import static io.siterecovery.tests.failover.FailoverWorld.last;
@@ -216,7 +216,7 @@ class KilledRehearsalE2E {
             in.dr.ok("delete", "tfo", "interrupted", "--timeout=60s");
             return Optional.empty();
         }
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(
                         () ->
                                 process.pid() != pid
@@ -249,7 +249,7 @@ class KilledRehearsalE2E {
     /** Whether it happens before the test failover has ended. */
     private boolean happens(CountDownLatch what) {
         await().pollInterval(Duration.ofMillis(500))
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> what.getCount() == 0 || hasEnded());
         return what.getCount() == 0;
     }

@@ -69,9 +69,9 @@ final class Kubectl {
         }
 
         /** Returns at the first line that matches. */
-        void until(String pattern, Duration patience) {
+        void until(String pattern, Duration timeout) {
             var giveUp =
-                    CompletableFuture.delayedExecutor(patience.toMillis(), TimeUnit.MILLISECONDS);
+                    CompletableFuture.delayedExecutor(timeout.toMillis(), TimeUnit.MILLISECONDS);
             CompletableFuture<Void> overdue =
                     CompletableFuture.runAsync(process::destroyForcibly, giveUp);
             List<String> read = new ArrayList<>();

@@ -1,7 +1,7 @@
 package io.siterecovery.tests.failover;
 
 import static io.siterecovery.tests.failover.FailoverWorld.CANONICAL;
-import static io.siterecovery.tests.failover.FailoverWorld.PATIENCE;
+import static io.siterecovery.tests.failover.FailoverWorld.TIMEOUT;
 import static io.siterecovery.tests.failover.FailoverWorld.completes;
 import static io.siterecovery.tests.failover.FailoverWorld.failover;
 import static io.siterecovery.tests.failover.FailoverWorld.group;
@@ -127,7 +127,7 @@ class MachinesE2E {
                                         "MARKS",
                                         "hooks.kubevirt.io/hookSidecars: '[{\"configMap\":"
                                                 + " {\"name\": \"hook\"}}]'"));
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> phase(in.primary, NAMESPACE, "no-class").equals("Running"));
         in.primary.ok(
                 "patch",
@@ -166,7 +166,7 @@ class MachinesE2E {
 
         assertThat(policy("old-class")).isEqualTo("Retain");
         in.primary.apply(group(CANONICAL, NAMESPACE, "kinds", "no-class", "installed"));
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(
                         () ->
                                 assertThat(policy("old-class"))
@@ -195,7 +195,7 @@ class MachinesE2E {
         in.primary.apply(group(CANONICAL, NAMESPACE, "placed", "placed"));
         healthy(in.primary, NAMESPACE, "placed");
         String lacking = "a node for VM placed (it needs one with labels kept=a)";
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(readiness()).contains("cluster2 lacks " + lacking));
         in.primary.apply(failover(CANONICAL, NAMESPACE, "placed-1", "placed", "dr"));
         assertThat(refusal(in.primary, NAMESPACE, "placed-1")).contains(lacking);
@@ -204,18 +204,18 @@ class MachinesE2E {
         halt("placed");
         String told =
                 "jsonpath={.items[?(@.reason=='StartedByProtectionGroup')].involvedObject.name}";
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(
                         () ->
                                 assertThat(in.primary.ok("get", "events", "-o", told))
                                         .as(
                                                 "desiredState holds for all, and the VM's owner is told")
                                         .contains("placed"));
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> phase(in.primary, NAMESPACE, "placed").equals("Running"));
 
         in.dr.ok("label", "nodes", "--all", "kept=a", "--overwrite");
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(readiness()).startsWith("nothing prevents"));
 
         // Without admission policies the API server accepts the start.
@@ -238,7 +238,7 @@ class MachinesE2E {
     /** Labels all nodes. In a new world the Nodes appear a moment later. */
     private static void label(Kubectl cluster, String label) {
         String[] words = {"label", "nodes", "--all", label, "--overwrite"};
-        await().atMost(PATIENCE).until(() -> cluster.ok(words).lines().count() == 3);
+        await().atMost(TIMEOUT).until(() -> cluster.ok(words).lines().count() == 3);
     }
 
     private void migrationsOfMembers(String actions) {
@@ -279,7 +279,7 @@ class MachinesE2E {
      * its own when it runs.
      */
     private static void strategy(Kubectl cluster, String vm, String expected) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(
                         () ->
                                 cluster.ok("get", "vm", vm, "-o", "jsonpath={.spec.runStrategy}")

@@ -1,7 +1,7 @@
 package io.siterecovery.tests.failover;
 
 import static io.siterecovery.tests.failover.FailoverWorld.CANONICAL;
-import static io.siterecovery.tests.failover.FailoverWorld.PATIENCE;
+import static io.siterecovery.tests.failover.FailoverWorld.TIMEOUT;
 import static io.siterecovery.tests.failover.FailoverWorld.completes;
 import static io.siterecovery.tests.failover.FailoverWorld.failover;
 import static io.siterecovery.tests.failover.FailoverWorld.group;
@@ -84,7 +84,7 @@ class OnboardedDeploymentsE2E {
             killTenantManager(kill);
         }
         api.until("/deployments/third", 404);
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> in.quorum.ok("get", "ns", "dr-third", "--ignore-not-found").isEmpty());
         assertThat(onboarded.kafka("dr-third.")).isEmpty();
     }
@@ -107,7 +107,7 @@ class OnboardedDeploymentsE2E {
         String order = onboarded.order("heir").replace("[\"heir\"]", "[\"staging\"]");
         assertThat(api.post("/deployments", order).code()).isEqualTo(202);
         api.untilPhase("heir", "Active");
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(
                         () ->
                                 in.primary
@@ -128,7 +128,7 @@ class OnboardedDeploymentsE2E {
         String change = "{\"namespaces\": [\"" + namespace + "\"]}";
         Answer given = api.call("PATCH", "/deployments/staging", change);
         assertThat(given.code()).as(given.text()).isEqualTo(200);
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(
                         () ->
                                 in.quorum
@@ -177,7 +177,7 @@ class OnboardedDeploymentsE2E {
         assertThat(in.quorum.ok("get", "ns", "dr-git", "-o", "name")).contains("dr-git");
         assertThat(in.quorum.ok("get", "secret", "-n", "dr-git", "-o", "name"))
                 .doesNotContain("kafka-");
-        await().atMost(PATIENCE).until(() -> onboarded.kafka("dr-git.").isEmpty());
+        await().atMost(TIMEOUT).until(() -> onboarded.kafka("dr-git.").isEmpty());
     }
 
     /**
@@ -186,14 +186,14 @@ class OnboardedDeploymentsE2E {
      */
     private void asksForWhatIsAnothers() {
         // The control plane grants namespaces after the deployment is Active.
-        await().atMost(PATIENCE).until(() -> grantedToGit().contains("/git"));
+        await().atMost(TIMEOUT).until(() -> grantedToGit().contains("/git"));
         String greedy = "{\"namespaces\": [\"git\", \"production\"]}";
         Answer refused = api.call("PATCH", "/deployments/git", greedy);
         assertThat(refused.code()).isEqualTo(422);
         assertThat(refused.text()).contains("namespace production of cluster here");
         String wish = "{\"spec\": " + greedy + "}";
         in.quorum.ok("patch", "pz", "git", "-n", "dr-git", "--type=merge", "-p", wish);
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(
                         () ->
                                 api.get("/deployments/git")
@@ -222,15 +222,15 @@ class OnboardedDeploymentsE2E {
                         .replace("dr-prod", "dr-staging"));
         ServiceProcess own = in.world.controlPlaneOf("staging", ownCredentials("staging"));
         isolation("staging", "dedicated");
-        await().atMost(PATIENCE).until(() -> runs(own).equals(List.of("staging")));
+        await().atMost(TIMEOUT).until(() -> runs(own).equals(List.of("staging")));
         assertThat(runs(in.world.controlPlane())).contains("prod").doesNotContain("staging");
         in.primary.apply(failover(CANONICAL, "staging", "by-its-own", "web-tier", "dr"));
         completes(in.primary, "staging", "by-its-own");
 
         isolation("staging", "pooled");
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> runs(in.world.controlPlane()).containsAll(List.of("prod", "staging")));
-        await().atMost(PATIENCE).until(() -> runs(own).isEmpty());
+        await().atMost(TIMEOUT).until(() -> runs(own).isEmpty());
         own.close();
     }
 
@@ -283,7 +283,7 @@ class OnboardedDeploymentsE2E {
         // step.
         await().pollDelay(20L + 60L * steps, TimeUnit.MILLISECONDS).until(() -> true);
         ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly);
-        await().atMost(PATIENCE).until(() -> in.world.tenantManager().pid() != pid);
-        await().atMost(PATIENCE).until(() -> api.get("/deployments").code() == 200);
+        await().atMost(TIMEOUT).until(() -> in.world.tenantManager().pid() != pid);
+        await().atMost(TIMEOUT).until(() -> api.get("/deployments").code() == 200);
     }
 }

@@ -1,7 +1,7 @@
 package io.siterecovery.tests.failover;
 
 import static io.siterecovery.tests.failover.FailoverWorld.CANONICAL;
-import static io.siterecovery.tests.failover.FailoverWorld.PATIENCE;
+import static io.siterecovery.tests.failover.FailoverWorld.TIMEOUT;
 import static io.siterecovery.tests.failover.FailoverWorld.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
@@ -66,7 +66,7 @@ class OnboardedPageE2E {
 
     private static SiteManagerPage start(OnboardedWorld onboarded) {
         EmbeddedWorld.Page started = onboarded.in.world.startWebPage();
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> PublicOutputs.scrape(started.process(), "/healthz").contains("{"));
         return new SiteManagerPage(started, onboarded.tokens);

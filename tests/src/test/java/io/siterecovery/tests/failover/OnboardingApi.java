@@ -162,13 +162,13 @@ record OnboardingApi(String url, String token, List<String> heard) {
 
     void until(String path, int code) {
         await(path + " answers " + code)
-                .atMost(FailoverWorld.PATIENCE)
+                .atMost(FailoverWorld.TIMEOUT)
                 .until(() -> get(path).code() == code);
     }
 
     void untilPhase(String deployment, String phase) {
         await(deployment + " is " + phase)
-                .atMost(FailoverWorld.PATIENCE)
+                .atMost(FailoverWorld.TIMEOUT)
                 .until(() -> get("/deployments/" + deployment).at("/phase").equals(phase));
     }
 }

@@ -1,7 +1,7 @@
 package io.siterecovery.tests.failover;
 
 import static io.siterecovery.tests.failover.FailoverWorld.CANONICAL;
-import static io.siterecovery.tests.failover.FailoverWorld.PATIENCE;
+import static io.siterecovery.tests.failover.FailoverWorld.TIMEOUT;
 import static io.siterecovery.tests.failover.FailoverWorld.completes;
 import static io.siterecovery.tests.failover.FailoverWorld.failover;
 import static io.siterecovery.tests.failover.FailoverWorld.group;
@@ -137,7 +137,7 @@ class OnboardingE2E {
         cordonIsSeen(false);
         in.primary.apply(failover(CANONICAL, "production", "planned-2", "group-1", "dr"));
         completes(in.primary, "production", "planned-2");
-        await().atMost(PATIENCE).until(() -> api.get(PROD).at("/use/groups").equals("1"));
+        await().atMost(TIMEOUT).until(() -> api.get(PROD).at("/use/groups").equals("1"));
         Answer refused = api.call("DELETE", PROD, null);
         assertThat(refused.code()).isEqualTo(409);
         assertThat(refused.text()).contains("production/group-1 is failed over to cluster2");
@@ -201,11 +201,11 @@ class OnboardingE2E {
         assertThat(api.call("DELETE", PROD, null).code()).isEqualTo(202);
         api.until(PROD, 404);
         assertThat(lastWord)
-                .succeedsWithin(PATIENCE)
+                .succeedsWithin(TIMEOUT)
                 .asString()
                 .contains("deployment prod does not exist");
         assertThat(onboarded.kafka("dr-prod.")).isEmpty();
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(
                         () -> {
                             assertThat(passwordAges()).noneMatch(line -> line.contains("\"prod\""));
@@ -247,7 +247,7 @@ class OnboardingE2E {
     /** The control plane learns of a cordon by another watch than of an order. */
     private void cordonIsSeen(boolean cordoned) {
         String ready = "{.status.conditions[?(@.type==\"ReadyForFailover\")].message}";
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(
                         () -> in.primary.field("pg", "group-1", "production", ready),
                         said -> said.contains(cordoned ? "cordoned (audit)" : "nothing prevents"));

@@ -1,7 +1,7 @@
 package io.siterecovery.tests.failover;
 
 import static io.siterecovery.tests.failover.FailoverWorld.CANONICAL;
-import static io.siterecovery.tests.failover.FailoverWorld.PATIENCE;
+import static io.siterecovery.tests.failover.FailoverWorld.TIMEOUT;
 import static io.siterecovery.tests.failover.FailoverWorld.emergency;
 import static io.siterecovery.tests.failover.FailoverWorld.failover;
 import static io.siterecovery.tests.failover.FailoverWorld.group;
@@ -125,7 +125,7 @@ class PausedInstanceE2E {
         betweenNodes(drbd::cutLink);
         try {
             String tainted = "{range .items[?(@.spec.taints)]}{.metadata.name} {end}";
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(
                             () ->
                                     in.dr.ok("get", "nodes", "-o", "jsonpath=" + tainted)
@@ -271,7 +271,7 @@ class PausedInstanceE2E {
         try (ServiceProcess other = second.get()) {
             help.run();
             last(STANDS_STILL);
-            await().atMost(PATIENCE).until(() -> TakeoverE2E.isReady(other) && hasEnded(in, move));
+            await().atMost(TIMEOUT).until(() -> TakeoverE2E.isReady(other) && hasEnded(in, move));
             last(WATCHED);
             List<KubernetesApiServer> servers = servers(in);
             List<Integer> before = servers.stream().map(s -> s.history().size()).toList();
@@ -289,7 +289,7 @@ class PausedInstanceE2E {
             // A new run may act again, which the next round checks.
             signal("KILL", sleeper);
         }
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(
                         () ->
                                 first.pid() != sleeper

@@ -74,7 +74,7 @@ class PgctlE2E {
             String synced = "{.status.conditions[?(@.type==\"Synced\")].status}";
             FailoverWorld.healthy(in.primary, NAMESPACE, "production-pg");
             for (Kubectl site : List.of(in.primary, in.dr)) {
-                await().atMost(FailoverWorld.PATIENCE)
+                await().atMost(FailoverWorld.TIMEOUT)
                         .until(
                                 () -> site.field("pg", "production-pg", NAMESPACE, ready + synced),
                                 "TrueTrue"::equals);

@@ -59,9 +59,9 @@ class ProtectionE2E {
                 .contains("VM nobody does not exist in namespace ledger on cluster1");
 
         try (Kubectl.Printing steps = in.quorum.start(STEPS)) {
-            steps.until(".*watch=true.*200 OK.*", FailoverWorld.PATIENCE);
+            steps.until(".*watch=true.*200 OK.*", FailoverWorld.TIMEOUT);
             in.quorum.apply(request("web-server") + "---\n" + alias(request("database")));
-            steps.until(".*CuttingOver", FailoverWorld.PATIENCE);
+            steps.until(".*CuttingOver", FailoverWorld.TIMEOUT);
             FailoverWorld.signal("KILL", in.world.controlPlanePid());
         }
         for (String vm : List.of("web-server", "database")) {

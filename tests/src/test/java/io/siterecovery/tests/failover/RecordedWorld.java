@@ -177,7 +177,7 @@ final class RecordedWorld {
             here.forEach((old, now) -> replace(lines, old, now));
         }
         vms.forEach(vm -> in.primary.ok("delete", "vm", vm, "-n", NAMESPACE, "--wait=false"));
-        await().atMost(FailoverWorld.PATIENCE)
+        await().atMost(FailoverWorld.TIMEOUT)
                 .until(
                         () ->
                                 vms.stream()

@@ -2,7 +2,7 @@ package io.siterecovery.tests.failover;
 
 import static io.siterecovery.tests.failover.FailoverWorld.ALIAS;
 import static io.siterecovery.tests.failover.FailoverWorld.CANONICAL;
-import static io.siterecovery.tests.failover.FailoverWorld.PATIENCE;
+import static io.siterecovery.tests.failover.FailoverWorld.TIMEOUT;
 import static io.siterecovery.tests.failover.FailoverWorld.completes;
 import static io.siterecovery.tests.failover.FailoverWorld.failover;
 import static io.siterecovery.tests.failover.FailoverWorld.group;
@@ -68,7 +68,7 @@ class RefusalsE2E {
         healthy(in.primary, NAMESPACE, "web");
         whileHanging(in.primary, NAMESPACE, "vm-web-server", this::isRefusedWhileTheFirstRuns);
         completes(in.primary, NAMESPACE, "first");
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> in.quorum.ok("get", "lease", "-n", "dr-prod", "-o", "name").isEmpty());
     }
 
@@ -98,7 +98,7 @@ class RefusalsE2E {
         String[] question = {
             "get", "lease", lease, "-n", namespace, "-o", "jsonpath={.spec.holderIdentity}"
         };
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> cluster.run(question).text().startsWith("failover-controller-"));
     }
 
@@ -120,7 +120,7 @@ class RefusalsE2E {
     }
 
     private void describes(String namespace, String group, String sentence) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(
                         () ->
                                 assertThat(in.primary.ok("describe", "pg", group, "-n", namespace))

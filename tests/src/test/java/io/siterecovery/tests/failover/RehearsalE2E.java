@@ -1,7 +1,7 @@
 package io.siterecovery.tests.failover;
 
 import static io.siterecovery.tests.failover.FailoverWorld.CANONICAL;
-import static io.siterecovery.tests.failover.FailoverWorld.PATIENCE;
+import static io.siterecovery.tests.failover.FailoverWorld.TIMEOUT;
 import static io.siterecovery.tests.failover.FailoverWorld.completes;
 import static io.siterecovery.tests.failover.FailoverWorld.failover;
 import static io.siterecovery.tests.failover.FailoverWorld.group;
@@ -190,7 +190,7 @@ class RehearsalE2E {
         reaches("Succeeded");
         in.primary.apply(failover(CANONICAL, "default", "for-real", "web-tier", "dr"));
         completes(in.primary, "default", "for-real");
-        await().atMost(PATIENCE).until(() -> in.world.linstor().leftovers().isEmpty());
+        await().atMost(TIMEOUT).until(() -> in.world.linstor().leftovers().isEmpty());
         assertThat(in.dr.ok("get", "vmi", "-A")).doesNotContain("dr-test-isolated");
         in.dr.ok("delete", "testfailover", "validate-web-tier", "--timeout=60s");
         in.primary.apply(failover(CANONICAL, "default", "and-back", "web-tier", "primary"));

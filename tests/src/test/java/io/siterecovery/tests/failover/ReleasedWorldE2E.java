@@ -64,7 +64,7 @@ class ReleasedWorldE2E {
         completes(in.primary, NAMESPACE, "interrupted");
         assertThat(ownership("moving").at("/spec/holder/at").asText()).isEqualTo("cluster2");
         String[] alias = {"get", "drfo", "interrupted", "-n", NAMESPACE, "-o", STATE};
-        await().atMost(FailoverWorld.PATIENCE)
+        await().atMost(FailoverWorld.TIMEOUT)
                 .until(() -> in.primary.ok(alias), "Completed"::equals);
         for (String name : List.of("moved", "moving")) {
             healthy(in.dr, NAMESPACE, name);
@@ -93,7 +93,7 @@ class ReleasedWorldE2E {
 
     /** Waits until the VM runs. Returns the uid of its VMI. */
     private static String runs(Kubectl cluster, String vm) {
-        await().atMost(FailoverWorld.PATIENCE)
+        await().atMost(FailoverWorld.TIMEOUT)
                 .until(() -> FailoverWorld.phase(cluster, NAMESPACE, vm).equals("Running"));
         return json(cluster, "vmi", vm).at("/metadata/uid").asText();
     }

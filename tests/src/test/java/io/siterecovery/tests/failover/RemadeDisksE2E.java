@@ -1,7 +1,7 @@
 package io.siterecovery.tests.failover;
 
 import static io.siterecovery.tests.failover.FailoverWorld.CANONICAL;
-import static io.siterecovery.tests.failover.FailoverWorld.PATIENCE;
+import static io.siterecovery.tests.failover.FailoverWorld.TIMEOUT;
 import static io.siterecovery.tests.failover.FailoverWorld.completes;
 import static io.siterecovery.tests.failover.FailoverWorld.failover;
 import static io.siterecovery.tests.failover.FailoverWorld.group;
@@ -45,7 +45,7 @@ class RemadeDisksE2E {
         becomes(in.dr, "pvc", CLAIM, "{.spec.volumeName}{.status.phase}", "pvc-beforeBound");
 
         in.primary.ok("delete", "vm", VM, "-n", NAMESPACE);
-        await().atMost(PATIENCE).until(() -> !drbd.isOpen(HERE, "pvc-before"));
+        await().atMost(TIMEOUT).until(() -> !drbd.isOpen(HERE, "pvc-before"));
         in.primary.ok("delete", "pvc", CLAIM, "-n", NAMESPACE);
         install("pvc-now");
         healthy(in.primary, NAMESPACE, VM);
@@ -149,7 +149,7 @@ class RemadeDisksE2E {
 
     private static void becomes(
             Kubectl cluster, String kind, String name, String path, String value) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(field(cluster, kind, name, path)).isEqualTo(value));
     }
 

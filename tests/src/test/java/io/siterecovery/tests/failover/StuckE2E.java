@@ -1,7 +1,7 @@
 package io.siterecovery.tests.failover;
 
 import static io.siterecovery.tests.failover.FailoverWorld.CANONICAL;
-import static io.siterecovery.tests.failover.FailoverWorld.PATIENCE;
+import static io.siterecovery.tests.failover.FailoverWorld.TIMEOUT;
 import static io.siterecovery.tests.failover.FailoverWorld.completes;
 import static io.siterecovery.tests.failover.FailoverWorld.failover;
 import static io.siterecovery.tests.failover.FailoverWorld.group;
@@ -72,7 +72,7 @@ class StuckE2E {
                 NAMESPACE,
                 WorkloadPlayers.HANGS + "=for good",
                 WorkloadPlayers.AGENT + "=yes");
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(
                         () ->
                                 field(
@@ -124,7 +124,7 @@ class StuckE2E {
         String before = field(in.primary, "vmi", STUCK, "{.metadata.uid}");
         in.world.cutReplication();
         try {
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(
                             () -> field(in.primary, "pg", GROUP, "{.status.replicationHealth}"),
                             "Degraded"::equals);
@@ -145,7 +145,7 @@ class StuckE2E {
         String states =
                 "{.status.currentState}{range .status.virtualMachines[*]}, {.name} {.state}"
                         + " {.reason}{end}";
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(
                         () ->
                                 assertThat(field(cluster, "pg", GROUP, states))

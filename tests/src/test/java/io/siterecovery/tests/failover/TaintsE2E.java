@@ -1,7 +1,7 @@
 package io.siterecovery.tests.failover;
 
 import static io.siterecovery.tests.failover.FailoverWorld.CANONICAL;
-import static io.siterecovery.tests.failover.FailoverWorld.PATIENCE;
+import static io.siterecovery.tests.failover.FailoverWorld.TIMEOUT;
 import static io.siterecovery.tests.failover.FailoverWorld.completes;
 import static io.siterecovery.tests.failover.FailoverWorld.failover;
 import static io.siterecovery.tests.failover.FailoverWorld.group;
@@ -56,7 +56,7 @@ class TaintsE2E {
             assertThat(phase(in.dr, OURS, "app-server-1")).isEqualTo("Running");
             assertThat(taints(in)).contains(FOREIGN);
             assertThat(condition(in, "away", "TaintsRemoved")).isEqualTo(LOST + " on " + NODE);
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(
                             () ->
                                     assertThat(events(in, "away"))
@@ -124,7 +124,7 @@ class TaintsE2E {
                 "{\"spec\":{\"taintPolicy\":\"Tolerate\"}}");
         // A dry run does not object to taints that the group tolerates.
         AtomicInteger tries = new AtomicInteger();
-        await().atMost(PATIENCE).until(() -> rehearses(in, "try-" + tries.incrementAndGet()));
+        await().atMost(TIMEOUT).until(() -> rehearses(in, "try-" + tries.incrementAndGet()));
         in.primary.apply(order("default", "tolerating", "third", ""));
         completes(in.primary, "default", "tolerating");
         assertThat(
@@ -169,7 +169,7 @@ class TaintsE2E {
     }
 
     private static void awaitTaint(FailoverWorld in) {
-        await().atMost(PATIENCE).until(() -> taints(in).contains(LOST));
+        await().atMost(TIMEOUT).until(() -> taints(in).contains(LOST));
     }
 
     private static void protect(FailoverWorld in, String namespace, String name, String vm) {

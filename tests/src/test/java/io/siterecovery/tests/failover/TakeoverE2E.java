@@ -93,7 +93,7 @@ class TakeoverE2E {
                 for (String step : List.of("StoppingVMs", "StartingVMs")) {
                     long pid = next.pid();
                     move("restarted-at-" + step + "-" + pid, step, () -> signal("TERM", pid));
-                    await().atMost(FailoverWorld.PATIENCE)
+                    await().atMost(FailoverWorld.TIMEOUT)
                             .until(() -> next.pid() != pid && isReady(next));
                 }
             }
@@ -150,7 +150,7 @@ class TakeoverE2E {
     /** Starts a second instance, and waits until both have shared and started the deployments. */
     private ServiceProcess second() {
         ServiceProcess second = in.world.anotherControlPlane("second");
-        await().atMost(FailoverWorld.PATIENCE).until(() -> areShared(first(), second));
+        await().atMost(FailoverWorld.TIMEOUT).until(() -> areShared(first(), second));
         return second;
     }
 

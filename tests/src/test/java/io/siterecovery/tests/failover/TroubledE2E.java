@@ -1,7 +1,7 @@
 package io.siterecovery.tests.failover;
 
 import static io.siterecovery.tests.failover.FailoverWorld.CANONICAL;
-import static io.siterecovery.tests.failover.FailoverWorld.PATIENCE;
+import static io.siterecovery.tests.failover.FailoverWorld.TIMEOUT;
 import static io.siterecovery.tests.failover.FailoverWorld.failover;
 import static io.siterecovery.tests.failover.FailoverWorld.group;
 import static io.siterecovery.tests.failover.FailoverWorld.healthy;
@@ -129,7 +129,7 @@ class TroubledE2E {
 
         private void runsWhereItIsHeld(String group, String told) {
             await(told)
-                    .atMost(PATIENCE)
+                    .atMost(TIMEOUT)
                     .untilAsserted(
                             () -> {
                                 Kubectl there = holder(group);
@@ -179,7 +179,7 @@ class TroubledE2E {
             void befall(FailoverWorld in, Duration length) {
                 long pid = in.world.controlPlanePid();
                 ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly);
-                await().atMost(PATIENCE).until(() -> in.world.controlPlanePid() != pid);
+                await().atMost(TIMEOUT).until(() -> in.world.controlPlanePid() != pid);
             }
         },
         CONTROL_PLANE_PAUSED {

@@ -1,7 +1,7 @@
 package io.siterecovery.tests.failover;
 
 import static io.siterecovery.tests.failover.FailoverWorld.CANONICAL;
-import static io.siterecovery.tests.failover.FailoverWorld.PATIENCE;
+import static io.siterecovery.tests.failover.FailoverWorld.TIMEOUT;
 import static io.siterecovery.tests.failover.FailoverWorld.completes;
 import static io.siterecovery.tests.failover.FailoverWorld.emergency;
 import static io.siterecovery.tests.failover.FailoverWorld.failover;
@@ -57,7 +57,7 @@ class TwoClustersE2E {
 
             in.world.powerOn("cluster2");
             signal("CONT", controlPlane);
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> owned(in).contains("kubectl delete groupownership ledger.shop"));
             assertThat(phase(in.primary, NAMESPACE, "shop")).isEqualTo("Running");
             in.quorum.ok("delete", "groupownership", "ledger.shop", "-n", HUB, "--timeout=60s");
@@ -67,7 +67,7 @@ class TwoClustersE2E {
             in.quorum.apply(failover(CANONICAL, HUB, "last", "shop", "cluster2"));
             completes(in.quorum, HUB, "last");
             in.quorum.ok("delete", "protect", "protect-shop", "-n", HUB, "--wait=false");
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> vms.message("shop").contains("take it out of the group first"));
             in.primary.ok("delete", "pg", "shop", "-n", NAMESPACE, "--timeout=60s");
             in.quorum.ok(

@@ -51,7 +51,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class ChartPods implements AutoCloseable {
 
     /** A deadline for failures only, so it suits the slowest machine. */
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private static final AtomicInteger ADDRESSES = new AtomicInteger(1);
 
@@ -330,7 +330,7 @@ final class ChartPods implements AutoCloseable {
         return client.secrets()
                 .inNamespace(pod.getMetadata().getNamespace())
                 .withName(name)
-                .waitUntilCondition(Objects::nonNull, PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                .waitUntilCondition(Objects::nonNull, TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private static void awaitReady(Running one) {
@@ -338,7 +338,7 @@ final class ChartPods implements AutoCloseable {
                 one.pod.getSpec().getContainers().getFirst().getReadinessProbe().getHttpGet();
         String address = one.pod.getStatus().getPodIP() + ":8080" + probe.getPath();
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + address)).build();
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .failFast("it has ended", () -> !one.process.isAlive())
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> HTTP.send(request, BodyHandlers.discarding()).statusCode() == 200);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Assumptions;
 record Podman(Path dir) {
 
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
-    private static final long PATIENCE_MINUTES = 5;
+    private static final long TIMEOUT_MINUTES = 5;
 
     /** For machines without systemd and without the right to raise limits. */
     private static final String SETTINGS =
@@ -98,7 +98,7 @@ record Podman(Path dir) {
         Path out = Files.createTempFile(dir, "out", "");
         Process process =
                 prepare(command).redirectErrorStream(true).redirectOutput(out.toFile()).start();
-        if (!process.waitFor(PATIENCE_MINUTES, TimeUnit.MINUTES)) {
+        if (!process.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES)) {
             process.destroyForcibly().waitFor();
         }
         return new Ended(process.exitValue(), Files.readString(out, StandardCharsets.UTF_8));

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class RunningInstancesIT {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir Path dir;
 
@@ -29,7 +29,7 @@ class RunningInstancesIT {
         try (RunningInstances instances =
                 new RunningInstances(Admin.create(new HashMap<>(kafka.adminProperties())))) {
             comesAndGoes(kafka, instances);
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> instances.any(Topics.POOLED_INSTANCES) == Answer.SILENT);
         }
     }
@@ -38,23 +38,23 @@ class RunningInstancesIT {
         try (EmbeddedKafka kafka = started) {
             kafka.createTopic("site-recovery.tenants", true, 1);
             String pooled = Topics.POOLED_INSTANCES;
-            await().atMost(PATIENCE).until(() -> instances.any(pooled) == Answer.NONE);
+            await().atMost(TIMEOUT).until(() -> instances.any(pooled) == Answer.NONE);
             Map<String, Object> member = new HashMap<>(kafka.adminProperties());
             member.put("group.id", pooled);
             try (KafkaConsumer<byte[], byte[]> instance =
                     new KafkaConsumer<>(
                             member, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
                 instance.subscribe(List.of("site-recovery.tenants"));
-                await().atMost(PATIENCE)
+                await().atMost(TIMEOUT)
                         .until(
                                 () -> {
                                     instance.poll(Duration.ofMillis(100));
                                     return instances.any(pooled) == Answer.SOME;
                                 });
                 String dedicated = Topics.dedicatedInstances("prod");
-                await().atMost(PATIENCE).until(() -> instances.any(dedicated) == Answer.NONE);
+                await().atMost(TIMEOUT).until(() -> instances.any(dedicated) == Answer.NONE);
             }
-            await().atMost(PATIENCE).until(() -> instances.any(pooled) == Answer.NONE);
+            await().atMost(TIMEOUT).until(() -> instances.any(pooled) == Answer.NONE);
         }
     }
 }

@@ -31,11 +31,11 @@ public record ExcessMembers(Set<String> vms, int allowed, int has) {
         // A group needs at least one member. So a new group keeps its first VM even if the limit is
         // reached.
         int least = newcomers.size() == members.size() ? 1 : 0;
-        int room = Math.max(least, allowed - has);
-        return newcomers.size() <= room
+        int free = Math.max(least, allowed - has);
+        return newcomers.size() <= free
                 ? NONE
                 : new ExcessMembers(
-                        new LinkedHashSet<>(newcomers.subList(room, newcomers.size())),
+                        new LinkedHashSet<>(newcomers.subList(free, newcomers.size())),
                         allowed,
                         has);
     }

@@ -1,12 +1,12 @@
 package io.siterecovery.failover.core.protection;
 
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.ACTIVATING;
-import static io.siterecovery.failover.core.protection.ProtectionPolicy.A_SECOND;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.CUTTING_OVER;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.FAILED;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.LONGEST_SILENCE;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.LONGEST_STOP;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.PROTECTED;
+import static io.siterecovery.failover.core.protection.ProtectionPolicy.RECHECK;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.STARTING;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.STOPPING;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.UNDOING;
@@ -91,7 +91,7 @@ final class Activation {
             return new StopVm();
         }
         if (!vm.stopped() || !seen.all(Replica::isClosed)) {
-            return new Rest(seen.now().plus(A_SECOND));
+            return new Rest(seen.now().plus(RECHECK));
         }
         return new Enter(
                 status.stoppedAt(vm.generation())
@@ -125,7 +125,7 @@ final class Activation {
             return new SetCutover(true);
         }
         if (!seen.allHere(Replica::isOpen)) {
-            return new Rest(seen.now().plus(A_SECOND));
+            return new Rest(seen.now().plus(RECHECK));
         }
         Optional<List<Disk>> disks = withFrontends(seen.volumes());
         if (disks.isEmpty()) {

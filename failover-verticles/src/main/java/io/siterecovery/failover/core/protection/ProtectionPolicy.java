@@ -40,12 +40,13 @@ public final class ProtectionPolicy {
     /** How long the VM may take to stop, and the operator to take over its last writes. */
     static final Duration LONGEST_STOP = Duration.ofMinutes(5);
 
-    static final Duration A_SECOND = Duration.ofSeconds(1);
+    static final Duration RECHECK = Duration.ofSeconds(1);
 
     /** How long the operator may take to report anything about a new DRBDVolume. */
     static final Duration LONGEST_SILENCE = Duration.ofMinutes(1);
 
-    private static final Duration A_WHILE = Duration.ofSeconds(10);
+    private static final Duration SLOW_RECHECK = Duration.ofSeconds(10);
+    private static final Duration RECONNECT_TIME = Duration.ofSeconds(10);
     private static final Duration NOTHING_TO_DO = Duration.ofMinutes(10);
 
     /** Whether the next step depends on the checks of the VM and its disks. */
@@ -155,7 +156,7 @@ public final class ProtectionPolicy {
                                     + " there. The VM runs on as before")
                             .formatted(silent.get().cluster()));
         }
-        if (seen.any(Replica::isDisconnected) && isOver(status, A_WHILE, seen)) {
+        if (seen.any(Replica::isDisconnected) && isOver(status, RECONNECT_TIME, seen)) {
             return Optional.of(
                     "the copy stands still, because "
                             + disconnected(seen)
@@ -268,8 +269,8 @@ public final class ProtectionPolicy {
     /** How long to wait without an event. Changed facts end the wait earlier. */
     private static Duration pause(ProtectionRequestStatus status) {
         return switch (Objects.requireNonNullElse(status.phase(), "")) {
-            case SYNCING, ACTIVATING -> A_SECOND;
-            case VALIDATING, CREATING, READY -> A_WHILE;
+            case SYNCING, ACTIVATING -> RECHECK;
+            case VALIDATING, CREATING, READY -> SLOW_RECHECK;
             default -> NOTHING_TO_DO;
         };
     }

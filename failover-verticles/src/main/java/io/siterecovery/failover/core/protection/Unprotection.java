@@ -41,7 +41,7 @@ final class Unprotection {
      */
     private static final Duration PAUSE = Duration.ofHours(1);
 
-    private static final Duration A_SECOND = Duration.ofSeconds(1);
+    private static final Duration RECHECK = Duration.ofSeconds(1);
 
     static ProtectionStep next(ProtectionRequestStatus status, ProtectionObservation seen) {
         if (ProtectionPolicy.disks(status).isEmpty()) {
@@ -137,7 +137,7 @@ final class Unprotection {
             return new StopVm();
         }
         if (!vm.stopped() || !seen.allHere(Replica::isOpen)) {
-            return new Rest(seen.now().plus(A_SECOND));
+            return new Rest(seen.now().plus(RECHECK));
         }
         return enter(
                 status.stoppedAt(vm.generation()),
@@ -159,7 +159,7 @@ final class Unprotection {
         }
         return seen.allHere(r -> r.isClosed() && r.status().backingPVC() != null)
                 ? enter(status, RETURNING, "starting the VM on ordinary disks", seen)
-                : new Rest(seen.now().plus(A_SECOND));
+                : new Rest(seen.now().plus(RECHECK));
     }
 
     private static ProtectionStep returning(

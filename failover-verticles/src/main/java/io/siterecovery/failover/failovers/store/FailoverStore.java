@@ -135,7 +135,7 @@ public final class FailoverStore {
     }
 
     /** Whether storing the same state again would change the message or the progress. */
-    public boolean isNews(Stored stored, FailoverState same, Progress progress) {
+    public boolean wouldChange(Stored stored, FailoverState same, Progress progress) {
         return !message(stored, same, progress).equals(stored.status().message())
                 || (!progress.members().isEmpty()
                         && !progress.members().equals(stored.status().virtualMachines()));

@@ -67,22 +67,22 @@ final class Connections {
 
     /** A connection with room for one more watch. */
     Future<HttpClientConnection> forWatch() {
-        return ifRoom(present());
+        return ifStreamIsFree(present());
     }
 
-    private Future<HttpClientConnection> ifRoom(Future<HttpClientConnection> candidate) {
-        return candidate.compose(to -> hasRoom(to) ? candidate : withRoom());
+    private Future<HttpClientConnection> ifStreamIsFree(Future<HttpClientConnection> candidate) {
+        return candidate.compose(to -> hasRoom(to) ? candidate : withFreeStream());
     }
 
-    private Future<HttpClientConnection> withRoom() {
+    private Future<HttpClientConnection> withFreeStream() {
         for (Future<HttpClientConnection> each : further) {
             if (!each.isComplete() || (each.succeeded() && hasRoom(each.result()))) {
-                return ifRoom(each);
+                return ifStreamIsFree(each);
             }
         }
         Future<HttpClientConnection> next = connect();
         further.add(next);
-        return ifRoom(next);
+        return ifStreamIsFree(next);
     }
 
     /** Half of the streams are left for calls. Without HTTP/2, each request has a connection. */

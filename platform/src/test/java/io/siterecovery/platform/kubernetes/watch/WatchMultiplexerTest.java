@@ -33,7 +33,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(VertxExtension.class)
 class WatchMultiplexerTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final String ALL = "/api/v1/configmaps";
 
     private final Api api = new Api();
@@ -50,7 +50,7 @@ class WatchMultiplexerTest {
         Reader b = new Reader("b");
         api.put("a", "x", "1");
         api.put("b", "y", "2");
-        await().atMost(PATIENCE).until(() -> a.isUpToDate() && b.isUpToDate());
+        await().atMost(TIMEOUT).until(() -> a.isUpToDate() && b.isUpToDate());
         assertThat(a.heard).containsExactly("a/x");
         assertThat(b.heard).containsExactly("b/y");
         assertThat(api.opened).containsExactly(ALL);
@@ -63,9 +63,9 @@ class WatchMultiplexerTest {
             api.put("b", "y", "x".repeat(200) + i);
         }
         Reader late = new Reader("b");
-        await().atMost(PATIENCE).until(late::isStreaming);
+        await().atMost(TIMEOUT).until(late::isStreaming);
         new Reader("a", before, Map.of());
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(
                         () ->
                                 assertThat(api.opened)
@@ -80,29 +80,29 @@ class WatchMultiplexerTest {
         assertThat(reason(old)).isEqualTo(Reason.EXPIRED);
         Reader reader = new Reader("a");
         api.put("a", "x", "2");
-        await().atMost(PATIENCE).until(reader::isUpToDate);
+        await().atMost(TIMEOUT).until(reader::isUpToDate);
     }
 
     @Test
     void after_a_restore_of_etcd_readers_get_the_new_events_and_none_of_the_lost_ones() {
         Reader before = new Reader("a");
-        await().atMost(PATIENCE).until(before::isStreaming);
+        await().atMost(TIMEOUT).until(before::isStreaming);
         long snapshot = api.version();
         for (int i = 0; i < 10; i++) {
             api.put("a", "lost", "x" + i);
         }
-        await().atMost(PATIENCE).until(before::isUpToDate);
+        await().atMost(TIMEOUT).until(before::isUpToDate);
         before.stopWatching();
         api.away = true;
         api.end(new KubernetesFailure(Reason.UNREACHABLE, 0, "broken"));
-        await().atMost(PATIENCE).until(before::hasEnded);
+        await().atMost(TIMEOUT).until(before::hasEnded);
         assertThat(reason(open("a", api.version()))).isEqualTo(Reason.UNREACHABLE);
         api.restoreEmpty(snapshot);
 
         Reader after = new Reader("a");
-        await().atMost(PATIENCE).until(after::isStreaming);
+        await().atMost(TIMEOUT).until(after::isStreaming);
         api.put("a", "new", "1");
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(after.heard).containsExactly("a/new"));
     }
 
@@ -136,7 +136,7 @@ class WatchMultiplexerTest {
             readers.forEach(Reader::resume);
             await("seed " + seed)
                     .pollInterval(Duration.ofMillis(5))
-                    .atMost(PATIENCE)
+                    .atMost(TIMEOUT)
                     .until(() -> readers.stream().allMatch(Reader::isUpToDate));
             readers.forEach(Reader::close);
         }
@@ -149,7 +149,7 @@ class WatchMultiplexerTest {
 
     private static Reason reason(CompletableFuture<?> failing) {
         try {
-            failing.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+            failing.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
             throw new AssertionError("succeeded");
         } catch (CompletionException e) {
             return ApiAnswers.ofThrown(e).reason();
