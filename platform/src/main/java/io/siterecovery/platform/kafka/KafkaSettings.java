@@ -57,7 +57,8 @@ public final class KafkaSettings {
         settings.put("group.id", group);
         settings.put("group.protocol", "classic");
         settings.put("session.timeout.ms", "6000");
-        settings.put("heartbeat.interval.ms", "2000");
+        // A pause of this process or of the broker may last 5 s before the session ends.
+        settings.put("heartbeat.interval.ms", "1000");
         // A rebalance waits this long for a live member that does not respond.
         settings.put("max.poll.interval.ms", "15000");
         settings.put("partition.assignment.strategy", CooperativeStickyAssignor.class.getName());

@@ -48,7 +48,7 @@ class InstancesIT {
      * Longer than other instances need to notice the new assignment, and shorter than they wait for
      * a stop.
      */
-    private static final Duration STOPS_SLOWLY = Duration.ofMillis(2_300);
+    private static final Duration STOPS_SLOWLY = Duration.ofMillis(1_500);
 
     private static final Duration AT_ONCE = Duration.ofMillis(1);
 
