@@ -178,6 +178,15 @@ class SimulationSeedsTest {
         holds(42809, mixed());
     }
 
+    @Test
+    void writes_that_only_a_dead_host_had_are_not_reported_as_saved() {
+        holds(
+                71785,
+                Trouble.parse(
+                        "rescues,hosts,modules,consistent,names,copies,disks,edits,half,calls,outages,"
+                                + "watches,topics,broker,crashes,pauses,clocks,replication,nodes,agents,stubborn"));
+    }
+
     private static Set<Trouble> mixed() {
         Set<Trouble> faults = Trouble.aroundRescues();
         faults.addAll(EnumSet.range(Trouble.CALLS, Trouble.STUBBORN));

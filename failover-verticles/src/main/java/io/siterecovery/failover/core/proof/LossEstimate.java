@@ -98,10 +98,18 @@ public record LossEstimate(
                                         links(List.of(s), targets)
                                                 .flatMap(p -> DataAge.lastInSync(s, p)))
                         .max(Instant::compareTo);
+        // With protocol A, a host that has died may have had writes that no other host got,
+        // even if it was no longer Primary.
+        boolean lostWithItsHost =
+                rule == Rule.R
+                        && !acknowledgedByBoth
+                        && from.stream()
+                                .filter(report -> !sources.contains(report))
+                                .anyMatch(NodeReport::hasDisk);
         boolean nothingLost =
                 switch (rule) {
                     case P -> true;
-                    case R -> connected;
+                    case R -> connected && !lostWithItsHost;
                     case Q -> acknowledgedByBoth;
                     case F -> false;
                 };
@@ -109,11 +117,11 @@ public record LossEstimate(
             return new LossEstimate(Verdict.NO_LOSS, Optional.of(0L), Optional.of(now), List.of());
         }
         Optional<Long> lacking = lacking(links(sources, targets).toList());
-        boolean counted = rule != Rule.F && lacking.isPresent();
+        boolean counted = rule != Rule.F && !lostWithItsHost && lacking.isPresent();
         return new LossEstimate(
                 counted ? Verdict.LOSSY : Verdict.UNKNOWN,
                 counted ? lacking : Optional.empty(),
-                inSyncAt,
+                inSyncAt.filter(_ -> !lostWithItsHost),
                 List.of());
     }
 
