@@ -28,7 +28,7 @@ final class OrderBacklog {
 
     private static final Duration TICK = Duration.ofMillis(50);
 
-    /** One order is released after this time, whatever other deployments do. */
+    /** While other deployments fail over, the backlog releases one order at this interval. */
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
 
     /**
