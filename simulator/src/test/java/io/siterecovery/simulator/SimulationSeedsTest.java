@@ -187,6 +187,11 @@ class SimulationSeedsTest {
                                 + "watches,topics,broker,crashes,pauses,clocks,replication,nodes,agents,stubborn"));
     }
 
+    @Test
+    void a_vm_that_lost_its_annotations_during_an_emergency_is_named() {
+        holds(62057, Trouble.usual());
+    }
+
     private static Set<Trouble> mixed() {
         Set<Trouble> faults = Trouble.aroundRescues();
         faults.addAll(EnumSet.range(Trouble.CALLS, Trouble.STUBBORN));

@@ -1,5 +1,6 @@
 package io.siterecovery.simulator.oracle;
 
+import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.world.ApiServer.Change;
@@ -152,11 +153,21 @@ final class ProgressRules {
             boolean should =
                     truth.isMember(group.get(), machine)
                             && wasDefined(machine, target, begun.getOrDefault(failover.uid(), 0L))
-                            && !truth.isLeftBehind(group.get(), machine);
+                            && !truth.isLeftBehind(group.get(), machine)
+                            && !isNamedAsUnmarked(failover, machine, target);
             if (should && !ran) {
                 found.accept("Done", change.key() + " is Completed, but " + machine + " never ran");
             }
         }
+    }
+
+    /** A VM without a claim at the target may stay off, but only if the status says so. */
+    private boolean isNamedAsUnmarked(Stored failover, Machine machine, String site) {
+        return failover.text("status", "message").contains(machine.name() + ": ")
+                && world.at(site)
+                        .get(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name())
+                        .filter(vm -> vm.annotation(ApiGroups.CLAIM).isEmpty())
+                        .isPresent();
     }
 
     /**

@@ -89,6 +89,16 @@ final class AfterGrant {
         if (seen.target().allRunning()) {
             return Decision.of(completed());
         }
+        if (seen.target().reachable() && seen.target().vms().isEmpty() && !unproven().isEmpty()) {
+            return Decision.of(
+                    new Failed(
+                            Refusal.of(
+                                    "TargetDidNotStart",
+                                    "%s holds the group, but no VM was started there: %s",
+                                    plan.target(),
+                                    LeftBehind.shown(unproven())),
+                            false));
+        }
         if (seen.target().movesOn(s.waiting())) {
             return Decision.of(
                     new StartingVms(
@@ -140,7 +150,7 @@ final class AfterGrant {
         List<ProofGap> strange =
                 plan.isRetry() ? List.of() : MismatchedVolumes.of(seen.replication());
         return strange.isEmpty()
-                ? new Completed(plan)
+                ? new Completed(plan.leavingAlso(unproven()))
                 : new Failed(
                         Refusal.of(
                                 "OtherDisk",
@@ -150,6 +160,14 @@ final class AfterGrant {
                                 plan.target(),
                                 String.join("; ", strange.stream().map(ProofGap::what).toList())),
                         false);
+    }
+
+    private List<LeftBehind> unproven() {
+        String why =
+                ("it joined the group or lost its annotations during the failover, so nothing"
+                                + " proves that it is off at the other site; order again to %s")
+                        .formatted(plan.target());
+        return seen.target().unproven().stream().map(vm -> new LeftBehind(vm, why)).toList();
     }
 
     /**

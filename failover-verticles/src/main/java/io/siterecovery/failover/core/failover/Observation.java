@@ -53,11 +53,19 @@ public record Observation(
      *
      * @param meant the {@code desiredState} of the group's object there
      * @param lost neither the API server nor anything else at the site answers, for certain
+     * @param unproven VMs that the Grant does not cover, and that may run at the silent other site.
+     *     They are not started, and {@code vms} does not contain them
      */
-    public record Side(boolean reachable, List<Vm> vms, Meant meant, boolean lost) {
+    public record Side(
+            boolean reachable, List<Vm> vms, Meant meant, boolean lost, List<String> unproven) {
 
         public Side {
             vms = List.copyOf(vms);
+            unproven = List.copyOf(unproven);
+        }
+
+        public Side(boolean reachable, List<Vm> vms, Meant meant, boolean lost) {
+            this(reachable, vms, meant, lost, List.of());
         }
 
         public Side(boolean reachable, List<Vm> vms) {
@@ -71,12 +79,17 @@ public record Observation(
                             reachable,
                             vms.stream().filter(vm -> !names.contains(vm.name())).toList(),
                             meant,
-                            lost);
+                            lost,
+                            unproven.stream().filter(vm -> !names.contains(vm)).toList());
         }
 
         Side withoutHosts(Set<String> hosts) {
             return new Side(
-                    reachable, vms.stream().map(vm -> vm.without(hosts)).toList(), meant, lost);
+                    reachable,
+                    vms.stream().map(vm -> vm.without(hosts)).toList(),
+                    meant,
+                    lost,
+                    unproven);
         }
 
         /** VMs that have no definition at this site, as far as is known. */
@@ -89,7 +102,7 @@ public record Observation(
 
         /** The same site, marked as lost, so that no step waits for it. */
         public Side asLost() {
-            return new Side(reachable, vms, meant, true);
+            return new Side(reachable, vms, meant, true, unproven);
         }
 
         /**

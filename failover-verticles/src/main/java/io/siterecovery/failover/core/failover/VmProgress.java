@@ -64,7 +64,11 @@ public final class VmProgress {
     }
 
     private static List<LeftBehind> leftBehind(Active was, FailoverState next) {
-        return next instanceof Active active ? active.plan().leftBehind() : was.plan().leftBehind();
+        return switch (next) {
+            case Active active -> active.plan().leftBehind();
+            case Completed(var plan) -> plan.leftBehind();
+            case Pending _, Rehearsed _, Failed _ -> was.plan().leftBehind();
+        };
     }
 
     /** The VMs that the plan leaves behind. */

@@ -256,19 +256,18 @@ public record GroupObservation(
         Map<String, Duration> timeouts = startTimeouts();
         // An operation does not wait for a VM that joined after its Grant: that needs a new order.
         Set<String> left =
-                ownership
-                        .map(OwnershipSeen::ownership)
-                        .map(
-                                o ->
-                                        o.lock().isPresent()
-                                                ? leftBehindAt(site.cluster())
-                                                : o.leftBehindAt(site.cluster()))
-                        .orElse(Set.of());
+                ownership.map(o -> o.ownership().leftBehindAt(site.cluster())).orElse(Set.of());
+        List<String> unproven =
+                ownership.flatMap(o -> o.ownership().lock()).stream()
+                        .flatMap(_ -> misplaced.unprovenAt(site.cluster()).stream())
+                        .filter(vm -> !left.contains(vm))
+                        .sorted()
+                        .toList();
         RestingVms resting = new RestingVms(this);
         return new Side(
                 site.known(),
                 site.members().stream()
-                        .filter(m -> !left.contains(m.name()))
+                        .filter(m -> !left.contains(m.name()) && !unproven.contains(m.name()))
                         .map(
                                 m ->
                                         new Vm(
@@ -285,7 +284,8 @@ public record GroupObservation(
                                                 resting.areMeantToRest(site, m)))
                         .toList(),
                 meant(site),
-                false);
+                false,
+                unproven);
     }
 
     /**

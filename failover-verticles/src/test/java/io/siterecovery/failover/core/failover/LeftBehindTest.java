@@ -29,6 +29,7 @@ import io.siterecovery.failover.core.failover.Observation.Vm;
 import io.siterecovery.failover.core.ownership.Claim;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.ownership.Ownership.Lock;
+import io.siterecovery.failover.core.ownership.Ownership.Meant;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.proof.Replication;
 import io.siterecovery.failover.core.proof.Replication.GroupVolume;
@@ -64,6 +65,21 @@ class LeftBehindTest extends FailoverScene {
         assertThat(world.ownership.leftBehindAt(TARGET)).containsExactly("typo");
         world.target = new Side(true, List.of(vm("vm", Power.UP, ""), nowhere("typo")));
         assertThat(decide(new StartingVms(plan, LATER)).next()).isEqualTo(new Completed(plan));
+    }
+
+    @Test
+    void a_vm_that_the_grant_does_not_cover_is_named_at_the_end() {
+        FailoverPlan plan = plan();
+        Decision granting = decide(new Granting(plan, CLOSED_AT, Rule.P, LATER));
+        world.ownership = ((WriteOwnership) granting.effects().getFirst()).next();
+        List<Vm> running = List.of(vm("vm", Power.UP, ""));
+        world.target = new Side(true, running, Meant.RUNNING, false, List.of("new"));
+        Completed completed = (Completed) decide(new StartingVms(plan, LATER)).next();
+        assertThat(completed.plan().leftBehind()).extracting(LeftBehind::vm).containsExactly("new");
+
+        world.target = new Side(true, List.of(), Meant.RUNNING, false, List.of("new"));
+        Failed failed = (Failed) decide(new StartingVms(plan, LATER)).next();
+        assertThat(failed.why().message()).contains("no VM was started", "new: ", "order again");
     }
 
     @Test
