@@ -106,6 +106,19 @@ class LossEstimateTest {
                 .isEqualTo(Verdict.UNKNOWN);
     }
 
+    @Test
+    void with_protocol_a_a_dead_source_host_may_have_had_more_writes() {
+        connection = ConnectionState.CONNECTED;
+        for (String each : List.of("A", "C")) {
+            protocol = each;
+            NodeReport source = with(sourceReport(), s -> peer(s, this::cut));
+            NodeReport target = with(targetReport(), s -> peer(s, this::cut));
+            Replication seen = replication(source, silent(source, "n3"), target);
+            assertThat(LossEstimate.of(Rule.R, seen, SOURCE, TARGET, NOW).verdict())
+                    .isEqualTo(each.equals("A") ? Verdict.UNKNOWN : Verdict.NO_LOSS);
+        }
+    }
+
     private static NodeReport silent(NodeReport report, String node) {
         return new NodeReport(
                 report.cluster(),
