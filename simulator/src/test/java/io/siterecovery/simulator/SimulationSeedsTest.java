@@ -192,6 +192,11 @@ class SimulationSeedsTest {
         holds(62057, Trouble.usual());
     }
 
+    @Test
+    void a_group_that_is_defined_at_the_other_site_does_not_stop_its_running_vms() {
+        holds(63250, Trouble.usual());
+    }
+
     private static Set<Trouble> mixed() {
         Set<Trouble> faults = Trouble.aroundRescues();
         faults.addAll(EnumSet.range(Trouble.CALLS, Trouble.STUBBORN));

@@ -166,7 +166,9 @@ public final class GroupPolicy {
      */
     private void selectHolder(OwnershipSeen current, GroupReport report) {
         Optional<ClusterId> next = HolderSelection.holder(seen);
-        if (next.isEmpty() || !report.hasFitMembers()) {
+        if (next.isEmpty()
+                || !report.hasFitMembers()
+                || next.flatMap(seen::site).filter(this::awaitsCopy).isPresent()) {
             return;
         }
         Optional<Copy> outdated = next.flatMap(seen::site).flatMap(this::outdatedWish);
@@ -181,6 +183,19 @@ public final class GroupPolicy {
                             .takenBy(seen.instanceId());
             actions.add(new WriteOwnership(current, taken.claimedBy(next.get())));
         }
+    }
+
+    /**
+     * Whether VMs run at a site to which the group's object is still being copied from the other
+     * one. That copy says {@code stopped}, and would stop them if the site held the group already.
+     */
+    private boolean awaitsCopy(Site next) {
+        return next.anyRunning()
+                && next.copy().isEmpty()
+                && seen.definition()
+                        .flatMap(Definition::at)
+                        .filter(at -> !at.equals(next.cluster()))
+                        .isPresent();
     }
 
     /**
