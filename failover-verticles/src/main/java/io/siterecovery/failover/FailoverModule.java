@@ -15,7 +15,7 @@ import java.util.Optional;
 public final class FailoverModule implements ServiceModule {
 
     private final InstanceMetrics instanceMetrics = new InstanceMetrics();
-    private final ActiveTenantLimiter limiter = ActiveTenantLimiter.ofHeap();
+    private final ActiveTenantLimiter limiter = ActiveTenantLimiter.ofProcess();
     private final FailoverActivity failovers = new FailoverActivity(System::nanoTime);
 
     @Override

@@ -1,18 +1,25 @@
 package io.siterecovery.failover.runtime;
 
+import io.siterecovery.platform.flowcontrol.TimeSlice;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
- * Limits how many deployments have their state in memory uncompressed at the same time. An
- * uncompressed deployment takes twenty times the memory, and processing one after the other ends
- * sooner if the processors are busy. The limit applies to work that concerns all deployments. A
- * deployment with work of its own never waits, but counts. Shared by all deployments, on their
- * threads.
+ * Limits how many deployments do work that concerns all deployments at the same time. A deployment
+ * with work of its own never waits, but counts. Shared by all deployments, on their threads.
+ *
+ * <p>Memory is one limit: an uncompressed deployment takes twenty times as much. The processors are
+ * the other. If heartbeats wait behind the work of a hundred deployments, each of them reports its
+ * agents as silent, and these reports delay the next heartbeats.
  */
 public final class ActiveTenantLimiter {
 
@@ -21,19 +28,39 @@ public final class ActiveTenantLimiter {
 
     private static final int LEAST = 16;
 
+    private static final Duration TICK = Duration.ofMillis(25);
+
+    /** Processors that are never idle still admit one deployment after so many ticks. */
+    static final int MOST_TICKS_WITHOUT_ADMISSION = 10;
+
     private record Waiting(boolean urgent, Runnable admitted) {}
 
     private final int places;
+    private final BooleanSupplier busy;
+    private final Executor nextTick;
     private final Set<Object> active = new HashSet<>();
     private final Map<Object, Waiting> waiting = new LinkedHashMap<>();
+    private boolean ticking;
+    private int ticksWithoutAdmission;
 
-    ActiveTenantLimiter(int places) {
+    /**
+     * @param busy whether the processors have more work than they can do soon
+     * @param nextTick runs a task a moment later, because processors do not report that they are
+     *     free
+     */
+    ActiveTenantLimiter(int places, BooleanSupplier busy, Executor nextTick) {
         this.places = places;
+        this.busy = busy;
+        this.nextTick = nextTick;
     }
 
-    public static ActiveTenantLimiter ofHeap() {
+    public static ActiveTenantLimiter ofProcess() {
         long heap = Runtime.getRuntime().maxMemory();
-        return new ActiveTenantLimiter((int) Math.max(LEAST, heap / BYTES_OF_HEAP_FOR_EACH));
+        return new ActiveTenantLimiter(
+                (int) Math.max(LEAST, heap / BYTES_OF_HEAP_FOR_EACH),
+                TimeSlice::isBacklogLong,
+                CompletableFuture.delayedExecutor(
+                        TICK.toMillis(), TimeUnit.MILLISECONDS, Runnable::run));
     }
 
     public synchronized boolean isFull() {
@@ -46,11 +73,12 @@ public final class ActiveTenantLimiter {
      * @param admitted called when a place becomes free, if none is free now
      */
     public synchronized boolean enter(Object deployment, boolean urgent, Runnable admitted) {
-        if (!isFull()) {
+        if (!isFull() && waiting.isEmpty() && !busy.getAsBoolean()) {
             active.add(deployment);
         }
         if (!active.contains(deployment)) {
             waiting.putIfAbsent(deployment, new Waiting(urgent, admitted));
+            keepTicking();
         }
         return active.contains(deployment);
     }
@@ -62,15 +90,36 @@ public final class ActiveTenantLimiter {
 
     /** Releases the deployment's place, or removes it from the queue. */
     public void leave(Object deployment) {
-        next(deployment).ifPresent(next -> next.admitted().run());
+        release(deployment).ifPresent(next -> next.admitted().run());
     }
 
-    private synchronized Optional<Waiting> next(Object instead) {
-        waiting.remove(instead);
-        active.remove(instead);
+    private synchronized Optional<Waiting> release(Object deployment) {
+        waiting.remove(deployment);
+        active.remove(deployment);
+        return busy.getAsBoolean() ? Optional.empty() : next();
+    }
+
+    private void keepTicking() {
+        if (!ticking && !waiting.isEmpty()) {
+            ticking = true;
+            nextTick.execute(() -> tick().ifPresent(next -> next.admitted().run()));
+        }
+    }
+
+    private synchronized Optional<Waiting> tick() {
+        ticking = false;
+        boolean due =
+                !busy.getAsBoolean() || ++ticksWithoutAdmission >= MOST_TICKS_WITHOUT_ADMISSION;
+        Optional<Waiting> next = due ? next() : Optional.empty();
+        keepTicking();
+        return next;
+    }
+
+    private Optional<Waiting> next() {
         if (isFull()) {
             return Optional.empty();
         }
+        ticksWithoutAdmission = 0;
         Optional<Object> next =
                 waiting.entrySet().stream()
                         .min(Comparator.comparing(each -> !each.getValue().urgent()))

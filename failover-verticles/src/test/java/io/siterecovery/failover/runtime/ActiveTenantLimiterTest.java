@@ -2,13 +2,17 @@ package io.siterecovery.failover.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
 class ActiveTenantLimiterTest {
 
-    private final ActiveTenantLimiter room = new ActiveTenantLimiter(2);
+    private final Queue<Runnable> ticks = new ArrayDeque<>();
+    private boolean busy;
+    private final ActiveTenantLimiter room = new ActiveTenantLimiter(2, () -> busy, ticks::add);
     private final List<String> admitted = new ArrayList<>();
 
     @Test
@@ -22,6 +26,34 @@ class ActiveTenantLimiterTest {
         assertThat(admitted).containsExactly("d");
         room.leave("b");
         assertThat(admitted).containsExactly("d", "c");
+    }
+
+    @Test
+    void tenants_wait_for_busy_processors_and_are_then_admitted_one_at_each_tick() {
+        busy = true;
+        assertThat(enter("a", false)).isFalse();
+        assertThat(enter("b", false)).isFalse();
+        ticks.remove().run();
+        assertThat(admitted).isEmpty();
+        busy = false;
+        assertThat(enter("c", false)).as("others came first").isFalse();
+        room.leave("unknown");
+        ticks.remove().run();
+        assertThat(admitted).containsExactly("a", "b");
+        room.leave("c");
+        ticks.remove().run();
+        assertThat(ticks).as("nobody waits").isEmpty();
+    }
+
+    @Test
+    void processors_that_stay_busy_do_not_starve_a_tenant() {
+        busy = true;
+        enter("a", false);
+        for (int i = 0; i < ActiveTenantLimiter.MOST_TICKS_WITHOUT_ADMISSION; i++) {
+            assertThat(admitted).isEmpty();
+            ticks.remove().run();
+        }
+        assertThat(admitted).containsExactly("a");
     }
 
     @Test

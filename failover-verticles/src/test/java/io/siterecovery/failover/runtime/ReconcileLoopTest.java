@@ -103,7 +103,7 @@ class ReconcileLoopTest {
                                         new VertxTenantExecutor(
                                                 vertx,
                                                 context,
-                                                new ActiveTenantLimiter(1),
+                                                ActiveTenantLimiter.ofProcess(),
                                                 new FailoverActivity(System::nanoTime)),
                                         Clock.systemUTC(),
                                         RandomGenerator.getDefault(),

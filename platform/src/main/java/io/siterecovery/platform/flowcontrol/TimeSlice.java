@@ -18,7 +18,15 @@ public final class TimeSlice {
     private static final VirtualThreadSchedulerMXBean SCHEDULER =
             ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
 
+    /** With so many waiting threads, each slice is followed by a wait of about four slices. */
+    private static final int LONG_BACKLOG = 4 * Runtime.getRuntime().availableProcessors();
+
     private long used;
+
+    /** Whether so many threads wait for a processor that more work would only delay them. */
+    public static boolean isBacklogLong() {
+        return SCHEDULER.getQueuedVirtualThreadCount() > LONG_BACKLOG;
+    }
 
     /** Runs work; afterwards waiting threads run first if the slice is used up. */
     public void run(Runnable work) {
