@@ -105,6 +105,7 @@ final class Troubles implements WriteInterceptor {
         story.tell("", () -> "— from here on everything works —");
         network.unreliable(0);
         List.of(World.EAST, World.WEST, World.QUORUM).forEach(c -> network.down(c, false));
+        world.outageEnds();
         world.replicationCut(false);
         List.copyOf(unreached).forEach(this::siteBack);
         List.copyOf(off).forEach(this::nodeOn);
@@ -187,6 +188,7 @@ final class Troubles implements WriteInterceptor {
                 () -> {
                     story.tell("network", () -> cluster + " answers again");
                     network.down(cluster, false);
+                    world.outageEnds();
                 });
     }
 

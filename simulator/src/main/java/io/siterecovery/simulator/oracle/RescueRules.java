@@ -33,6 +33,9 @@ public final class RescueRules {
     /** Time from Grant until a VM is started: a few calls to a site that answers. */
     private static final long AT_ONCE = 4 * EventQueue.SECOND;
 
+    /** The interval of probes after a failure, and the deadline of one. */
+    private static final long NEXT_PROBE = 3 * EventQueue.SECOND;
+
     /**
      * An API server that answered is called again after ten seconds. Until then the control plane
      * may assume that it still answers.
@@ -194,8 +197,12 @@ public final class RescueRules {
                         .flatMap(Ownership::lock)
                         .filter(lock -> !lock.uid().equals(order.uid()))
                         .isPresent();
+        // An API server that answers again counts as silent until its next probe.
+        boolean unprobed =
+                order.text("status", "operation", "refusalReason").equals("ApiOnlyDown")
+                        && world.hasOutageEndedWithin(NEXT_PROBE);
         group.machines().stream()
-                .filter(_ -> !busy)
+                .filter(_ -> !busy && !unprobed)
                 .filter(m -> failed && !runs(m) && obstacle(group, m).isEmpty())
                 .findFirst()
                 .ifPresent(m -> refused(m, order));

@@ -33,6 +33,7 @@ public final class World {
     private final Map<String, Agent> agents = new TreeMap<>();
     private final List<Tenant> tenants = new ArrayList<>();
     private final Map<String, Long> unreachedSince = new TreeMap<>();
+    private long outageEnded = Long.MIN_VALUE;
     private Optional<Linstor> linstor = Optional.empty();
     private final Hosts hosts;
     private boolean replicationCut;
@@ -367,6 +368,15 @@ public final class World {
 
     public boolean hears(String site) {
         return !unreachedSince.containsKey(site);
+    }
+
+    /** An API server that did not answer may answer from now on. */
+    public void outageEnds() {
+        outageEnded = agenda.micros();
+    }
+
+    public boolean hasOutageEndedWithin(long micros) {
+        return outageEnded > agenda.micros() - micros;
     }
 
     /** For how long neither site has been reachable, in microseconds; 0 while one is. */

@@ -110,8 +110,8 @@ final class EmergencyPreflight {
     private static Refusal alive(GroupId group, ClusterId from, String seen) {
         return Refusal.of(
                         "ApiOnlyDown",
-                        "only the API of %s is silent: the VMs of %s are alive there and writing;"
-                                + " nothing was changed",
+                        "only the API of %s is silent: the VMs of %s are alive there and writing,"
+                                + " or a live host can start them again; nothing was changed",
                         from,
                         group)
                 .next(
