@@ -11,6 +11,7 @@ import io.siterecovery.watchers.core.ResourceOwners;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +29,9 @@ import org.slf4j.LoggerFactory;
 final class DrbdRouter {
 
     private static final Logger LOG = LoggerFactory.getLogger(DrbdRouter.class);
+
+    /** For so long after a VM has stopped, agents send more heartbeats for its failover's proof. */
+    private static final Duration PROMPT_AFTER_A_CHANGE = Duration.ofMillis(500);
 
     private final TenantContext tenant;
     private final Context context;
@@ -211,12 +215,14 @@ final class DrbdRouter {
     private final class SiteListener implements SiteStates.Listener {
 
         private final PendingAcknowledgements pending = new PendingAcknowledgements();
+        private long promptUntil = System.nanoTime();
         private final LatestBeats beats =
                 new LatestBeats(this::onTenantContext, DrbdRouter.this::sendBeats);
 
         @Override
         public void changed(Place at, long offset) {
             pending.add(at.node(), offset);
+            promptUntil = System.nanoTime() + PROMPT_AFTER_A_CHANGE.toNanos();
             onTenantContext(
                     () -> {
                         if (site != null) {
@@ -230,6 +236,7 @@ final class DrbdRouter {
         public boolean isUrgent(String node, RoutedBeat beat, boolean changed) {
             return pending.acknowledgedBy(node, beat.acknowledgedOffset())
                     || changed
+                    || System.nanoTime() - promptUntil < 0
                     || urgent.getAsBoolean();
         }
 

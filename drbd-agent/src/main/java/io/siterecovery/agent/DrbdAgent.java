@@ -75,7 +75,7 @@ public final class DrbdAgent implements AutoCloseable {
                 new HeartbeatSchedule(
                         InstantSource.system(),
                         config.beatInterval(),
-                        publisher::missesPeer,
+                        publisher::mayBeAwaited,
                         loop::later,
                         publisher::beat);
         this.goneNodes = new GoneNodes(config, topic, loop);

@@ -5,6 +5,7 @@ import static io.siterecovery.events.drbd.ConnectionState.CONNECTED;
 import io.siterecovery.agent.core.HeartbeatLimiter;
 import io.siterecovery.agent.core.Outbox;
 import io.siterecovery.agent.core.Outbox.Sending;
+import io.siterecovery.agent.core.RecentDemotions;
 import io.siterecovery.agent.core.TopicProgress;
 import io.siterecovery.events.EventHeaders;
 import io.siterecovery.events.EventType;
@@ -72,6 +73,8 @@ final class StatePublisher {
 
     /** Resources with a peer that is not connected. */
     private final Set<String> cutOff = new HashSet<>();
+
+    private final RecentDemotions demotions = new RecentDemotions();
 
     private String beatenIncarnation = "";
     private long beatenSequence;
@@ -146,16 +149,21 @@ final class StatePublisher {
         } else {
             cutOff.remove(resource);
         }
-        outbox.put(resource, state, Instant.now());
+        Instant now = Instant.now();
+        demotions.changed(resource, state, now);
+        outbox.put(resource, state, now);
     }
 
     private static boolean isCutOff(DrbdResourceState state) {
         return state.peers().stream().anyMatch(peer -> !peer.connection().is(CONNECTED));
     }
 
-    /** Whether a resource is not connected to one of its peers. */
-    boolean missesPeer() {
-        return !cutOff.isEmpty();
+    /**
+     * Whether a failover may be waiting for heartbeats: a peer is not connected, or a resource has
+     * just lost its Primary.
+     */
+    boolean mayBeAwaited() {
+        return !cutOff.isEmpty() || demotions.any(Instant.now());
     }
 
     /** Sends all records that may be sent now. */

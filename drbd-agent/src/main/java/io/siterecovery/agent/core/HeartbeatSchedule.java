@@ -12,7 +12,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class HeartbeatSchedule {
 
-    /** Heartbeats are sent this many times as often while a peer is not connected. */
+    /** Heartbeats are sent this many times as often while a failover may wait for them. */
     private static final int HASTE = 10;
 
     /** Runs a task once after a delay. */
@@ -22,7 +22,7 @@ public final class HeartbeatSchedule {
 
     private final InstantSource clock;
     private final Duration interval;
-    private final BooleanSupplier cutOff;
+    private final BooleanSupplier awaited;
     private final Timer timer;
     private final Runnable heartbeat;
     private boolean hurries;
@@ -31,19 +31,19 @@ public final class HeartbeatSchedule {
     /**
      * Prepares the schedule; {@link #send} begins it.
      *
-     * @param interval of the heartbeats while all peers are connected
-     * @param cutOff whether a peer is not connected, so that there may be an emergency
+     * @param interval of the heartbeats while no failover can be waiting
+     * @param awaited whether a failover may be waiting for heartbeats
      * @param heartbeat sends one
      */
     public HeartbeatSchedule(
             InstantSource clock,
             Duration interval,
-            BooleanSupplier cutOff,
+            BooleanSupplier awaited,
             Timer timer,
             Runnable heartbeat) {
         this.clock = clock;
         this.interval = interval;
-        this.cutOff = cutOff;
+        this.awaited = awaited;
         this.timer = timer;
         this.heartbeat = heartbeat;
     }
@@ -54,15 +54,15 @@ public final class HeartbeatSchedule {
         heartbeat.run();
     }
 
-    /** Call this after each change of a connection: the next heartbeat may now be due sooner. */
+    /** Call this after each change of a resource: the next heartbeat may now be due sooner. */
     public void changed() {
-        if (!hurries && cutOff.getAsBoolean()) {
+        if (!hurries && awaited.getAsBoolean()) {
             plan();
         }
     }
 
     private void plan() {
-        hurries = cutOff.getAsBoolean();
+        hurries = awaited.getAsBoolean();
         long plan = ++plans;
         timer.later(
                 untilNext(clock.instant(), interval, hurries),
@@ -73,8 +73,8 @@ public final class HeartbeatSchedule {
                 });
     }
 
-    static Duration untilNext(Instant now, Duration interval, boolean cutOff) {
-        long step = Math.max(1, interval.toMillis() / (cutOff ? HASTE : 1));
+    static Duration untilNext(Instant now, Duration interval, boolean awaited) {
+        long step = Math.max(1, interval.toMillis() / (awaited ? HASTE : 1));
         return Duration.ofMillis(step - Math.floorMod(now.toEpochMilli(), step));
     }
 }

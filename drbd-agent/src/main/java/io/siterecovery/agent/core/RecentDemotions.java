@@ -1,0 +1,42 @@
+package io.siterecovery.agent.core;
+
+import io.siterecovery.events.drbd.DrbdResourceState;
+import io.siterecovery.events.drbd.Role;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Notices that a resource has lost its Primary, on this node or at a peer. A failover may have
+ * stopped its VM. If the guest was gone before that failover had read the end of the topic, no
+ * change follows, and only further heartbeats complete its proof.
+ */
+public final class RecentDemotions {
+
+    private static final Duration RECENT = Duration.ofMillis(500);
+
+    private final Set<String> withPrimary = new HashSet<>();
+    private Instant until = Instant.MIN;
+
+    /**
+     * @param state empty: the resource is gone
+     */
+    public void changed(String resource, Optional<DrbdResourceState> state, Instant now) {
+        if (state.filter(RecentDemotions::hasPrimary).isPresent()) {
+            withPrimary.add(resource);
+        } else if (withPrimary.remove(resource)) {
+            until = now.plus(RECENT);
+        }
+    }
+
+    public boolean any(Instant now) {
+        return now.isBefore(until);
+    }
+
+    private static boolean hasPrimary(DrbdResourceState state) {
+        return state.role().is(Role.PRIMARY)
+                || state.peers().stream().anyMatch(peer -> peer.role().is(Role.PRIMARY));
+    }
+}
