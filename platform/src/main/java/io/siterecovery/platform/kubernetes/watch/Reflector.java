@@ -7,7 +7,6 @@ import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesFailure.Reason;
 import io.siterecovery.platform.ObjectName;
 import io.siterecovery.platform.Watch;
-import io.siterecovery.platform.flowcontrol.DutyCycleLimiter;
 import io.siterecovery.platform.flowcontrol.TimeSlice;
 import io.siterecovery.platform.kubernetes.http.ApiAnswers;
 import io.siterecovery.platform.kubernetes.http.ApiCalls.Page;
@@ -55,32 +54,6 @@ final class Reflector implements Runnable, Watch {
 
     static final int MIN_STREAM_SECONDS = 300;
     private static final int STREAM_GRACE_SECONDS = 60;
-
-    /** Bytes that may wait for the follower. Above that, the rest waits at the API server. */
-    private static final int MAX_UNREAD_BYTES = 1 << 20;
-
-    /**
-     * Minimum interval between reads of a stream with constant changes. Such a stream is read for
-     * half of the time at most. Failovers need far less, and other work needs the processors.
-     */
-    private static final Duration MIN_READ_INTERVAL = Duration.ofMillis(20);
-
-    private static final int DUTY_CYCLE_DIVISOR = 2;
-
-    /**
-     * Unused time that a stream can save, so that it is never slowed down while many groups fail
-     * over.
-     */
-    private static final Duration MAX_SAVED_TIME = Duration.ofSeconds(5);
-
-    /**
-     * Each event of a read beyond this number for each object puts the next read off. A stream in
-     * which an object changes hundreds of times a second is thus read five times a second.
-     */
-    private static final int USUAL_EVENTS_PER_OBJECT = 4;
-
-    private static final Duration DELAY_PER_EXCESS_EVENT = Duration.ofMillis(5);
-    private static final int MOST_EXCESS_EVENTS = 36;
 
     private final Reflectors peers;
     private final ApiPath path;
@@ -331,16 +304,9 @@ final class Reflector implements Runnable, Watch {
     /** One watch request. */
     private final class Stream {
 
-        private final WatchLines lines = new WatchLines();
         private final CompletableFuture<Void> ended = new CompletableFuture<>();
-        private final List<byte[]> unread = new ArrayList<>();
-        private final DutyCycleLimiter dutyCycle =
-                new DutyCycleLimiter(
-                        MIN_READ_INTERVAL, DUTY_CYCLE_DIVISOR, MAX_SAVED_TIME, System.nanoTime());
-        private ApiConnection.@Nullable Stream answer;
-        private int unreadBytes;
-        private boolean paused;
-        private boolean finished;
+        private final WatchBuffer buffer =
+                new WatchBuffer(context, this::read, ended::completeExceptionally);
         private volatile boolean progressed;
         private volatile @Nullable KubernetesFailure failure;
 
@@ -352,11 +318,8 @@ final class Reflector implements Runnable, Watch {
             }
             int seconds =
                     ThreadLocalRandom.current().nextInt(MIN_STREAM_SECONDS, 2 * MIN_STREAM_SECONDS);
-            ApiConnection.Stream body = source.open(version, seconds, this::arrived).join();
-            synchronized (unread) {
-                answer = body;
-                pauseIfFull();
-            }
+            ApiConnection.Stream body = source.open(version, seconds, buffer::arrived).join();
+            buffer.opened(body);
             var _ =
                     body.ended()
                             .whenComplete(
@@ -376,10 +339,8 @@ final class Reflector implements Runnable, Watch {
         private void ended(ApiConnection.Stream body, @Nullable Throwable thrown) {
             failure = thrown == null ? null : ApiAnswers.ofThrown(thrown);
             body.cancel();
-            synchronized (unread) {
-                finished = true;
-            }
-            onContext(this::read).join();
+            buffer.finish();
+            onContext(buffer::read).join();
             stream = null;
             connect(this);
         }
@@ -389,78 +350,12 @@ final class Reflector implements Runnable, Watch {
                     new KubernetesFailure(Reason.UNREACHABLE, 0, "the connection was replaced"));
         }
 
-        /**
-         * Stores data. It is parsed on the follower's context, with all that arrives until then.
-         */
-        private void arrived(byte[] chunk) {
-            synchronized (unread) {
-                if (finished) {
-                    return;
-                }
-                unread.add(chunk);
-                unreadBytes += chunk.length;
-                pauseIfFull();
-                if (unread.size() > 1) {
-                    return;
-                }
+        private void read(byte[] line) {
+            progressed = true;
+            WatchEvent event = WatchEvent.parse(line);
+            if (event instanceof WatchEvent.Stored(var object) && !closed.isDone()) {
+                peers.objects().received(kind, object, line);
             }
-            context.runOnContext(now -> readWhenPermitted());
-        }
-
-        /**
-         * Parses the stored data when the duty cycle permits it. Changes of one object are merged
-         * into the latest.
-         */
-        private void readWhenPermitted() {
-            long started = System.nanoTime();
-            long wait = dutyCycle.delay(started).toMillis();
-            if (wait > 0) {
-                context.owner().setTimer(wait, fired -> readWhenPermitted());
-                return;
-            }
-            int excess = Math.clamp(read(), 0, MOST_EXCESS_EVENTS);
-            dutyCycle.record(started, System.nanoTime());
-            dutyCycle.reserve(DELAY_PER_EXCESS_EVENT.multipliedBy(excess));
-        }
-
-        private void pauseIfFull() {
-            if (answer != null && !paused && unreadBytes >= MAX_UNREAD_BYTES) {
-                answer.pause();
-                paused = true;
-            }
-        }
-
-        /** Returns how many more events there were than is usual for their objects. */
-        private int read() {
-            List<byte[]> chunks;
-            synchronized (unread) {
-                chunks = List.copyOf(unread);
-                unread.clear();
-                unreadBytes = 0;
-                if (answer != null && paused) {
-                    answer.resume();
-                    paused = false;
-                }
-            }
-            try {
-                List<byte[]> all = lines.accept(chunks);
-                List<byte[]> latest = WatchEventCoalescer.of(all);
-                for (byte[] line : latest) {
-                    progressed = true;
-                    WatchEvent event = WatchEvent.parse(line);
-                    if (event instanceof WatchEvent.Stored(var object) && !closed.isDone()) {
-                        peers.objects().received(kind, object, line);
-                    }
-                    read(event);
-                }
-                return all.size() - USUAL_EVENTS_PER_OBJECT * latest.size();
-            } catch (RuntimeException e) {
-                ended.completeExceptionally(e);
-                return 0;
-            }
-        }
-
-        private void read(WatchEvent event) {
             switch (event) {
                 case WatchEvent.Stored(GenericKubernetesResource object) ->
                         call(object, () -> follower.observed(object));
