@@ -9,7 +9,6 @@ import io.siterecovery.sandbox.kubernetes.cel.Expression;
 import io.siterecovery.sandbox.kubernetes.json.Json;
 import io.siterecovery.sandbox.kubernetes.store.ObjectStore;
 import io.siterecovery.sandbox.kubernetes.store.ObjectTable;
-import io.siterecovery.sandbox.kubernetes.store.Stored;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,18 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MutatingPolicies {
 
-    private final ObjectStore store;
-    private final ObjectTable policies;
-    private final ObjectTable bindings;
-    private volatile Bound bound = new Bound(-1, -1, List.of());
-
-    /** The policies that have a binding, as of these changes of their tables. */
-    private record Bound(long policiesAt, long bindingsAt, List<ObjectNode> policies) {}
+    private final BoundPolicies<ObjectNode> bound;
 
     public MutatingPolicies(ObjectStore store, ObjectTable policies, ObjectTable bindings) {
-        this.store = store;
-        this.policies = policies;
-        this.bindings = bindings;
+        this.bound = new BoundPolicies<>(store, policies, bindings, (policy, _) -> policy);
     }
 
     /** Faults of a policy that is about to be stored. */
@@ -58,26 +49,7 @@ public final class MutatingPolicies {
         if (object == null) {
             return;
         }
-        current().policies().forEach(policy -> apply(policy, write, object));
-    }
-
-    private Bound current() {
-        Bound known = bound;
-        long policiesAt = policies.lastChange();
-        long bindingsAt = bindings.lastChange();
-        if (known.policiesAt() == policiesAt && known.bindingsAt() == bindingsAt) {
-            return known;
-        }
-        List<ObjectNode> found = new ArrayList<>();
-        for (Stored binding : store.list(bindings, "").objects()) {
-            Stored policy = store.get(policies, "", Binding.parse(binding.copy()).policyName());
-            if (policy != null) {
-                found.add(policy.copy());
-            }
-        }
-        Bound fresh = new Bound(policiesAt, bindingsAt, List.copyOf(found));
-        bound = fresh;
-        return fresh;
+        bound.current().forEach(policy -> apply(policy, write, object));
     }
 
     private static void apply(ObjectNode stored, Attributes write, ObjectNode object) {

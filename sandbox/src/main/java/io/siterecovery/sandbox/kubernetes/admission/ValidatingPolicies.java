@@ -26,15 +26,11 @@ public final class ValidatingPolicies {
     private static final String GROUP = "admissionregistration.k8s.io";
 
     private final ObjectStore store;
-    private final ObjectTable policies;
-    private final ObjectTable bindings;
+    private final BoundPolicies<Rule> bound;
     private final ObjectTable namespaces;
     private final Supplier<ApiCatalog> catalog;
-    private volatile Compiled compiled = new Compiled(-1, -1, List.of());
 
     private record Rule(Policy policy, Binding binding) {}
-
-    private record Compiled(long policiesAt, long bindingsAt, List<Rule> rules) {}
 
     public ValidatingPolicies(
             ObjectStore store,
@@ -43,8 +39,13 @@ public final class ValidatingPolicies {
             ObjectTable namespaces,
             Supplier<ApiCatalog> catalog) {
         this.store = store;
-        this.policies = policies;
-        this.bindings = bindings;
+        this.bound =
+                new BoundPolicies<>(
+                        store,
+                        policies,
+                        bindings,
+                        (policy, binding) ->
+                                new Rule(Policy.parse(policy, new ArrayList<>()), binding));
         this.namespaces = namespaces;
         this.catalog = catalog;
     }
@@ -58,7 +59,7 @@ public final class ValidatingPolicies {
 
     /** Refuses the write with an {@link ApiError}, or lets it pass with these warnings. */
     public List<String> judge(Attributes write) {
-        List<Rule> rules = current().rules();
+        List<Rule> rules = bound.current();
         // Policies do not apply to admission policies, so that a wrong one can be repaired.
         if (rules.isEmpty() || write.resource().group().equals(GROUP)) {
             return List.of();
@@ -186,25 +187,5 @@ public final class ValidatingPolicies {
         Stored namespace =
                 write.namespace().isEmpty() ? null : store.get(namespaces, "", write.namespace());
         return namespace == null ? MissingNode.getInstance() : namespace.copy();
-    }
-
-    private Compiled current() {
-        Compiled known = compiled;
-        long policiesAt = policies.lastChange();
-        long bindingsAt = bindings.lastChange();
-        if (known.policiesAt() == policiesAt && known.bindingsAt() == bindingsAt) {
-            return known;
-        }
-        List<Rule> rules = new ArrayList<>();
-        for (Stored stored : store.list(bindings, "").objects()) {
-            Binding binding = Binding.parse(stored.copy());
-            Stored policy = store.get(policies, "", binding.policyName());
-            if (policy != null) {
-                rules.add(new Rule(Policy.parse(policy.copy(), new ArrayList<>()), binding));
-            }
-        }
-        Compiled fresh = new Compiled(policiesAt, bindingsAt, List.copyOf(rules));
-        compiled = fresh;
-        return fresh;
     }
 }
