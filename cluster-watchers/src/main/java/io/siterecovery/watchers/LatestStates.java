@@ -43,11 +43,18 @@ final class LatestStates {
     private static final Logger LOG = LoggerFactory.getLogger(LatestStates.class);
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
     private static final Duration READ_BACK = Duration.ofSeconds(45);
+    private static final Duration KEEP_EARLIER = Duration.ofSeconds(10);
 
     private final Outlet outlet;
     private final String topic;
     private final Consumer<String> overwritten;
     private final KeyHashMap latest = new KeyHashMap();
+
+    /**
+     * The states of the earlier run that were not put yet. After a start nearly all states are the
+     * same, and comparing them costs less than encoding them.
+     */
+    private Map<String, Record> earlier = new HashMap<>();
 
     /** Number of the latest record of each key that the broker has not acknowledged. */
     private final Map<String, Long> unacknowledged = new HashMap<>();
@@ -122,8 +129,14 @@ final class LatestStates {
                             found.forEach(
                                     (key, event) -> {
                                         latest.put(key, checksum(event));
-                                        each.accept(key, Objects.requireNonNull(event.data()));
+                                        Record data = Objects.requireNonNull(event.data());
+                                        earlier.put(key, data);
+                                        each.accept(key, data);
                                     });
+                            outlet.vertx()
+                                    .setTimer(
+                                            KEEP_EARLIER.toMillis(),
+                                            _ -> earlier = new HashMap<>());
                             // The subscription keeps a reference to this map for as long as it is
                             // open.
                             found.clear();
@@ -177,6 +190,9 @@ final class LatestStates {
 
     /** Publishes a state unless it equals the last published one. */
     void put(String key, Record data, String source) {
+        if (data.equals(earlier.remove(key))) {
+            return;
+        }
         byte[] value = EventCodec.encode(data);
         long hash = ValueChecksum.of(value);
         if (latest.get(key) != hash) {
@@ -229,6 +245,7 @@ final class LatestStates {
     }
 
     private void note(String key, long hash) {
+        earlier.remove(key);
         if (hash == 0) {
             latest.remove(key);
         } else {

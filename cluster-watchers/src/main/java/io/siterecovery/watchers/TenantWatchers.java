@@ -294,7 +294,13 @@ final class TenantWatchers implements TenantPart, ClusterWatch.Listener {
     }
 
     private boolean isInDoubt() {
-        return monitors.values().stream().anyMatch(ReachabilityMonitor::isInDoubt);
+        // This runs for each heartbeat of each agent, and a stream costs more than the answer.
+        for (ReachabilityMonitor monitor : monitors.values()) {
+            if (monitor.isInDoubt()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private void routeIfKnown(KubernetesCluster cluster) {

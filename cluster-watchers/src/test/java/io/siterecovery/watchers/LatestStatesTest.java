@@ -45,6 +45,7 @@ class LatestStatesTest {
 
     private final List<Write> writes = new CopyOnWriteArrayList<>();
     private final List<String> overwritten = new ArrayList<>();
+    private final Map<String, String> stored = new HashMap<>();
     private Handler<ReceivedEvent> records = event -> {};
     private LatestStates states;
 
@@ -60,6 +61,19 @@ class LatestStatesTest {
         put("k", "2");
         put("k", "1");
         assertThat(written()).containsExactly("k=1", "k=2", "k=1");
+    }
+
+    @Test
+    void a_state_of_the_earlier_run_is_sent_only_if_the_topic_has_another_one_by_now() {
+        stored.putAll(Map.of("same", "1", "changed", "1", "removed", "1", "overwritten", "1"));
+        states.readBack((key, data) -> {});
+        put("changed", "2");
+        states.remove("removed", "/");
+        record("overwritten", "old", "earlier-2", 3L);
+        List.of("same", "same", "changed", "removed", "overwritten").forEach(key -> put(key, "1"));
+        assertThat(written())
+                .containsExactly(
+                        "changed=2", "-removed", "changed=1", "removed=1", "overwritten=1");
     }
 
     @Test
@@ -215,6 +229,7 @@ class LatestStatesTest {
         EventReader reader =
                 (topic, tenant, handler) -> {
                     records = handler;
+                    stored.forEach((key, detail) -> record(key, detail, "earlier-1", 3L));
                     return new ReadUpTo(TERM);
                 };
         return new LatestStates.Outlet(

@@ -20,6 +20,7 @@ import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.siterecovery.events.drbd.Word;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -49,6 +50,9 @@ public final class EventCodec {
                                         .recyclerPool(JsonRecyclerPools.sharedConcurrentDequePool())
                                         .build())
                         .addModule(new JavaTimeModule())
+                        .addModule(
+                                new SimpleModule("instants")
+                                        .addDeserializer(Instant.class, new InstantReader()))
                         .addModule(wordModule())
                         .addModule(equalParts.module())
                         .nodeFactory(equalParts.nodes())

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class EventCodecTest {
 
@@ -85,6 +86,8 @@ class EventCodecTest {
                 "/suspended | \"no\"",
                 "/suspended/0 | null",
                 "/observedAt | \"yesterday\"",
+                "/observedAt | \"2026-02-30T12:00:00Z\"",
+                "/observedAt | \"2026-01-01T12:00\"",
                 "/node | 5",
                 "/mayPromote | \"yes\"",
                 "/mayPromote | 1"
@@ -114,6 +117,22 @@ class EventCodecTest {
                     .isInstanceOf(EventCodec.Unreadable.class)
                     .hasMessageStartingWith(type.type());
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "2026-01-01T12:00:00Z",
+                "2026-01-01T12:00:00.123456789Z",
+                "2026-01-01T12:00:00.5+02:00",
+                "1970-01-01T00:00:00Z",
+                "+12026-01-01T12:00:00Z"
+            })
+    void a_time_is_read_as_the_jdk_reads_it(String time) throws Exception {
+        ObjectNode state = (ObjectNode) Published.golden(EventType.DRBD_RESOURCE);
+        state.put("observedAt", time);
+        DrbdResourceState read = (DrbdResourceState) decode(EventType.DRBD_RESOURCE, state);
+        assertThat(read.observedAt()).isEqualTo(Instant.parse(time));
     }
 
     @Test

@@ -19,6 +19,7 @@ public final class ManualTime extends Clock implements TenantExecutor {
     private final List<Due> waiting = new ArrayList<>();
     private Instant now;
     private boolean othersFailOver;
+    private int failoverSteps;
 
     public ManualTime(Instant start) {
         now = start;
@@ -50,6 +51,16 @@ public final class ManualTime extends Clock implements TenantExecutor {
         Due due = new Due(now.plus(delay), work);
         waiting.add(due);
         return () -> waiting.remove(due);
+    }
+
+    @Override
+    public void failoverStepped() {
+        failoverSteps++;
+    }
+
+    /** How many steps of failovers other deployments were told of. */
+    public int failoverSteps() {
+        return failoverSteps;
     }
 
     public void letOthersFailOver(boolean theyDo) {

@@ -14,6 +14,7 @@ import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.platform.EventWriter;
 import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.Tenant;
+import io.vertx.core.Future;
 import java.lang.reflect.Proxy;
 import java.util.Map;
 import java.util.Optional;
@@ -36,7 +37,12 @@ public final class SampleServices {
                         cluster,
                         cluster,
                         cluster,
-                        answering(EventWriter.class, (_, _) -> null),
+                        answering(
+                                EventWriter.class,
+                                (method, _) ->
+                                        method.equals("publish")
+                                                ? Future.succeededFuture(0L)
+                                                : null),
                         time);
         TenantRuntime runtime = new TenantRuntime(ports, time, new Random(1));
         runtime.begin(Map.of());

@@ -1,5 +1,6 @@
 package io.siterecovery.watchers.core;
 
+import com.ethlo.time.ITU;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -77,7 +78,7 @@ record Tree(@Nullable Object value) {
             return Optional.empty();
         }
         try {
-            return Optional.of(Instant.parse(text));
+            return Optional.of(ITU.parseDateTime(text).toInstant());
         } catch (DateTimeException e) {
             return Optional.empty();
         }

@@ -45,6 +45,8 @@ final class GroupRegister {
     private final Map<GroupId, Optional<Definition>> definitions = new HashMap<>();
 
     private long readAt = -1;
+    private HeldGroups counted = new HeldGroups(0, 0, 0, 0);
+    private long countedAt = -1;
 
     GroupRegister(TenantView view, Tenant tenant, List<ClusterId> sites, Deployment deployment) {
         this.view = view;
@@ -109,7 +111,16 @@ final class GroupRegister {
         return !(seen.ownership().holder() instanceof Holder.Unclaimed);
     }
 
+    /** The figures outlast {@link #rest}, so that asking for them decompresses no facts. */
     HeldGroups held() {
+        if (countedAt != view.factsVersion()) {
+            counted = count();
+            countedAt = view.factsVersion();
+        }
+        return counted;
+    }
+
+    private HeldGroups count() {
         int groups = 0;
         int machines = 0;
         int inOperation = 0;

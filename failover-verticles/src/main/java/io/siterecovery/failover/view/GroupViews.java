@@ -16,6 +16,7 @@ import io.siterecovery.failover.core.group.GroupObservation.Copy;
 import io.siterecovery.failover.core.group.GroupObservation.Definition;
 import io.siterecovery.failover.core.group.GroupObservation.Operation;
 import io.siterecovery.failover.core.group.GroupObservation.Site;
+import io.siterecovery.failover.core.group.Member;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Holder;
@@ -51,8 +52,8 @@ import org.jspecify.annotations.Nullable;
 /** Puts together observations of groups from the facts of a deployment. */
 public final class GroupViews {
 
-    /** The last observation of a group, with the version of the view. */
-    private record Looked(long version, GroupObservation seen) {}
+    /** The last observation of a group, with the versions of the view. */
+    private record Looked(long version, long factsVersion, GroupObservation seen) {}
 
     private final TenantView view;
     private final Tenant tenant;
@@ -364,7 +365,7 @@ public final class GroupViews {
             return last.seen().at(now);
         }
         GroupObservation seen = look(group, instanceId, now);
-        looked.put(group, new Looked(view.version(), seen));
+        looked.put(group, new Looked(view.version(), view.factsVersion(), seen));
         return seen;
     }
 
@@ -420,6 +421,20 @@ public final class GroupViews {
         return deployment.standing(all.groups(), all.machines(), members.size());
     }
 
+    /** Members are the largest part of an observation, and heartbeats do not change them. */
+    private List<Member> members(ClusterId cluster, GroupId group, List<String> names) {
+        return Optional.ofNullable(looked.get(group))
+                .filter(last -> last.factsVersion() == view.factsVersion())
+                .flatMap(last -> last.seen().site(cluster))
+                .map(Site::members)
+                .filter(known -> known.stream().map(Member::name).toList().equals(names))
+                .orElseGet(
+                        () ->
+                                names.stream()
+                                        .map(name -> members.of(cluster, group, name, names))
+                                        .toList());
+    }
+
     private Site site(ClusterId cluster, GroupId group, List<String> names) {
         Optional<ReachabilityFact> reach = view.reachability(cluster.name());
         return new Site(
@@ -427,7 +442,7 @@ public final class GroupViews {
                 reach.filter(ReachabilityFact::reachable).isPresent(),
                 reach.filter(ReachabilityFact::complete).isPresent(),
                 register.siteCopy(cluster, group),
-                names.stream().map(name -> members.of(cluster, group, name, names)).toList(),
+                members(cluster, group, names),
                 view.get(
                         FenceFact.class,
                         cluster.name(),

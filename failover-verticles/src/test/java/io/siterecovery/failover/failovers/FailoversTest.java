@@ -118,6 +118,11 @@ class FailoversTest {
         time.pass(Duration.ofMillis(1));
         assertThat(seenMeanwhile).containsExactly("StoppingVMs");
         assertThat(step()).as("it could not be stored").contains("Closing");
+        assertThat(time.failoverSteps()).isZero();
+
+        stores = true;
+        time.pass(Duration.ofMillis(100));
+        assertThat(time.failoverSteps()).as("floods of other deployments give way").isOne();
     }
 
     @Test

@@ -52,6 +52,7 @@ public final class TenantView {
     private final Consumer<Change> changed;
     private boolean beatsAwaited;
     private long version;
+    private long factsVersion;
     private long disksVersion;
 
     /**
@@ -64,6 +65,14 @@ public final class TenantView {
     /** Changes with every new fact. */
     public long version() {
         return version;
+    }
+
+    /**
+     * Changes with each object and each DRBD state, and when a cluster falls silent or answers
+     * again. Unlike {@link #version}, it does not change with heartbeats.
+     */
+    public long factsVersion() {
+        return factsVersion;
     }
 
     /** Changes when a node reports a new state of its disks, or is new itself. */
@@ -89,10 +98,16 @@ public final class TenantView {
     }
 
     private void reached(String cluster, ReachabilityFact now) {
-        if (now.equals(reachability.put(cluster, now))) {
+        ReachabilityFact before = reachability.put(cluster, now);
+        if (now.equals(before)) {
             return;
         }
         version++;
+        if (before == null
+                || before.reachable() != now.reachable()
+                || !before.since().equals(now.since())) {
+            factsVersion++;
+        }
         changed.accept(new Change.Everything());
         if (now.reachable() && now.complete()) {
             // The lists are in the topic, so it should have caught up.
@@ -115,6 +130,7 @@ public final class TenantView {
             return;
         }
         version++;
+        factsVersion++;
         FactStore known = archive.write();
         // Computed twice, with the links before the change and with those after it. A new object
         // has no earlier links and a deleted one no later ones. That side is left out: a change
@@ -190,6 +206,7 @@ public final class TenantView {
     public void applyDrbd(
             String cluster, String node, String resource, @Nullable RoutedDrbdState state) {
         version++;
+        factsVersion++;
         disksVersion++;
         FactStore known = archive.write();
         Map<String, RoutedDrbdState> nodes =

@@ -16,6 +16,7 @@ import io.siterecovery.events.cluster.NodeFact;
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.events.cluster.PersistentVolumeClaimFact;
 import io.siterecovery.events.cluster.PersistentVolumeFact;
+import io.siterecovery.events.cluster.ReachabilityFact;
 import io.siterecovery.events.cluster.VirtualMachineDefinition;
 import io.siterecovery.events.cluster.VirtualMachineDefinition.Need;
 import io.siterecovery.events.cluster.VirtualMachineFact;
@@ -24,6 +25,7 @@ import io.siterecovery.events.cluster.VolumeAttachmentFact;
 import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.Role;
+import io.siterecovery.events.drbd.RoutedBeats;
 import io.siterecovery.events.drbd.RoutedDrbdState;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.model.ApiGroups;
@@ -63,6 +65,24 @@ class IdleViewTest {
         view.reachability("cluster1");
         view.seenThrough("cluster1", "a");
         assertThat(view.rest()).as("beats and reachability are at hand").isTrue();
+    }
+
+    @Test
+    void the_version_of_facts_follows_objects_and_silence_but_not_heartbeats() {
+        TenantView view = new TenantView(_ -> {});
+        FactKey site = FactKey.reachability("cluster1");
+        view.apply(site, new ReachabilityFact(true, false, NOON, "site", ""));
+        long first = view.factsVersion();
+        view.apply(site, new ReachabilityFact(true, true, NOON, "site", ""));
+        view.applyBeats(new RoutedBeats("cluster1", "site", Map.of()));
+        assertThat(view.factsVersion()).isEqualTo(first);
+
+        view.apply(site, new ReachabilityFact(false, true, NOON, "site", ""));
+        view.applyDrbd("cluster1", "n1", "r0", null);
+        view.apply(
+                new FactKey("cluster1", ResourceKind.SECRET.qualified(), "shop", "s"),
+                new ConfigurationFact(new ObjectMeta("u", "1", 1, NOON, null, Map.of())));
+        assertThat(view.factsVersion()).isEqualTo(first + 3);
     }
 
     @Test

@@ -14,10 +14,12 @@ import io.vertx.core.VertxException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
+import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
 
 /** Interprets the answers of API servers, and failures without an answer. */
 public final class ApiAnswers {
@@ -43,17 +45,28 @@ public final class ApiAnswers {
         }
     }
 
+    /** The answer to a list. */
+    record ObjectList(
+            @Nullable List<GenericKubernetesResource> items, @Nullable JsonNode metadata) {}
+
+    static ObjectList list(String body) {
+        return read(body, ObjectList.class, "a list of Kubernetes objects");
+    }
+
     static GenericKubernetesResource object(String body) {
+        return read(body, GenericKubernetesResource.class, "a Kubernetes object");
+    }
+
+    private static <T> T read(String body, Class<T> type, String expected) {
         try {
-            GenericKubernetesResource object =
-                    KubernetesJson.mapper().readValue(body, GenericKubernetesResource.class);
-            if (object != null) {
-                return object;
+            T value = KubernetesJson.mapper().readValue(body, type);
+            if (value != null) {
+                return value;
             }
         } catch (JsonProcessingException e) {
             // Reported below.
         }
-        throw new KubernetesFailure(Reason.OTHER, 0, "the answer is not a Kubernetes object");
+        throw new KubernetesFailure(Reason.OTHER, 0, "the answer is not " + expected);
     }
 
     /**

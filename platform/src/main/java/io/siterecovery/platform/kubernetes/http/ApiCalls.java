@@ -2,6 +2,7 @@ package io.siterecovery.platform.kubernetes.http;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.model.ResourceKind;
@@ -14,8 +15,8 @@ import io.siterecovery.platform.Urgency;
 import io.siterecovery.platform.flowcontrol.TenantCallLimiter;
 import io.siterecovery.platform.kubernetes.http.ApiConnection.Body;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -157,8 +158,8 @@ public final class ApiCalls {
 
     /** Reads one page of a list. Each page has the deadline of a call. */
     public CompletableFuture<Page> page(ApiPath path, ResourceKind kind, String continueToken) {
-        return call(Urgency.FIRST, page(path, continueToken), null)
-                .thenApply(tree -> Page.of(kind, tree));
+        return answer(Urgency.FIRST, page(path, continueToken), null)
+                .thenApply(body -> Page.of(kind, ApiAnswers.list(body)));
     }
 
     private static ApiPath page(ApiPath path, String continueToken) {
@@ -226,15 +227,14 @@ public final class ApiCalls {
     public record Page(
             List<GenericKubernetesResource> items, String resourceVersion, String continueToken) {
 
-        static Page of(ResourceKind kind, JsonNode list) {
-            List<GenericKubernetesResource> items = new ArrayList<>();
-            for (JsonNode item : list.path("items")) {
-                GenericKubernetesResource object = KubernetesJson.object(item);
+        static Page of(ResourceKind kind, ApiAnswers.ObjectList list) {
+            List<GenericKubernetesResource> items =
+                    Objects.requireNonNullElse(list.items(), List.of());
+            for (GenericKubernetesResource object : items) {
                 object.setApiVersion(kind.apiVersion());
                 object.setKind(kind.kind());
-                items.add(object);
             }
-            JsonNode meta = list.path("metadata");
+            JsonNode meta = Objects.requireNonNullElse(list.metadata(), MissingNode.getInstance());
             return new Page(
                     items,
                     meta.path("resourceVersion").asText(""),
