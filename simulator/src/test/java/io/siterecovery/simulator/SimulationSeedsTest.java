@@ -195,6 +195,12 @@ class SimulationSeedsTest {
     @Test
     void a_group_that_is_defined_at_the_other_site_does_not_stop_its_running_vms() {
         holds(63250, Trouble.usual());
+        holds(67366, Trouble.usual());
+    }
+
+    @Test
+    void writes_that_only_an_inconsistent_replica_got_are_not_reported_as_saved() {
+        holds(71476, Trouble.usual());
     }
 
     private static Set<Trouble> mixed() {

@@ -2,6 +2,7 @@ package io.siterecovery.failover.core.proof;
 
 import static io.siterecovery.events.drbd.ConnectionState.CONNECTED;
 
+import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.events.drbd.DrbdResourceState.PeerVolume;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
@@ -106,23 +107,39 @@ public record LossEstimate(
                         && from.stream()
                                 .filter(report -> !sources.contains(report))
                                 .anyMatch(NodeReport::hasDisk);
+        boolean unseen = lostWithItsHost || (rule == Rule.Q && anyInconsistent(sources, targets));
         boolean nothingLost =
                 switch (rule) {
                     case P -> true;
                     case R -> connected && !lostWithItsHost;
-                    case Q -> acknowledgedByBoth;
+                    case Q -> acknowledgedByBoth && !unseen;
                     case F -> false;
                 };
         if (nothingLost) {
             return new LossEstimate(Verdict.NO_LOSS, Optional.of(0L), Optional.of(now), List.of());
         }
         Optional<Long> lacking = lacking(links(sources, targets).toList());
-        boolean counted = rule != Rule.F && !lostWithItsHost && lacking.isPresent();
+        boolean counted = rule != Rule.F && !unseen && lacking.isPresent();
         return new LossEstimate(
                 counted ? Verdict.LOSSY : Verdict.UNKNOWN,
                 counted ? lacking : Optional.empty(),
                 inSyncAt.filter(_ -> !lostWithItsHost),
                 List.of());
+    }
+
+    /**
+     * An Inconsistent replica counts for DRBD's quorum. The source may have gone on writing with it
+     * alone, while the complete replica at the target was off.
+     */
+    private static boolean anyInconsistent(List<NodeReport> sources, List<NodeReport> targets) {
+        return Stream.concat(
+                        targets.stream()
+                                .flatMap(r -> r.state().volumes().stream())
+                                .map(Volume::disk),
+                        links(sources, targets)
+                                .flatMap(p -> p.volumes().stream())
+                                .map(PeerVolume::peerDisk))
+                .anyMatch(disk -> disk.is(DiskState.INCONSISTENT));
     }
 
     private static List<NodeReport> heard(List<NodeReport> reports, Instant now) {

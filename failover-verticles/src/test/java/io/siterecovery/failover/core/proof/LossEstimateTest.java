@@ -31,6 +31,7 @@ class LossEstimateTest {
 
     private @Nullable String protocol = "C";
     private ConnectionState connection = ConnectionState.CONNECTING;
+    private DiskState peerDisk = DiskState.DUNKNOWN;
     private @Nullable Long outOfSync = 4096L;
     private @Nullable Long inFlight = 512L;
 
@@ -65,6 +66,12 @@ class LossEstimateTest {
         assertThat(of(Rule.Q).verdict()).isEqualTo(Verdict.LOSSY);
         protocol = null;
         assertThat(of(Rule.Q).verdict()).isEqualTo(Verdict.LOSSY);
+    }
+
+    @Test
+    void a_quorum_with_an_inconsistent_replica_does_not_show_that_nothing_is_lost() {
+        peerDisk = DiskState.INCONSISTENT;
+        assertThat(of(Rule.Q).verdict()).isEqualTo(Verdict.UNKNOWN);
     }
 
     @Test
@@ -140,7 +147,7 @@ class LossEstimateTest {
                 new PeerVolume(
                         0,
                         Word.of(ReplicationState.OFF),
-                        Word.of(DiskState.DUNKNOWN),
+                        Word.of(peerDisk),
                         List.of("no"),
                         null,
                         outOfSync,
