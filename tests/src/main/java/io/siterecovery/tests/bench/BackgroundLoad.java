@@ -76,6 +76,15 @@ final class BackgroundLoad implements AutoCloseable {
                         Map.copyOf(fleet.world().kafka().adminProperties()),
                         new StringSerializer(),
                         new ByteArraySerializer());
+        connect();
+    }
+
+    /** Opens all connections now, because their handshakes are no part of the load. */
+    private void connect() {
+        producer.partitionsFor(Topics.clusters(group.deployment()));
+        for (String cluster : List.of(Fleet.QUORUM, Fleet.PRIMARY, Fleet.DR)) {
+            fleet.api(cluster).list("/api/v1/namespaces").join();
+        }
     }
 
     /** Causes this load until the time is over. */

@@ -56,6 +56,15 @@ final class IsolationBench implements Callable<Integer> {
     private int warmUp;
 
     @Option(
+            names = "--load-warm-up",
+            paramLabel = "N",
+            defaultValue = "2",
+            description =
+                    "rounds of the load in the deployment that is not run, before those that"
+                            + " count (default: ${DEFAULT-VALUE})")
+    private int loadWarmUp;
+
+    @Option(
             names = "--rounds",
             paramLabel = "N",
             defaultValue = "4",
@@ -110,6 +119,7 @@ final class IsolationBench implements Callable<Integer> {
             for (int i = 0; i < warmUp; i++) {
                 move(fleet);
             }
+            warmUpLoad(fleet);
             Phase silence = new Phase("silence");
             Phase notRun = new Phase("load that is not run");
             Phase noise = new Phase("noise");
@@ -127,6 +137,16 @@ final class IsolationBench implements Callable<Integer> {
             print(silence, notRun, noise);
         }
         return 0;
+    }
+
+    /**
+     * The load, the API servers and the broker are slow until this JVM has compiled them. The
+     * control plane does not see this load, so its own first noise still counts.
+     */
+    private void warmUpLoad(Fleet fleet) {
+        for (int round = 1; round <= loadWarmUp; round++) {
+            besideNotRun(fleet, new Phase("warm-up"), rounds + round);
+        }
     }
 
     private void quiet(Fleet fleet, Phase phase) {
