@@ -62,7 +62,8 @@ final class WatchBuffer {
             List<byte[]> all = lines.accept(take());
             List<byte[]> latest = WatchEventCoalescer.of(all);
             latest.forEach(reader);
-            pacing.record(started, System.nanoTime(), all.size(), latest.size());
+            String last = latest.isEmpty() ? "" : WatchEventHeader.of(latest.getLast()).object();
+            pacing.record(started, System.nanoTime(), all.size(), latest.size(), last);
         } catch (RuntimeException e) {
             failed.accept(e);
         }

@@ -11,7 +11,13 @@ import java.time.Duration;
  */
 final class WatchPacing {
 
-    private static final Duration MIN_READ_INTERVAL = Duration.ofMillis(20);
+    private static final Duration MIN_READ_INTERVAL = Duration.ofMillis(2);
+
+    /**
+     * Added while one object changes again and again. Its waiting changes are merged, so that a
+     * later read saves work. Changes of different objects would only be delayed.
+     */
+    private static final Duration DELAY_OF_REPETITIONS = Duration.ofMillis(18);
 
     /** A stream is read for half of the time at most. */
     private static final int DUTY_CYCLE_DIVISOR = 2;
@@ -32,19 +38,31 @@ final class WatchPacing {
     private static final int MOST_EXCESS_EVENTS = 36;
 
     private final DutyCycleLimiter dutyCycle;
+    private String lastObject = "";
+    private int repetitions;
 
     WatchPacing(long now) {
         dutyCycle =
                 new DutyCycleLimiter(MIN_READ_INTERVAL, DUTY_CYCLE_DIVISOR, MAX_SAVED_TIME, now);
     }
 
-    /** Records a read of so many events, which concerned so many objects. */
-    void record(long started, long ended, int events, int objects) {
+    /**
+     * Records a read of so many events, which concerned so many objects.
+     *
+     * @param last the object of the last event
+     */
+    void record(long started, long ended, int events, int objects, String last) {
+        repetitions =
+                last.equals(lastObject) ? Math.min(repetitions + 1, USUAL_EVENTS_PER_OBJECT) : 0;
+        lastObject = last;
         int excess =
                 Math.clamp(
                         events - (long) USUAL_EVENTS_PER_OBJECT * objects, 0, MOST_EXCESS_EVENTS);
         dutyCycle.record(started, ended);
         dutyCycle.reserve(DELAY_PER_EXCESS_EVENT.multipliedBy(excess));
+        if (repetitions == USUAL_EVENTS_PER_OBJECT) {
+            dutyCycle.reserve(DELAY_OF_REPETITIONS);
+        }
     }
 
     /** Time until the next read may start; zero if it may start now. */

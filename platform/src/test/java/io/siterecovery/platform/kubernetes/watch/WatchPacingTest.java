@@ -19,8 +19,14 @@ class WatchPacingTest {
     }
 
     @Test
-    void as_many_events_of_different_objects_are_read_fifty_times_a_second() {
-        readAsSoonAsPermitted(1_000, 200, 200);
+    void as_many_events_of_different_objects_are_read_half_of_the_time() {
+        readAsSoonAsPermitted(10_000, 200, 200);
+        assertThat(pacing.delay(now)).hasMillis(1);
+    }
+
+    @Test
+    void single_changes_of_one_object_are_read_fifty_times_a_second() {
+        readAsSoonAsPermitted(1_000, 1, 1);
         assertThat(pacing.delay(now)).hasMillis(19);
     }
 
@@ -35,7 +41,7 @@ class WatchPacingTest {
         for (int i = 0; i < reads; i++) {
             long started = now + pacing.delay(now).toNanos();
             now = started + MILLI;
-            pacing.record(started, now, events, objects);
+            pacing.record(started, now, events, objects, "vm-" + i % objects);
         }
     }
 }
