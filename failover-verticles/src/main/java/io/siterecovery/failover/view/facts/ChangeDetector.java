@@ -81,6 +81,23 @@ final class ChangeDetector {
     }
 
     /**
+     * The edit of a VM that needs another size of host. It concerns the status of its group, which
+     * may wait, and its copy, which should not.
+     */
+    static Optional<Change> resized(
+            FactKey key, @Nullable ClusterFact before, @Nullable ClusterFact after) {
+        return before instanceof VirtualMachineFact was
+                        && after instanceof VirtualMachineFact is
+                        && !host(was).equals(host(is))
+                ? Optional.of(new Change.Rewritten(key, digest(is)))
+                : Optional.empty();
+    }
+
+    private static Optional<?> host(VirtualMachineFact vm) {
+        return Optional.ofNullable(vm.definition()).map(VirtualMachineDefinition::host);
+    }
+
+    /**
      * A VM and those that have a disk in common with it: whether they can be protected depends on
      * it.
      */

@@ -145,6 +145,7 @@ public final class TenantView {
         if (until != null && !until.equals(from)) {
             changed.accept(until);
         }
+        ChangeDetector.resized(key, before, fact).ifPresent(changed);
     }
 
     /**

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.FenceFact;
+import io.siterecovery.events.cluster.HostNeeds;
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.events.cluster.PersistentVolumeClaimFact;
 import io.siterecovery.events.cluster.PersistentVolumeFact;
@@ -187,6 +188,21 @@ class TenantViewTest {
         Need key = new Need("Secret", "production", "key", null);
         view.apply(VM, defined("4", "c", List.of(key)));
         assertThat(changes).containsExactly(machines("vm"));
+    }
+
+    @Test
+    void a_vm_of_another_size_concerns_its_group_and_is_copied_at_once() {
+        view.apply(VM, defined("1", "a", List.of()));
+        changes.clear();
+        HostNeeds larger = new HostNeeds(null, null, Map.of("memory", 1L << 32));
+        VirtualMachineDefinition definition =
+                new VirtualMachineDefinition(
+                        "b", List.of(), List.of(), false, null, null, larger, null);
+        ObjectMeta meta = new ObjectMeta("u", "2", 2, Instant.EPOCH, null, Map.of());
+        view.apply(
+                VM,
+                new VirtualMachineFact(meta, true, null, List.of(), List.of(), null, definition));
+        assertThat(changes).containsExactly(machines("vm"), new Change.Rewritten(VM, "b"));
     }
 
     private static VirtualMachineFact defined(String version, String digest, List<Need> needs) {
