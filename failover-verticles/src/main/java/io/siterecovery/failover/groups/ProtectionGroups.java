@@ -133,7 +133,7 @@ public final class ProtectionGroups implements Capability {
 
     @Override
     public void rest() {
-        decisions.forget();
+        decisions.forget(runtime.now());
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.siterecovery.failover.core.group.GroupDecision;
 import io.siterecovery.failover.core.group.GroupObservation;
 import io.siterecovery.failover.core.ownership.GroupId;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -46,7 +47,8 @@ final class RecentDecisions {
         return now.decision();
     }
 
-    void forget() {
-        recent.clear();
+    /** Drops only decisions that no longer count, so that the next one is the same either way. */
+    void forget(Instant now) {
+        recent.values().removeIf(last -> now.isAfter(last.seen().now().plus(COUNTS_FOR)));
     }
 }
