@@ -42,7 +42,7 @@ class ActiveTenantLimiterTest {
         assertThat(admitted).containsExactly("a", "b");
         room.leave("c");
         ticks.remove().run();
-        assertThat(ticks).as("nobody waits").isEmpty();
+        assertThat(ticks).as("the limiter stops ticking when no deployment waits").isEmpty();
     }
 
     @Test
