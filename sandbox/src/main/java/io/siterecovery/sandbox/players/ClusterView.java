@@ -33,6 +33,10 @@ final class ClusterView implements AutoCloseable {
         void job(Job job);
     }
 
+    private static final String VM = "vm ";
+    private static final String NODE = "node ";
+    private static final String VOLUME = "volume ";
+
     final InformerCache<GenericKubernetesResource> vms;
     final InformerCache<GenericKubernetesResource> vmis;
     final InformerCache<Pod> pods;
@@ -64,7 +68,8 @@ final class ClusterView implements AutoCloseable {
                                         .inAnyNamespace()
                                         .withLabel(KubeVirt.LAUNCHER_LABEL, KubeVirt.LAUNCHER)
                                         .runnableInformer(0),
-                        changes::launcherPod);
+                        changes::launcherPod,
+                        ClusterView::tags);
         claims =
                 new InformerCache<>(
                         () -> client.persistentVolumeClaims().inAnyNamespace().runnableInformer(0),
@@ -75,7 +80,8 @@ final class ClusterView implements AutoCloseable {
         attachments =
                 new InformerCache<>(
                         () -> client.storage().v1().volumeAttachments().runnableInformer(0),
-                        changes::attachment);
+                        changes::attachment,
+                        ClusterView::tags);
         nodes = new InformerCache<>(() -> client.nodes().runnableInformer(0), changes::node);
         jobs =
                 new InformerCache<>(
@@ -102,10 +108,32 @@ final class ClusterView implements AutoCloseable {
     }
 
     List<Pod> launcherPods(String namespace, String vm) {
-        return pods.all().stream()
-                .filter(p -> namespace.equals(p.getMetadata().getNamespace()))
-                .filter(p -> vm.equals(p.getMetadata().getLabels().get(KubeVirt.VM_LABEL)))
-                .toList();
+        return pods.tagged(VM + new VmKey(namespace, vm));
+    }
+
+    List<Pod> launcherPodsOn(String node) {
+        return pods.tagged(NODE + node);
+    }
+
+    List<VolumeAttachment> attachmentsOf(VmKey vm) {
+        return attachments.tagged(VM + vm);
+    }
+
+    List<VolumeAttachment> attachmentsOfVolume(String volume) {
+        return attachments.tagged(VOLUME + volume);
+    }
+
+    private static List<String> tags(Pod pod) {
+        String vm = pod.getMetadata().getLabels().getOrDefault(KubeVirt.VM_LABEL, "");
+        return List.of(
+                VM + new VmKey(pod.getMetadata().getNamespace(), vm),
+                NODE + (pod.getSpec() == null ? "" : pod.getSpec().getNodeName()));
+    }
+
+    private static List<String> tags(VolumeAttachment attachment) {
+        return List.of(
+                VM + VolumeAttacher.vmOf(attachment).map(VmKey::toString).orElse(""),
+                VOLUME + attachment.getSpec().getSource().getPersistentVolumeName());
     }
 
     @Override

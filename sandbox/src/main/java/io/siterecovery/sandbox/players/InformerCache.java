@@ -11,6 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,14 +28,28 @@ final class InformerCache<T extends HasMetadata> implements AutoCloseable {
     /** An object we wrote, or (without object) that is gone although the cache may show it. */
     private record Own<T>(@Nullable T object, String uid, long version, long until) {}
 
+    private static final String TAGS = "tags";
+
     private final Supplier<SharedIndexInformer<T>> informers;
     private final Consumer<T> changed;
+    private final Function<T, List<String>> tags;
     private final Map<String, Own<T>> own = new ConcurrentHashMap<>();
     private volatile SharedIndexInformer<T> informer;
 
     InformerCache(Supplier<SharedIndexInformer<T>> informers, Consumer<T> changed) {
+        this(informers, changed, _ -> List.of());
+    }
+
+    /**
+     * @param tags the texts by which {@link #tagged} finds an object
+     */
+    InformerCache(
+            Supplier<SharedIndexInformer<T>> informers,
+            Consumer<T> changed,
+            Function<T, List<String>> tags) {
         this.informers = informers;
         this.changed = changed;
+        this.tags = tags;
         this.informer = informers.get();
     }
 
@@ -63,12 +79,29 @@ final class InformerCache<T extends HasMetadata> implements AutoCloseable {
     }
 
     List<T> all() {
+        return withOwn(informer.getStore().list(), _ -> true);
+    }
+
+    /** Uses an index. A scan for each of thousands of VMs would take the benchmarks' processors. */
+    List<T> tagged(String tag) {
+        return withOwn(informer.getIndexer().byIndex(TAGS, tag), o -> tags.apply(o).contains(tag));
+    }
+
+    private List<T> withOwn(List<T> cached, Predicate<T> wanted) {
         var byKey = new HashMap<String, @Nullable T>();
-        informer.getStore().list().forEach(o -> byKey.put(key(o), o));
-        own.keySet().forEach(k -> byKey.putIfAbsent(k, null));
+        cached.forEach(o -> byKey.put(key(o), o));
+        own.forEach(
+                (key, mine) -> {
+                    T written = mine.object();
+                    if (written != null && wanted.test(written)) {
+                        byKey.computeIfAbsent(key, informer.getStore()::getByKey);
+                        byKey.putIfAbsent(key, null);
+                    }
+                });
         return byKey.entrySet().stream()
                 .map(e -> Optional.ofNullable(newest(e.getKey(), e.getValue())))
                 .flatMap(Optional::stream)
+                .filter(wanted)
                 .toList();
     }
 
@@ -117,6 +150,7 @@ final class InformerCache<T extends HasMetadata> implements AutoCloseable {
     private CompletionStage<Void> follow(SharedIndexInformer<T> started) {
         // By default, a failed first list or an exception of the watcher would end the informer.
         started.exceptionHandler((_, _) -> true);
+        started.addIndexers(Map.of(TAGS, tags));
         started.addEventHandler(
                 new ResourceEventHandler<T>() {
                     @Override

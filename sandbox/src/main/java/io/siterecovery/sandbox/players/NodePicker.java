@@ -37,9 +37,7 @@ final class NodePicker {
     }
 
     private long load(String node) {
-        return view.pods.all().stream()
-                .filter(p -> p.getSpec() != null && node.equals(p.getSpec().getNodeName()))
-                .count();
+        return view.launcherPodsOn(node).size();
     }
 
     private static boolean isReady(Node node) {

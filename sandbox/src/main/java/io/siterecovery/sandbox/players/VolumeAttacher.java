@@ -156,18 +156,18 @@ final class VolumeAttacher {
         if (mine != null) {
             mine.stream().filter(device -> otherUser(device).isEmpty()).forEach(this::close);
         }
-        attachmentsOf(vm).stream().filter(a -> otherUser(a).isEmpty()).forEach(this::close);
+        view.attachmentsOf(vm).stream().filter(a -> otherUser(a).isEmpty()).forEach(this::close);
     }
 
     /** Closes and deletes; false when an attachment is still there that can go. */
     boolean detachAll(VmKey vm) throws IOException, InterruptedException {
-        return detach(attachmentsOf(vm));
+        return detach(view.attachmentsOf(vm));
     }
 
     /** Those that the VM has left on other nodes. */
     boolean detachElsewhere(VmKey vm, String node) throws IOException, InterruptedException {
         return detach(
-                attachmentsOf(vm).stream()
+                view.attachmentsOf(vm).stream()
                         .filter(a -> !node.equals(a.getSpec().getNodeName()))
                         .toList());
     }
@@ -280,8 +280,7 @@ final class VolumeAttacher {
 
     private boolean isAttachedElsewhere(Disk disk, String node) {
         String volume = disk.volume().getMetadata().getName();
-        return view.attachments.all().stream()
-                .filter(a -> volume.equals(a.getSpec().getSource().getPersistentVolumeName()))
+        return view.attachmentsOfVolume(volume).stream()
                 .anyMatch(a -> !node.equals(a.getSpec().getNodeName()));
     }
 
@@ -289,10 +288,6 @@ final class VolumeAttacher {
         return disk.driver().isEmpty()
                 ? Optional.empty()
                 : view.attachments.get(null, disk.attachmentName(node));
-    }
-
-    private List<VolumeAttachment> attachmentsOf(VmKey vm) {
-        return view.attachments.all().stream().filter(a -> isOf(a, vm)).toList();
     }
 
     private static boolean isOf(VolumeAttachment attachment, VmKey vm) {
