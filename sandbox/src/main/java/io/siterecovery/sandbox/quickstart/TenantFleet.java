@@ -10,6 +10,7 @@ import io.siterecovery.sandbox.quickstart.SettledDeployment.Word;
 import io.vertx.core.Vertx;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -38,6 +39,13 @@ public final class TenantFleet implements AutoCloseable {
 
     private static final int SITE_ID_LENGTH = 12;
 
+    /**
+     * Ten minutes after the start, the broker would compact thousands of topics on the cores that
+     * are being measured.
+     */
+    private static final Map<String, String> LATE_COMPACTION =
+            Map.of("log.cleaner.backoff.ms", String.valueOf(Duration.ofHours(1).toMillis()));
+
     private final CleanupStack cleanup = new CleanupStack();
     private final SettledDeployment original;
     private final StateFolder state;
@@ -63,7 +71,8 @@ public final class TenantFleet implements AutoCloseable {
             }
             this.pairs.add(sites);
         }
-        this.kafka = cleanup.hold(EmbeddedKafka.start(state.subfolder("kafka"), 0));
+        this.kafka =
+                cleanup.hold(EmbeddedKafka.start(state.subfolder("kafka"), 0, LATE_COMPACTION));
         this.agents =
                 cleanup.hold(
                         new KafkaProducer<>(

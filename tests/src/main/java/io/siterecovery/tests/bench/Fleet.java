@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -24,6 +25,7 @@ final class Fleet implements AutoCloseable {
     private static final String API = "/apis/siterecovery.trilio.io/v1alpha1/namespaces/";
     private static final int PRIORITIES = 5;
     private static final int REHEARSALS = 20;
+    private static final Duration BOOT = Duration.ofMinutes(10);
 
     /**
      * @param number within its deployment, from 1
@@ -85,6 +87,27 @@ final class Fleet implements AutoCloseable {
 
     List<String> vms(Group group) {
         return IntStream.rangeClosed(1, vms).mapToObj(vm -> group.name() + "-vm-" + vm).toList();
+    }
+
+    /** Returns when the VMs run. The simulated sites need minutes to start thousands of them. */
+    void booted(Collection<Group> groups) {
+        byDeployment(groups)
+                .forEach(
+                        (deployment, its) -> {
+                            List<String> names =
+                                    its.stream().map(this::vms).flatMap(List::stream).toList();
+                            try (WatchedCollection machines =
+                                    new WatchedCollection(
+                                            api(PRIMARY), GroupsSide.machines(deployment))) {
+                                machines.until(
+                                        all -> names.stream().allMatch(vm -> isReady(all, vm)),
+                                        BOOT);
+                            }
+                        });
+    }
+
+    private static boolean isReady(Map<String, JsonNode> machines, String vm) {
+        return WatchedCollection.in(machines, vm).at("/status/ready").asBoolean();
     }
 
     /** Creates the groups on the primary. */

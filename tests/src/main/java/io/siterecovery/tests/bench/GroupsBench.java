@@ -86,6 +86,7 @@ final class GroupsBench implements Callable<Integer> {
         System.setProperty("site-recovery.log", folder.resolve("sandbox.log").toString());
         try (Fleet fleet = Fleet.start(folder, home, 1, groups, vms)) {
             List<Group> all = Fleet.groups(1, groups);
+            fleet.booted(all);
             JavaProcess process = new JavaProcess(fleet.world().controlPlanePid());
             try (GroupsSide ours =
                     new GroupsSide(
