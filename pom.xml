@@ -188,7 +188,7 @@
           <version>3.6.1</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>-Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dkeystore.pkcs12.keyPbeIterationCount=1 ${quick.start} ${huge.pages}</argLine>
+            <argLine>-Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED -Dkeystore.pkcs12.keyPbeIterationCount=1 ${quick.start} ${huge.pages}</argLine>
             <excludedGroups>${long.tests}</excludedGroups>
           </configuration>
         </plugin>
@@ -197,7 +197,7 @@
           <version>3.6.1</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dkeystore.pkcs12.keyPbeIterationCount=1 ${quick.start} ${huge.pages}</argLine>
+            <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED -Dkeystore.pkcs12.keyPbeIterationCount=1 ${quick.start} ${huge.pages}</argLine>
             <!-- Most processes of tests end before early compilation has paid off. -->
             <environmentVariables><SITE_RECOVERY_JAVA_OPTIONS>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=1 ${quick.start}</SITE_RECOVERY_JAVA_OPTIONS></environmentVariables>
             <excludedGroups>${long.tests}</excludedGroups>

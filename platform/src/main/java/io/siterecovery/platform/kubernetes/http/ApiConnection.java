@@ -9,35 +9,26 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.Http2Settings;
-import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientConnection;
-import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpConnectOptions;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpVersion;
-import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.internal.VertxInternal;
-import io.vertx.core.net.KeyCertOptions;
-import io.vertx.core.net.TrustOptions;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.X509KeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,27 +43,9 @@ public final class ApiConnection implements AutoCloseable {
     /** Larger answers are decoded on another thread, because they would block the event loop. */
     private static final int LARGE_ANSWER_BYTES = 64 << 10;
 
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
-
-    /**
-     * Flow-control window of the connection. It is large enough for answers while watches are
-     * paused.
-     */
-    private static final int CONNECTION_WINDOW_BYTES = 32 << 20;
-
-    private static final int STREAM_WINDOW_BYTES = 256 << 10;
-
-    /**
-     * For a server that only supports HTTP/1.1: concurrent calls and watches. Watches stay open, so
-     * a call would wait for minutes if they had taken all.
-     */
-    private static final int CONNECTIONS_WITHOUT_HTTP2 = 1_000;
-
     /** Shared by all clusters. Its virtual threads are cheap, but a thousand pools would not be. */
     static final ExecutorService EXECUTOR =
             Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("kubernetes-", 0).factory());
-
-    private static final List<String> CIPHERS = ciphers();
 
     public record Answer(int code, String body) {}
 
@@ -95,7 +68,7 @@ public final class ApiConnection implements AutoCloseable {
     }
 
     private final Context loop;
-    private final HttpClientAgent client;
+    private final TlsClient client;
     private final String identity;
     private final String verifiedName;
     private final int port;
@@ -117,7 +90,7 @@ public final class ApiConnection implements AutoCloseable {
         this.authorization = Authorization.of(kubeconfig.credential(), EXECUTOR);
         this.verifiedName = kubeconfig.verifiedName();
         try {
-            this.client = newClient(vertx, Tls.of(kubeconfig));
+            this.client = new TlsClient(vertx, Tls.of(kubeconfig));
         } catch (GeneralSecurityException e) {
             throw new IllegalArgumentException("a certificate or key is not readable", e);
         }
@@ -324,40 +297,6 @@ public final class ApiConnection implements AutoCloseable {
             options.putHeader(HttpHeaders.CONTENT_TYPE, body.contentType());
         }
         return options;
-    }
-
-    private static HttpClientAgent newClient(Vertx vertx, Tls tls) {
-        HttpClientOptions options =
-                new HttpClientOptions()
-                        .setSsl(true)
-                        .setUseAlpn(true)
-                        .setProtocolVersion(HttpVersion.HTTP_2)
-                        .setTrustOptions(TrustOptions.wrap(tls.trustManagers().getFirst()))
-                        .setConnectTimeout((int) CONNECT_TIMEOUT.toMillis())
-                        .setSslHandshakeTimeout(CONNECT_TIMEOUT.toSeconds())
-                        .setHttp2ConnectionWindowSize(CONNECTION_WINDOW_BYTES)
-                        .setInitialSettings(
-                                new Http2Settings().setInitialWindowSize(STREAM_WINDOW_BYTES));
-        CIPHERS.forEach(options::addEnabledCipherSuite);
-        if (!tls.keyManagers().isEmpty()) {
-            options.setKeyCertOptions(
-                    KeyCertOptions.wrap((X509KeyManager) tls.keyManagers().getFirst()));
-        }
-        // Without this timer, Vert.x cancels the first timer of the process when the client closes.
-        return vertx.createHttpClient(
-                options,
-                new PoolOptions()
-                        .setHttp1MaxSize(CONNECTIONS_WITHOUT_HTTP2)
-                        .setCleanerPeriod((int) Duration.ofMinutes(1).toMillis()));
-    }
-
-    /** The cipher suites in the order of this JVM, because the client would use another order. */
-    private static List<String> ciphers() {
-        try {
-            return List.of(SSLContext.getDefault().createSSLEngine().getEnabledCipherSuites());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
     }
 
     private record Streaming(HttpClientResponse response, CompletableFuture<Void> ended)

@@ -3,7 +3,6 @@ package io.siterecovery.platform.kubernetes.http;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientConnection;
 import io.vertx.core.http.HttpConnectOptions;
 import io.vertx.core.http.HttpVersion;
@@ -28,7 +27,7 @@ final class Connections {
     private static final Duration MIN_AGE = Duration.ofSeconds(5);
 
     private final Context loop;
-    private final HttpClientAgent client;
+    private final TlsClient client;
     private final ServerAddresses addresses;
     private final HttpConnectOptions options;
 
@@ -46,10 +45,7 @@ final class Connections {
 
     /** Prepares the connections; the first is opened with the first request. */
     Connections(
-            Context loop,
-            HttpClientAgent client,
-            ServerAddresses addresses,
-            HttpConnectOptions options) {
+            Context loop, TlsClient client, ServerAddresses addresses, HttpConnectOptions options) {
         this.loop = loop;
         this.client = client;
         this.addresses = addresses;

@@ -22,6 +22,11 @@ public final class TestAuthority {
 
     public TestAuthority(Path dir)
             throws IOException, GeneralSecurityException, InterruptedException {
+        this(dir, "EC", 384);
+    }
+
+    public TestAuthority(Path dir, String algorithm, int bits)
+            throws IOException, GeneralSecurityException, InterruptedException {
         Path store = dir.resolve("server.p12");
         Process keytool =
                 new ProcessBuilder(
@@ -32,7 +37,9 @@ public final class TestAuthority {
                                         "-alias",
                                         "server",
                                         "-keyalg",
-                                        "EC",
+                                        algorithm,
+                                        "-keysize",
+                                        String.valueOf(bits),
                                         "-dname",
                                         "CN=localhost",
                                         "-ext",
