@@ -22,12 +22,16 @@ public final class KafkaSettings {
     /** How long a send may block while the producer reads the metadata of an existing topic. */
     private static final int PRODUCER_BLOCK_MS = 10_000;
 
+    private static final int PRODUCER_BUFFER_BYTES = 4 << 20;
+
     static Map<String, String> producer(Configuration.Kafka kafka) {
         Map<String, String> settings = client(kafka);
         settings.put("acks", "all");
         settings.put("enable.idempotence", "true");
         // No work in this process waits for a record to return, so records are sent in batches.
         settings.put("linger.ms", "50");
+        // The producer never gives back the memory of a burst. Further records wait in its callers.
+        settings.put("buffer.memory", String.valueOf(PRODUCER_BUFFER_BYTES));
         settings.put("max.block.ms", String.valueOf(PRODUCER_BLOCK_MS));
         long deliveryMs = kafka.deliveryTimeout().toMillis();
         settings.put("delivery.timeout.ms", String.valueOf(deliveryMs));
