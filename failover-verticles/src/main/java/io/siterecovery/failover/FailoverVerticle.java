@@ -81,12 +81,16 @@ final class FailoverVerticle extends VerticleBase {
                         _ -> {
                             starting.begin();
                             resting = vertx.setPeriodic(IDLE_TIME.toMillis(), _ -> starting.rest());
+                            limiter.started();
                             ready = true;
                         });
     }
 
     @Override
     public Future<?> stop() {
+        if (ready) {
+            limiter.stopped();
+        }
         ready = false;
         vertx.cancelTimer(resting);
         subscriptions.forEach(Subscription::close);

@@ -241,11 +241,12 @@ public final class TenantWork {
 
     /**
      * Compresses the facts if they were not read since the last call, and drops everything derived
-     * from them. The caller repeats this every few seconds.
+     * from them. The caller repeats this every few seconds. The only deployment of an instance
+     * keeps its facts uncompressed: no other needs the memory, and its next failover would wait.
      */
     public void rest() {
         views.forgetObservations();
-        if (view.rest()) {
+        if (executor.isAlone() ? view.isIdle() : view.rest()) {
             if (hasPlace) {
                 hasPlace = false;
                 executor.leave();

@@ -50,6 +50,11 @@ public record VertxTenantExecutor(
     }
 
     @Override
+    public boolean isAlone() {
+        return limiter.hasOnlyOne();
+    }
+
+    @Override
     public void failoverStepped() {
         failovers.stepped(context);
     }

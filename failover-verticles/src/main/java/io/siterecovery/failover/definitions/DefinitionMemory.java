@@ -89,11 +89,26 @@ final class DefinitionMemory {
                             && last.retry().filter(r -> !r.at().isAfter(now)).isEmpty();
             if (!known && !pair.isSameAtSight()) {
                 open.add(pair);
+            } else if (pair.isSameAtSight() && isAsCreated(pair)) {
+                forget(pair);
             } else if (!known) {
                 looked.remove(pair.id());
             }
         }
         return open;
+    }
+
+    /**
+     * Whether our last write created the copy, and nothing was found. Most copies stay so, and
+     * their equal digests say all that is remembered here.
+     */
+    private boolean isAsCreated(DefinitionPair pair) {
+        Written last = written.get(pair.id());
+        Looked result = looked.get(pair.id());
+        return last != null
+                && last.before().isAbsent()
+                && last.inARow() == 1
+                && (result == null || result.finding().isEmpty());
     }
 
     void found(DefinitionPair pair, Optional<Finding> finding) {
@@ -201,6 +216,10 @@ final class DefinitionMemory {
 
     /** The object is missing at the target, so digests of earlier writes no longer count. */
     void isMissing(DefinitionPair pair) {
+        forget(pair);
+    }
+
+    private void forget(DefinitionPair pair) {
         looked.remove(pair.id());
         written.remove(pair.id());
     }

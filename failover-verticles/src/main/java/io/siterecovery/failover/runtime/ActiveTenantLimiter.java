@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -40,6 +41,7 @@ public final class ActiveTenantLimiter {
     private final Executor nextTick;
     private final Set<Object> active = new HashSet<>();
     private final Map<Object, Waiting> waiting = new LinkedHashMap<>();
+    private final AtomicInteger running = new AtomicInteger();
     private boolean ticking;
     private int ticksWithoutAdmission;
 
@@ -61,6 +63,19 @@ public final class ActiveTenantLimiter {
                 TimeSlice::isBacklogLong,
                 CompletableFuture.delayedExecutor(
                         TICK.toMillis(), TimeUnit.MILLISECONDS, Runnable::run));
+    }
+
+    /** A deployment runs on this instance from now on, until {@link #stopped}. */
+    public void started() {
+        running.incrementAndGet();
+    }
+
+    public void stopped() {
+        running.decrementAndGet();
+    }
+
+    public boolean hasOnlyOne() {
+        return running.get() == 1;
     }
 
     public synchronized boolean isFull() {

@@ -31,6 +31,11 @@ public interface TenantExecutor {
     /** The deployment is idle again, or stopped. */
     default void leave() {}
 
+    /** Whether the instance runs no other deployment. */
+    default boolean isAlone() {
+        return false;
+    }
+
     /** A failover of the deployment has begun a step. */
     default void failoverStepped() {}
 

@@ -30,6 +30,8 @@ public final class SiteLiveness {
     private final List<ClusterId> sites;
     private final Map<ClusterId, Summary> summaries = new HashMap<>();
 
+    private final Map<ClusterId, Witnessed> witnessed = new HashMap<>();
+
     public SiteLiveness(TenantView view, List<ClusterId> sites) {
         this.view = view;
         this.sites = List.copyOf(sites);
@@ -99,7 +101,21 @@ public final class SiteLiveness {
         return sites.stream().filter(s -> !s.equals(site)).findFirst().orElse(site);
     }
 
+    /**
+     * A diagnosis needs the reports on both sites, and each idle deployment asks every few seconds.
+     */
     private Optional<WitnessReports> of(ClusterId site, Instant now) {
+        Witnessed last = witnessed.get(site);
+        if (last == null || last.version() != view.version() || !last.at().equals(now)) {
+            last = new Witnessed(view.version(), now, reports(site, now));
+            witnessed.put(site, last);
+        }
+        return last.reports();
+    }
+
+    private record Witnessed(long version, Instant at, Optional<WitnessReports> reports) {}
+
+    private Optional<WitnessReports> reports(ClusterId site, Instant now) {
         return view.reachability(site.name())
                 .map(
                         r ->

@@ -154,6 +154,22 @@ class DefinitionMemoryTest {
         assertThat(memory.isChangedBack(vm, later)).as("counted from the beginning").isFalse();
     }
 
+    @Test
+    void a_copy_that_stands_as_it_was_created_needs_no_memory() {
+        DefinitionPair equal = pair("a", "a");
+        memory.wrote(pair("a", ""), "a", NOW);
+        assertThat(memory.accepted(equal)).contains("a");
+        assertThat(memory.open(List.of(equal), NOW)).isEmpty();
+        assertThat(memory.accepted(equal)).isEmpty();
+    }
+
+    @Test
+    void a_copy_that_was_mended_is_remembered_in_case_that_a_tool_sets_it_back() {
+        memory.wrote(pair("a", "b"), "a", NOW);
+        assertThat(memory.open(List.of(pair("a", "a")), NOW)).isEmpty();
+        assertThat(memory.setBack(pair("a", "b"))).contains("b");
+    }
+
     private static DefinitionPair pair(String here, String there) {
         Named vm = new Named(ResourceKind.VIRTUAL_MACHINE, "shop", "web");
         return new DefinitionPair(vm, "web", false, new Stamp(here), new Stamp(there));

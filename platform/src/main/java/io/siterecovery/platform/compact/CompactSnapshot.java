@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
@@ -40,7 +39,6 @@ import org.jspecify.annotations.Nullable;
 final class CompactSnapshot {
 
     private static final int BUFFER = 1 << 13;
-    private static final Pattern UID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
     private static final int UID_LENGTH = 36;
     private static final int UID_BYTES = 16;
 
@@ -269,7 +267,17 @@ final class CompactSnapshot {
 
         /** UIDs are written as 16 bytes: every object has one, and they do not compress. */
         private static boolean isUid(String text) {
-            return text.length() == UID_LENGTH && UID.matcher(text).matches();
+            if (text.length() != UID_LENGTH) {
+                return false;
+            }
+            for (int i = 0; i < UID_LENGTH; i++) {
+                char c = text.charAt(i);
+                boolean dash = i == 8 || i == 13 || i == 18 || i == 23;
+                if (dash ? c != '-' : (c < '0' || c > '9') && (c < 'a' || c > 'f')) {
+                    return false;
+                }
+            }
+            return true;
         }
 
         private static @Nullable Object part(Object whole, Method part) {

@@ -76,12 +76,18 @@ public final class HibernatingState<T> {
      */
     public boolean rest() {
         T current = state;
-        idleCalls = wasRead ? 0 : idleCalls + 1;
-        wasRead = false;
+        idleCalls = isIdle() ? idleCalls + 1 : 0;
         if (current != null && idleCalls > size.applyAsInt(current) / ENTRIES_PER_IDLE_CALL) {
             snapshot = snapshot == null ? CompactSnapshot.of(toValues.apply(current)) : snapshot;
             state = null;
         }
         return state == null;
+    }
+
+    /** Whether the state was not read since the last call of this method or of {@link #rest}. */
+    public boolean isIdle() {
+        boolean idle = !wasRead;
+        wasRead = false;
+        return idle;
     }
 }

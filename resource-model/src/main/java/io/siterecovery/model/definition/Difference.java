@@ -1,8 +1,10 @@
 package io.siterecovery.model.definition;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.model.ResourceJson;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -134,8 +136,17 @@ public record Difference(String path, String wanted, String found) {
         if (value.isMissingNode()) {
             return "";
         }
-        String text = value.isTextual() ? value.asText() : value.toString();
+        String text = value.isValueNode() ? value.asText() : json(value);
         return text.length() <= LONGEST ? text : text.substring(0, LONGEST - 1) + "…";
+    }
+
+    /** The node's own toString() would first set up a mapper, and delay the first copied edit. */
+    private static String json(JsonNode value) {
+        try {
+            return ResourceJson.mapper().writeValueAsString(value);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.siterecovery.events.cluster.ConfigurationFact;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.FenceFact;
+import io.siterecovery.events.cluster.HostNeeds;
 import io.siterecovery.events.cluster.LauncherPodFact;
 import io.siterecovery.events.cluster.NodeFact;
 import io.siterecovery.events.cluster.ObjectMeta;
@@ -19,12 +20,14 @@ import io.siterecovery.events.cluster.VolumeAttachmentFact;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -46,9 +49,14 @@ final class ChangeDetector {
                     ResourceKind.ALIAS_DRBD_REPLICATION_POLICY.qualified());
 
     private final Disks disks;
+    private final Function<String, Collection<ClusterFact>> nodes;
 
-    ChangeDetector(Disks disks) {
+    /**
+     * @param nodes the nodes of a cluster
+     */
+    ChangeDetector(Disks disks, Function<String, Collection<ClusterFact>> nodes) {
         this.disks = disks;
+        this.nodes = nodes;
     }
 
     /** The change between two facts about one object, one of which may be missing. */
@@ -72,7 +80,8 @@ final class ChangeDetector {
     private Change machine(FactKey key, @Nullable ClusterFact before, @Nullable ClusterFact after) {
         if (!(before instanceof VirtualMachineFact was)
                 || !(after instanceof VirtualMachineFact is)
-                || !undefined(was).equals(undefined(is))) {
+                || !undefined(was).equals(undefined(is))
+                || !Resizing.keepsNodes(host(was), host(is), nodes.apply(key.cluster()))) {
             return new Change.Machines(key.namespace(), withSharers(key, before, after));
         }
         return digest(was).equals(digest(is))
@@ -81,20 +90,21 @@ final class ChangeDetector {
     }
 
     /**
-     * The edit of a VM that needs another size of host. It concerns the status of its group, which
-     * may wait, and its copy, which should not.
+     * The edit of a VM that needs another size of host. It may concern the status of its group,
+     * which may wait. Its copy should not.
      */
     static Optional<Change> resized(
             FactKey key, @Nullable ClusterFact before, @Nullable ClusterFact after) {
         return before instanceof VirtualMachineFact was
                         && after instanceof VirtualMachineFact is
-                        && !host(was).equals(host(is))
+                        && !Objects.equals(host(was), host(is))
                 ? Optional.of(new Change.Rewritten(key, digest(is)))
                 : Optional.empty();
     }
 
-    private static Optional<?> host(VirtualMachineFact vm) {
-        return Optional.ofNullable(vm.definition()).map(VirtualMachineDefinition::host);
+    private static @Nullable HostNeeds host(VirtualMachineFact vm) {
+        VirtualMachineDefinition definition = vm.definition();
+        return definition == null ? null : definition.host();
     }
 
     /**
@@ -116,7 +126,10 @@ final class ChangeDetector {
         return definition == null ? "" : definition.digest();
     }
 
-    /** The VM without its digest and versions, which change with every edit of its definition. */
+    /**
+     * The VM without its digest and versions, which change with every edit of its definition, and
+     * without its needs of a host.
+     */
     private static VirtualMachineFact undefined(VirtualMachineFact vm) {
         ObjectMeta meta = vm.meta();
         VirtualMachineDefinition definition = vm.definition();
@@ -142,7 +155,7 @@ final class ChangeDetector {
                                 definition.keepsState(),
                                 definition.openFirmware(),
                                 definition.nodes(),
-                                definition.host(),
+                                null,
                                 definition.discs()),
                 vm.problem(),
                 vm.lockedBy());

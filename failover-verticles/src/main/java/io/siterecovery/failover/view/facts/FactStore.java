@@ -7,6 +7,7 @@ import io.siterecovery.events.cluster.NodeFact;
 import io.siterecovery.events.drbd.RoutedDrbdState;
 import io.siterecovery.model.ResourceKind;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,6 +34,9 @@ final class FactStore {
 
     /** The resourceVersion at which an object was deleted, the latest last. */
     final Map<FactKey, Long> buried = new LinkedHashMap<>();
+
+    /** Each shelf once, so that the keys in the index share its strings. */
+    private final Map<Shelf, Shelf> places = new HashMap<>();
 
     private final SharedJson json = new SharedJson();
     final FactIndex links = new FactIndex();
@@ -88,14 +92,20 @@ final class FactStore {
         return shelf == null ? null : shelf.get(key.name());
     }
 
+    Collection<ClusterFact> nodes(String cluster) {
+        return shelves.getOrDefault(new Shelf(cluster, ResourceKind.NODE.qualified(), ""), Map.of())
+                .values();
+    }
+
     /** Stores a fact. Null: the object is deleted. */
     void put(FactKey key, @Nullable ClusterFact fact) {
         store(key, fact instanceof CustomResourceFact resource ? json.of(resource) : fact);
     }
 
-    private void store(FactKey key, @Nullable ClusterFact fact) {
-        Map<String, ClusterFact> shelf =
-                shelves.computeIfAbsent(Shelf.of(key), _ -> new TreeMap<>());
+    private void store(FactKey parsed, @Nullable ClusterFact fact) {
+        Shelf place = places.computeIfAbsent(Shelf.of(parsed), first -> first);
+        FactKey key = place.key(parsed.name());
+        Map<String, ClusterFact> shelf = shelves.computeIfAbsent(place, _ -> new TreeMap<>());
         ClusterFact before = fact == null ? shelf.remove(key.name()) : shelf.put(key.name(), fact);
         derive(key, before, fact);
         if (fact == null && before != null) {

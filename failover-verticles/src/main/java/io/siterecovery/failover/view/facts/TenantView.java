@@ -135,7 +135,7 @@ public final class TenantView {
         // Computed twice, with the links before the change and with those after it. A new object
         // has no earlier links and a deleted one no later ones. That side is left out: a change
         // without links would count for all groups.
-        ChangeDetector changes = new ChangeDetector(known.links);
+        ChangeDetector changes = new ChangeDetector(known.links, known::nodes);
         Change until = before == null ? null : changes.of(key, before, fact);
         known.put(key, fact);
         Change from = fact == null ? null : changes.of(key, before, fact);
@@ -145,7 +145,9 @@ public final class TenantView {
         if (until != null && !until.equals(from)) {
             changed.accept(until);
         }
-        ChangeDetector.resized(key, before, fact).ifPresent(changed);
+        ChangeDetector.resized(key, before, fact)
+                .filter(edit -> !edit.equals(from))
+                .ifPresent(changed);
     }
 
     /**
@@ -445,6 +447,11 @@ public final class TenantView {
      */
     public boolean rest() {
         return archive.rest();
+    }
+
+    /** Whether the facts were not read since the last call. They stay as they are. */
+    public boolean isIdle() {
+        return archive.isIdle();
     }
 
     /** Whether most reads would decompress the facts. */

@@ -68,6 +68,16 @@ class IdleViewTest {
     }
 
     @Test
+    void an_idle_view_may_stay_uncompressed_and_is_compressed_at_its_next_rest() {
+        TenantView view = new TenantView(_ -> {});
+        view.drbd("a");
+        assertThat(Stream.generate(view::isIdle).limit(3)).containsExactly(false, true, true);
+        assertThat(view.isAtRest()).isFalse();
+        assertThat(view.rest()).isTrue();
+        assertThat(view.isAtRest()).isTrue();
+    }
+
+    @Test
     void the_version_of_facts_follows_objects_and_silence_but_not_heartbeats() {
         TenantView view = new TenantView(_ -> {});
         FactKey site = FactKey.reachability("cluster1");

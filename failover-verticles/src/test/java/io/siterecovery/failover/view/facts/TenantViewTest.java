@@ -8,6 +8,7 @@ import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.FenceFact;
 import io.siterecovery.events.cluster.HostNeeds;
+import io.siterecovery.events.cluster.NodeFact;
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.events.cluster.PersistentVolumeClaimFact;
 import io.siterecovery.events.cluster.PersistentVolumeFact;
@@ -191,18 +192,55 @@ class TenantViewTest {
     }
 
     @Test
-    void a_vm_of_another_size_concerns_its_group_and_is_copied_at_once() {
-        view.apply(VM, defined("1", "a", List.of()));
+    void a_size_that_each_node_takes_concerns_only_the_copy() {
+        node("cluster1", "small", 8);
+        node("cluster1", "large", 64);
+        node("cluster2", "tiny", 1);
+        view.apply(VM, sized("1", Map.of("memory", 4L)));
         changes.clear();
-        HostNeeds larger = new HostNeeds(null, null, Map.of("memory", 1L << 32));
-        VirtualMachineDefinition definition =
-                new VirtualMachineDefinition(
-                        "b", List.of(), List.of(), false, null, null, larger, null);
-        ObjectMeta meta = new ObjectMeta("u", "2", 2, Instant.EPOCH, null, Map.of());
+        view.apply(VM, sized("2", Map.of("memory", 8L)));
+        assertThat(changes).containsExactly(new Change.Rewritten(VM, "2"));
+    }
+
+    @Test
+    void a_size_that_a_node_lacks_or_lacked_concerns_the_group_and_is_copied_at_once() {
+        node("cluster1", "small", 8);
+        node("cluster1", "large", 64);
+        view.apply(VM, sized("1", Map.of("memory", 8L)));
+        changes.clear();
+        view.apply(VM, sized("2", Map.of("memory", 9L)));
+        assertThat(changes).containsExactly(machines("vm"), new Change.Rewritten(VM, "2"));
+        changes.clear();
+        view.apply(VM, sized("3", Map.of("memory", 8L)));
+        assertThat(changes).containsExactly(machines("vm"), new Change.Rewritten(VM, "3"));
+    }
+
+    @Test
+    void a_new_device_concerns_the_group() {
+        view.apply(VM, sized("1", Map.of("memory", 8L)));
+        changes.clear();
+        view.apply(VM, sized("2", Map.of("memory", 8L, "nvidia.com/gpu", 1L)));
+        assertThat(changes).containsExactly(machines("vm"), new Change.Rewritten(VM, "2"));
+    }
+
+    private void node(String cluster, String name, long memory) {
         view.apply(
-                VM,
-                new VirtualMachineFact(meta, true, null, List.of(), List.of(), null, definition));
-        assertThat(changes).containsExactly(machines("vm"), new Change.Rewritten(VM, "b"));
+                new FactKey(cluster, ResourceKind.NODE.qualified(), "", name),
+                new NodeFact(
+                        meta("1"), true, false, List.of(), null, null, Map.of("memory", memory)));
+    }
+
+    private static VirtualMachineFact sized(String version, Map<String, Long> amounts) {
+        HostNeeds host = new HostNeeds(null, null, amounts);
+        return new VirtualMachineFact(
+                meta(version),
+                true,
+                null,
+                List.of(),
+                List.of(),
+                null,
+                new VirtualMachineDefinition(
+                        version, List.of(), List.of(), false, null, null, host, null));
     }
 
     private static VirtualMachineFact defined(String version, String digest, List<Need> needs) {
