@@ -57,6 +57,7 @@ public final class GroupReport {
     private final Map<ClusterId, Validation> validations = new HashMap<>();
 
     private @Nullable Kept kept;
+    private @Nullable ReadinessConditions readiness;
 
     private @Nullable List<Condition> shared;
 
@@ -175,13 +176,22 @@ public final class GroupReport {
     }
 
     private ReadinessConditions readinessConditions() {
+        ReadinessConditions known = readiness;
+        if (known == null) {
+            known = new ReadinessConditions(seen, kept().found(), readinessWarnings());
+            readiness = known;
+        }
+        return known;
+    }
+
+    private List<String> readinessWarnings() {
         List<String> warnings = new ArrayList<>(replication.remarks());
         warnings.addAll(TwoPrimaries.remarks(seen));
         primarySite()
                 .filter(Site::known)
                 .map(site -> validation(site).warnings())
                 .ifPresent(warnings::addAll);
-        return new ReadinessConditions(seen, kept().found(), warnings);
+        return warnings;
     }
 
     private boolean isBeingCopiedTo(ClusterId site) {

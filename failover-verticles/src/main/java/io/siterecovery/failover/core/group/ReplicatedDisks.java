@@ -12,11 +12,8 @@ import io.siterecovery.failover.core.proof.Replication.GroupVolume;
 record ReplicatedDisks(GroupObservation seen) {
 
     boolean include(Member member, Disk disk) {
-        String handle =
-                disk.pv()
-                        .map(PersistentVolumeFact::volumeHandle)
-                        .orElse("")
-                        .replaceFirst("/0$", "");
+        String whole = disk.pv().map(PersistentVolumeFact::volumeHandle).orElse("");
+        String handle = whole.endsWith("/0") ? whole.substring(0, whole.length() - 2) : whole;
         return !handle.isEmpty()
                 && seen.sites().size() > 1
                 && seen.replication().volumes().stream()

@@ -14,8 +14,10 @@ import io.siterecovery.model.ProtectionGroupStatus.VolumeStatus;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -38,10 +40,13 @@ public final class ReplicationHealth {
 
     private static final int MOST_FAULTS = 6;
 
+    private record Place(String resource, int number) {}
+
     private final Replication replication;
     private final List<ClusterId> sites;
     private final Optional<ClusterId> holder;
     private final Instant now;
+    private final Map<Place, Replicas> replicas = new HashMap<>();
     private @Nullable Health verdict;
 
     /**
@@ -167,7 +172,9 @@ public final class ReplicationHealth {
     }
 
     private Replicas replicas(String resource, int number) {
-        return new Replicas(replication, resource, number, now, Freshness.REPORT);
+        return replicas.computeIfAbsent(
+                new Place(resource, number),
+                _ -> new Replicas(replication, resource, number, now, Freshness.REPORT));
     }
 
     /** Findings that do not prevent a failover, but should be corrected. */
