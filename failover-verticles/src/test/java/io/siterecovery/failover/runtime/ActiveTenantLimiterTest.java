@@ -16,6 +16,16 @@ class ActiveTenantLimiterTest {
     private final List<String> admitted = new ArrayList<>();
 
     @Test
+    void a_tenant_is_alone_while_no_other_one_runs() {
+        room.started();
+        assertThat(room.hasOnlyOne()).isTrue();
+        room.started();
+        assertThat(room.hasOnlyOne()).isFalse();
+        room.stopped();
+        assertThat(room.hasOnlyOne()).isTrue();
+    }
+
+    @Test
     void a_released_place_goes_to_the_most_urgent_tenant() {
         assertThat(enter("a", false)).isTrue();
         assertThat(enter("b", false)).isTrue();

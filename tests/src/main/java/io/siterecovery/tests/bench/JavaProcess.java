@@ -12,7 +12,7 @@ record JavaProcess(long pid) {
 
     private static final String TOTAL = "Total ";
     private static final String GAP = "jdk.internal.vm.Filler";
-    private static final String HEAP_FLAG = "-Xm[sx].*|-XX:\\+Use\\w+GC";
+    private static final String HEAP_FLAG = "-Xm[sx].*|-XX:\\+Use(\\w+GC|TransparentHugePages)";
 
     /** User and system, of all its threads, since it began. */
     Duration cpu() {
