@@ -62,7 +62,8 @@ class TlsClientTest {
         TestAuthority authority = serve(new TestAuthority(dir));
         assertThatThrownBy(() -> ask(authority, authority, "api.other.example"))
                 .hasStackTraceContaining("api.other.example")
-                .matches(thrown -> ApiAnswers.isNotConnected(thrown.getCause()));
+                .cause()
+                .matches(ApiAnswers::isNotConnected);
     }
 
     @Test
