@@ -15,7 +15,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -66,7 +65,8 @@ final class CommonObjects extends VerticleBase {
     @Override
     public Future<?> start() {
         vertx.setPeriodic(
-                IDLE_CHECK_INTERVAL.toMillis(), fired -> kinds.values().forEach(Kind::rest));
+                IDLE_CHECK_INTERVAL.toMillis(),
+                fired -> kinds.values().forEach(kind -> kind.facts.rest()));
         return Future.succeededFuture();
     }
 
@@ -172,30 +172,8 @@ final class CommonObjects extends VerticleBase {
         private @Nullable KubernetesFailure failure;
         private boolean complete;
 
-        /** A copy of the facts that all deployments share which start before the next change. */
-        private @Nullable Map<String, ClusterFact> copy;
-
         Kind(WatchedKind kind) {
             this.kind = kind;
-        }
-
-        void rest() {
-            copy = null;
-            facts.rest();
-        }
-
-        private Map<String, ClusterFact> all() {
-            Map<String, ClusterFact> all = copy;
-            if (all == null) {
-                all = Collections.unmodifiableMap(new HashMap<>(facts.read()));
-                copy = all;
-            }
-            return all;
-        }
-
-        private Map<String, ClusterFact> edited() {
-            copy = null;
-            return facts.write();
         }
 
         void join(Member member) {
@@ -207,7 +185,7 @@ final class CommonObjects extends VerticleBase {
             if (reader == null) {
                 read(member);
             } else if (complete) {
-                Map<String, ClusterFact> all = all();
+                Map<String, ClusterFact> all = Map.copyOf(facts.read());
                 member.send(listener -> listener.all(all));
             } else if (cause != null) {
                 member.send(listener -> listener.lost(cause));
@@ -221,7 +199,7 @@ final class CommonObjects extends VerticleBase {
             }
             if (members.isEmpty()) {
                 complete = false;
-                edited().clear();
+                facts.write().clear();
             }
         }
 
@@ -262,7 +240,7 @@ final class CommonObjects extends VerticleBase {
         public void observed(GenericKubernetesResource object) {
             String name = object.getMetadata().getName();
             ClusterFact fact = Projections.project(kind, object);
-            boolean changed = !fact.equals(edited().put(name, fact));
+            boolean changed = !fact.equals(facts.write().put(name, fact));
             if (complete && changed) {
                 send(listener -> listener.observed(name, fact));
             }
@@ -270,7 +248,7 @@ final class CommonObjects extends VerticleBase {
 
         @Override
         public void vanished(String namespace, String name) {
-            edited().remove(name);
+            facts.write().remove(name);
             if (complete) {
                 send(listener -> listener.vanished(name));
             }
@@ -281,7 +259,7 @@ final class CommonObjects extends VerticleBase {
             failure = null;
             if (!complete) {
                 complete = true;
-                Map<String, ClusterFact> all = all();
+                Map<String, ClusterFact> all = Map.copyOf(facts.read());
                 send(listener -> listener.all(all));
             }
         }
