@@ -57,6 +57,14 @@ class TlsClientTest {
         assertThat(ask(authority, authority, null)).isEqualTo("CN=localhost");
     }
 
+    /** The handshake of BoringSSL succeeds here, so no failure leads to the JDK. */
+    @Test
+    void an_ed25519_credential_works_with_a_usual_server(@TempDir Path other) throws Exception {
+        TestAuthority user = new TestAuthority(other, "Ed25519", 255);
+        TestAuthority authority = serve(new TestAuthority(dir), user);
+        assertThat(ask(authority, user, null)).isEqualTo("CN=localhost");
+    }
+
     @Test
     void a_certificate_for_another_name_is_refused() throws Exception {
         TestAuthority authority = serve(new TestAuthority(dir));
@@ -74,7 +82,12 @@ class TlsClientTest {
     }
 
     private TestAuthority serve(TestAuthority authority) throws GeneralSecurityException {
-        Buffer certificate = Buffer.buffer(authority.certificatePem());
+        return serve(authority, authority);
+    }
+
+    private TestAuthority serve(TestAuthority authority, TestAuthority user)
+            throws GeneralSecurityException {
+        Buffer certificate = Buffer.buffer(user.certificatePem());
         Tls own = Tls.of(kubeconfig(authority, authority, null));
         HttpServerOptions options =
                 new HttpServerOptions()
