@@ -30,7 +30,11 @@ public final class ValidatingPolicies {
     private final ObjectTable namespaces;
     private final Supplier<ApiCatalog> catalog;
 
+    private volatile @Nullable Parsed lastParam;
+
     private record Rule(Policy policy, Binding binding) {}
+
+    private record Parsed(Stored of, ObjectNode tree) {}
 
     public ValidatingPolicies(
             ObjectStore store,
@@ -150,7 +154,7 @@ public final class ValidatingPolicies {
         if (ref.has("name")) {
             Stored param = store.get(table, namespace, Json.text(ref, "name"));
             if (param != null) {
-                found.add(param.copy());
+                found.add(tree(param));
             }
         } else {
             Map<String, String> labels = Json.stringMap(ref.path("selector").path("matchLabels"));
@@ -163,9 +167,22 @@ public final class ValidatingPolicies {
             var matches = Selector.parse(kind, selector, null);
             store.list(table, namespace).objects().stream()
                     .filter(matches)
-                    .forEach(param -> found.add(param.copy()));
+                    .forEach(param -> found.add(tree(param)));
         }
         return found;
+    }
+
+    /**
+     * A parameter as a tree that must not be changed. A real API server has it in an informer's
+     * cache; to parse a large one would take longer than the rest of a write.
+     */
+    private ObjectNode tree(Stored param) {
+        Parsed known = lastParam;
+        if (known == null || !known.of().json().equals(param.json())) {
+            known = new Parsed(param, param.copy());
+            lastParam = known;
+        }
+        return known.tree();
     }
 
     private static ApiError refusal(Attributes write, Evaluation.Denial denial, String text) {

@@ -19,6 +19,7 @@ import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
+import io.vertx.core.net.OpenSSLEngineOptions;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
 import java.util.List;
@@ -36,8 +37,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class Listener extends VerticleBase {
     /**
-     * A real API server prefers the client's order of cipher suites. Java's TLS prefers the
-     * server's.
+     * For the JDK's TLS, which prefers the server's order of cipher suites. A real API server
+     * prefers the client's.
      */
     private static final List<String> SUITES =
             List.of(
@@ -120,7 +121,13 @@ public final class Listener extends VerticleBase {
                         .setHttp2ConnectionWindowSize(CONNECTION_WINDOW_BYTES)
                         .setInitialSettings(
                                 new Http2Settings().setMaxConcurrentStreams(MAX_STREAMS));
-        SUITES.forEach(options::addEnabledCipherSuite);
+        if (OpenSSLEngineOptions.isAvailable()) {
+            // The JDK's handshakes would take an eighth of this process when many deployments
+            // start.
+            options.setSslEngineOptions(new OpenSSLEngineOptions());
+        } else {
+            SUITES.forEach(options::addEnabledCipherSuite);
+        }
         HttpServer created = vertx.createHttpServer(options);
         server = created;
         return created.requestHandler(this::accept).listen();
