@@ -65,6 +65,11 @@ find_jdk() {
         "Install one (Eclipse Temurin: the package temurin-$jdk_version-jdk; Debian: openjdk-$jdk_version-jdk) or set JAVA_HOME."
 }
 
+# Page faults and misses of the TLB are dear in virtual machines. Only Linux knows the option.
+huge_pages() {
+    [ "$(uname)" != Linux ] || echo -XX:+UseTransparentHugePages -Xlog:pagesize=off
+}
+
 need_kubectl() {
     command -v kubectl >/dev/null 2>&1 ||
         die "kubectl 1.$kubectl_minor or later is needed on the PATH and was not found." \

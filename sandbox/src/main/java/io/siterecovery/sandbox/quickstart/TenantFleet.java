@@ -39,12 +39,18 @@ public final class TenantFleet implements AutoCloseable {
 
     private static final int SITE_ID_LENGTH = 12;
 
+    private static final String AN_HOUR = String.valueOf(Duration.ofHours(1).toMillis());
+
     /**
-     * Ten minutes after the start, the broker would compact thousands of topics on the cores that
-     * are being measured.
+     * Ten minutes after the start, the broker would compact thousands of topics, and check each of
+     * them for old producers, on the cores that are being measured.
      */
-    private static final Map<String, String> LATE_COMPACTION =
-            Map.of("log.cleaner.backoff.ms", String.valueOf(Duration.ofHours(1).toMillis()));
+    private static final Map<String, String> LATE_CLEANING =
+            Map.of(
+                    "log.cleaner.backoff.ms",
+                    AN_HOUR,
+                    "producer.id.expiration.check.interval.ms",
+                    AN_HOUR);
 
     private final CleanupStack cleanup = new CleanupStack();
     private final SettledDeployment original;
@@ -71,8 +77,7 @@ public final class TenantFleet implements AutoCloseable {
             }
             this.pairs.add(sites);
         }
-        this.kafka =
-                cleanup.hold(EmbeddedKafka.start(state.subfolder("kafka"), 0, LATE_COMPACTION));
+        this.kafka = cleanup.hold(EmbeddedKafka.start(state.subfolder("kafka"), 0, LATE_CLEANING));
         this.agents =
                 cleanup.hold(
                         new KafkaProducer<>(
