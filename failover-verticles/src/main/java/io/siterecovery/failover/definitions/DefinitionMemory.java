@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers the result of each comparison of a group's definitions, for one direction. A result is
@@ -72,6 +73,9 @@ final class DefinitionMemory {
     final boolean mend;
     private final Map<Named, Looked> looked = new HashMap<>();
     private final Map<Named, Written> written = new HashMap<>();
+
+    /** The last change of each VM during a pass; null between passes. */
+    private @Nullable Map<FactKey, Change.Rewritten> duringPass;
 
     DefinitionMemory(Way way, boolean mend) {
         this.way = way;
@@ -224,8 +228,31 @@ final class DefinitionMemory {
         written.remove(pair.id());
     }
 
+    void beginPass() {
+        duringPass = new HashMap<>();
+    }
+
+    /**
+     * Whether a change of a VM needs a pass now. During a pass, {@link #endPass} answers that,
+     * because the watch often reports a write before its answer comes.
+     */
+    boolean needsPass(Change.Rewritten vm) {
+        if (duringPass != null) {
+            duringPass.put(vm.vm(), vm);
+            return false;
+        }
+        return !isAsWritten(vm);
+    }
+
+    /** Returns whether a change during the pass needs another one. */
+    boolean endPass() {
+        Map<FactKey, Change.Rewritten> changes = duringPass;
+        duringPass = null;
+        return changes != null && !changes.values().stream().allMatch(this::isAsWritten);
+    }
+
     /** Whether this VM at the other site is as we wrote it, without a finding. */
-    boolean isAsWritten(Change.Rewritten vm) {
+    private boolean isAsWritten(Change.Rewritten vm) {
         FactKey key = vm.vm();
         Looked last =
                 looked.get(new Named(ResourceKind.VIRTUAL_MACHINE, key.namespace(), key.name()));

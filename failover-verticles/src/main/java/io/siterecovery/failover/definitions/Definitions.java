@@ -77,7 +77,7 @@ public final class Definitions implements Capability {
     /** Wakes the group, unless the fact reports our own write. */
     private void lookAt(GroupId group, Change.Rewritten vm) {
         DefinitionMemory memory = memories.get(group);
-        if (memory == null || !memory.isAsWritten(vm)) {
+        if (memory == null || memory.needsPass(vm)) {
             queue.wake(group);
         }
     }
@@ -114,6 +114,7 @@ public final class Definitions implements Capability {
                 Stream.of(companions.waiting(group, seen, way.get()), exceeded)
                         .flatMap(List::stream)
                         .toList();
+        memory.beginPass();
         try {
             for (List<DefinitionPair> phase : phases) {
                 if (!pass.look(phase)) {
@@ -121,6 +122,9 @@ public final class Definitions implements Capability {
                 }
             }
         } finally {
+            if (memory.endPass()) {
+                queue.wake(group);
+            }
             tell(group, memory.findings(phases).with(waiting));
         }
         Optional<Instant> back = fetch(group, way.get(), seen);

@@ -104,12 +104,34 @@ class DefinitionMemoryTest {
         DefinitionPair vm = pair("here-2", "there-1");
         memory.wrote(vm, "there-2", NOW);
         memory.stands(vm, new Stamp("there-2"), Optional.empty());
-        assertThat(memory.isAsWritten(rewritten("there", "there-2"))).isTrue();
-        assertThat(memory.isAsWritten(rewritten("there", "there-3"))).isFalse();
-        assertThat(memory.isAsWritten(rewritten("here", "there-2"))).isFalse();
+        assertThat(memory.needsPass(rewritten("there", "there-2"))).isFalse();
+        assertThat(memory.needsPass(rewritten("there", "there-3"))).isTrue();
+        assertThat(memory.needsPass(rewritten("here", "there-2"))).isTrue();
         assertThat(memory.open(List.of(pair("here-2", "there-2")), NOW)).isEmpty();
         assertThat(memory.open(List.of(pair("here-3", "there-2")), NOW)).hasSize(1);
         assertThat(memory.open(List.of(pair("here-2", "there-3")), NOW)).hasSize(1);
+    }
+
+    @Test
+    void our_own_write_needs_no_look_when_it_is_told_before_its_answer() {
+        DefinitionPair vm = pair("here-2", "there-1");
+        memory.beginPass();
+        assertThat(memory.needsPass(rewritten("there", "there-2"))).isFalse();
+        memory.wrote(vm, "there-2", NOW);
+        memory.stands(vm, new Stamp("there-2"), Optional.empty());
+        assertThat(memory.endPass()).isFalse();
+        assertThat(memory.needsPass(rewritten("here", "here-3"))).isTrue();
+    }
+
+    @Test
+    void any_other_change_during_a_pass_needs_another_one() {
+        memory.stands(pair("here-2", "there-1"), new Stamp("there-2"), Optional.empty());
+        for (var other : List.of(rewritten("here", "here-3"), rewritten("there", "there-3"))) {
+            memory.beginPass();
+            memory.needsPass(rewritten("there", "there-2"));
+            memory.needsPass(other);
+            assertThat(memory.endPass()).as(other.toString()).isTrue();
+        }
     }
 
     @Test
@@ -118,7 +140,7 @@ class DefinitionMemoryTest {
         memory.wrote(vm, "there-2", NOW);
         Finding adapted = new Finding.Adapted(vm.id(), List.of("/spec/x"));
         memory.stands(vm, new Stamp("there-2"), Optional.of(adapted));
-        assertThat(memory.isAsWritten(rewritten("there", "there-2"))).isFalse();
+        assertThat(memory.needsPass(rewritten("there", "there-2"))).isTrue();
         assertThat(memory.findings(List.of(List.of(pair("here-2", "there-2")))).findings())
                 .containsExactly(adapted);
     }
