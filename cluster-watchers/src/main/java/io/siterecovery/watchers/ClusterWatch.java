@@ -29,6 +29,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -137,14 +138,19 @@ final class ClusterWatch {
         for (String key : states.keys(cluster.name() + "/")) {
             FactKey fact = FactKey.parse(key);
             boolean ours = fact.namespace().isEmpty() || ownsNamespace.test(fact.namespace());
-            if (!ours || progress.kinds().stream().noneMatch(kind -> isOf(kind, fact))) {
+            if (!ours || !isWatched(fact)) {
                 states.remove(key, source());
             }
         }
     }
 
-    private static boolean isOf(WatchedKind kind, FactKey fact) {
-        return kind.resource().qualified().equals(fact.kind()) && kind.covers(fact.name());
+    private boolean isWatched(FactKey fact) {
+        for (WatchedKind kind : progress.kinds()) {
+            if (kind.resource().qualified().equals(fact.kind()) && kind.covers(fact.name())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
@@ -337,15 +343,26 @@ final class ClusterWatch {
          * of every neighbour.
          */
         @Override
-        public void all(Map<String, ClusterFact> objects) {
-            Set<String> known = kept().stream().map(ObjectName::name).collect(Collectors.toSet());
-            objects.forEach(
-                    (name, fact) -> {
-                        if (isOurs(fact) || known.contains(name)) {
-                            take(name, fact);
-                        }
-                    });
-            known.stream().filter(name -> !objects.containsKey(name)).forEach(this::vanished);
+        public void all(CommonFacts.Listing objects) {
+            Set<String> former =
+                    kept().stream()
+                            .map(ObjectName::name)
+                            .collect(Collectors.toCollection(HashSet::new));
+            for (String name : objects.namesFor(ownsNamespace)) {
+                ClusterFact fact = Objects.requireNonNull(objects.get(name));
+                if (isOurs(fact)) {
+                    former.remove(name);
+                    take(name, fact);
+                }
+            }
+            for (String name : former) {
+                ClusterFact others = objects.get(name);
+                if (others == null) {
+                    vanished(name);
+                } else {
+                    take(name, others);
+                }
+            }
             listed();
         }
 

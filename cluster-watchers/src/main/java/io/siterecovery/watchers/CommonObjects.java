@@ -8,7 +8,6 @@ import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.ObjectName;
 import io.siterecovery.platform.Selector;
 import io.siterecovery.platform.Watch;
-import io.siterecovery.platform.compact.HibernatingState;
 import io.siterecovery.watchers.core.Projections;
 import io.siterecovery.watchers.core.WatchedKind;
 import io.vertx.core.Context;
@@ -16,7 +15,6 @@ import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.time.Duration;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -49,8 +47,8 @@ final class CommonObjects extends VerticleBase {
     /** Receives the objects of one kind, on the context from which {@link #follow} was called. */
     interface Listener {
 
-        /** The complete list by name. Any other object that the listener knows is gone. */
-        void all(Map<String, ClusterFact> objects);
+        /** The complete list. Any other object that the listener knows is gone. */
+        void all(CommonFacts.Listing objects);
 
         void observed(String name, ClusterFact fact);
 
@@ -158,14 +156,7 @@ final class CommonObjects extends VerticleBase {
 
         private final WatchedKind kind;
 
-        @SuppressWarnings("unchecked") // the type that was compressed
-        private final HibernatingState<Map<String, ClusterFact>> facts =
-                new HibernatingState<>(
-                        new HashMap<>(),
-                        Map::size,
-                        all -> all,
-                        all -> (Map<String, ClusterFact>) all);
-
+        private final CommonFacts facts = new CommonFacts();
         private final Set<Member> members = new LinkedHashSet<>();
         private @Nullable Member reader;
         private @Nullable Watch watch;
@@ -185,7 +176,7 @@ final class CommonObjects extends VerticleBase {
             if (reader == null) {
                 read(member);
             } else if (complete) {
-                Map<String, ClusterFact> all = Map.copyOf(facts.read());
+                CommonFacts.Listing all = facts.listing();
                 member.send(listener -> listener.all(all));
             } else if (cause != null) {
                 member.send(listener -> listener.lost(cause));
@@ -199,7 +190,7 @@ final class CommonObjects extends VerticleBase {
             }
             if (members.isEmpty()) {
                 complete = false;
-                facts.write().clear();
+                facts.clear();
             }
         }
 
@@ -231,7 +222,7 @@ final class CommonObjects extends VerticleBase {
 
         @Override
         public Set<ObjectName> kept() {
-            return facts.read().keySet().stream()
+            return facts.names().stream()
                     .map(name -> new ObjectName("", name))
                     .collect(Collectors.toSet());
         }
@@ -240,7 +231,7 @@ final class CommonObjects extends VerticleBase {
         public void observed(GenericKubernetesResource object) {
             String name = object.getMetadata().getName();
             ClusterFact fact = Projections.project(kind, object);
-            boolean changed = !fact.equals(facts.write().put(name, fact));
+            boolean changed = facts.put(name, fact);
             if (complete && changed) {
                 send(listener -> listener.observed(name, fact));
             }
@@ -248,7 +239,7 @@ final class CommonObjects extends VerticleBase {
 
         @Override
         public void vanished(String namespace, String name) {
-            facts.write().remove(name);
+            facts.remove(name);
             if (complete) {
                 send(listener -> listener.vanished(name));
             }
@@ -259,7 +250,7 @@ final class CommonObjects extends VerticleBase {
             failure = null;
             if (!complete) {
                 complete = true;
-                Map<String, ClusterFact> all = Map.copyOf(facts.read());
+                CommonFacts.Listing all = facts.listing();
                 send(listener -> listener.all(all));
             }
         }

@@ -196,16 +196,21 @@ final class TenantWatchers implements TenantPart, ClusterWatch.Listener {
     private void removeOtherClusters() {
         Set<String> ours = Set.of(tenant.tenant().primary(), tenant.tenant().dr(), FactKey.QUORUM);
         for (String key : facts.keys("")) {
-            if (!ours.contains(FactKey.parse(key).cluster())) {
+            if (!ours.contains(clusterOf(key))) {
                 facts.remove(key, "/");
                 owners.put(key, null);
             }
         }
         for (String key : routed.keys("")) {
-            if (!ours.contains(key.split("/", 2)[0])) {
+            if (!ours.contains(clusterOf(key))) {
                 routed.remove(key, "/");
             }
         }
+    }
+
+    private static String clusterOf(String key) {
+        int slash = key.indexOf('/');
+        return slash < 0 ? key : key.substring(0, slash);
     }
 
     private void factOverwritten(String key) {
@@ -223,7 +228,7 @@ final class TenantWatchers implements TenantPart, ClusterWatch.Listener {
     }
 
     private void routedOverwritten(String key) {
-        DrbdRouter router = routers.get(key.split("/", 2)[0]);
+        DrbdRouter router = routers.get(clusterOf(key));
         if (router != null) {
             router.routeAgain(key);
         }

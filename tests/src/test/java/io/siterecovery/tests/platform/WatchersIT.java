@@ -217,23 +217,29 @@ class WatchersIT extends WatchersScene {
         volume("pvc-1", "production");
         attachment("att-1", "pvc-1");
         volume("pvc-2", "production");
+        volume("pvc-3", "production");
         world.startControlPlane();
         Reading prod = world.read(Topics.clusters("prod"));
         awaitComplete(prod);
         assertThat(prod.latest())
                 .containsKeys(
                         "cluster1/VolumeAttachment.storage.k8s.io//att-1",
+                        "cluster1/PersistentVolume//pvc-3",
                         "cluster1/PersistentVolume//pvc-2");
         world.stopControlPlane();
         get(world.onPrimary.delete(ResourceKind.VIRTUAL_MACHINE, "production", "web", null));
         get(world.onPrimary.delete(ResourceKind.PERSISTENT_VOLUME, "", "pvc-2", null));
+        get(world.onPrimary.delete(ResourceKind.PERSISTENT_VOLUME, "", "pvc-3", null));
         volume("pvc-2", "staging");
 
         int before = prod.all().size();
         world.startControlPlane();
         soon().until(() -> prod.all().size() > before && complete(prod));
         assertThat(prod.latest())
-                .doesNotContainKeys(VM + "web", "cluster1/PersistentVolume//pvc-2");
+                .doesNotContainKeys(
+                        VM + "web",
+                        "cluster1/PersistentVolume//pvc-2",
+                        "cluster1/PersistentVolume//pvc-3");
         List<String> later =
                 prod.all().subList(before, prod.all().size()).stream()
                         .map(event -> event.key() + " " + describe(event.data()))
