@@ -81,6 +81,7 @@ final class KafkaEventReader implements EventReader {
     private final MeterRegistry metrics;
     private final Meters totals;
     private final Map<String, TopicReading> topics = new HashMap<>();
+    private final HeaderDecoder headerDecoder = new HeaderDecoder();
     private final List<TopicSubscription> added = new ArrayList<>();
 
     /**
@@ -385,7 +386,7 @@ final class KafkaEventReader implements EventReader {
             return false;
         }
         try {
-            ReceivedEvent event = event(record, headers(record));
+            ReceivedEvent event = event(record, headerDecoder.decode(record.headers()));
             reading.recent().keep(record.offset(), event);
             listeners.forEach(listener -> listener.offer(event));
             changedTopics.add(reading);
@@ -447,15 +448,5 @@ final class KafkaEventReader implements EventReader {
                                         .addKeyValue("tenant", tenant)
                                         .addKeyValue("origin", origin)
                                         .log("cannot park a record that fits no schema"));
-    }
-
-    private static Map<String, String> headers(ConsumerRecord<String, byte[]> record) {
-        Map<String, String> headers = new LinkedHashMap<>();
-        for (Header header : record.headers()) {
-            if (header.value() != null) {
-                headers.put(header.key(), new String(header.value(), StandardCharsets.UTF_8));
-            }
-        }
-        return headers;
     }
 }

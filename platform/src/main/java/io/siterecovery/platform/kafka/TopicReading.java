@@ -3,6 +3,7 @@ package io.siterecovery.platform.kafka;
 import io.siterecovery.platform.Meters;
 import io.siterecovery.platform.Metric;
 import io.vertx.kafka.client.common.TopicPartition;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -100,7 +101,13 @@ final class TopicReading {
      * its key, from this process.
      */
     List<TopicSubscription> listeners(String key, String id, long offset) {
-        return subscriptions.stream().filter(s -> !s.canSkip(key, id, offset)).toList();
+        List<TopicSubscription> listeners = new ArrayList<>();
+        for (TopicSubscription subscription : subscriptions) {
+            if (!subscription.canSkip(key, id, offset)) {
+                listeners.add(subscription);
+            }
+        }
+        return listeners;
     }
 
     /** Skips a record that fits no schema. */
