@@ -29,13 +29,17 @@ public final class Untyped {
 
     private static ObjectNode object(Map<?, ?> map) {
         ObjectNode object = NODES.objectNode();
-        map.forEach((name, value) -> object.set(String.valueOf(name), tree(value)));
+        for (Map.Entry<?, ?> field : map.entrySet()) {
+            object.set(String.valueOf(field.getKey()), tree(field.getValue()));
+        }
         return object;
     }
 
     private static ArrayNode array(List<?> list) {
         ArrayNode array = NODES.arrayNode(list.size());
-        list.forEach(item -> array.add(tree(item)));
+        for (Object item : list) {
+            array.add(tree(item));
+        }
         return array;
     }
 

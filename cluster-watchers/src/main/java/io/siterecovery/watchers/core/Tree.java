@@ -3,6 +3,7 @@ package io.siterecovery.watchers.core;
 import com.ethlo.time.ITU;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,11 +19,11 @@ record Tree(@Nullable Object value) {
     private static final Tree ABSENT = new Tree(null);
 
     Tree at(String... path) {
-        Tree here = this;
+        Object here = value;
         for (String field : path) {
-            here = here.value instanceof Map<?, ?> map ? new Tree(map.get(field)) : ABSENT;
+            here = here instanceof Map<?, ?> map ? map.get(field) : null;
         }
-        return here;
+        return here == null ? ABSENT : new Tree(here);
     }
 
     @Nullable String text() {
@@ -47,9 +48,13 @@ record Tree(@Nullable Object value) {
     }
 
     List<Tree> items() {
-        return value instanceof List<?> list
-                ? list.stream().map(item -> new Tree((Object) item)).toList()
-                : List.of();
+        List<Tree> items = new ArrayList<>();
+        if (value instanceof List<?> list) {
+            for (Object item : list) {
+                items.add(new Tree(item));
+            }
+        }
+        return items;
     }
 
     /** The entries of a map whose values are strings. */

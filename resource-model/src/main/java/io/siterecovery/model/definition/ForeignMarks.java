@@ -117,7 +117,12 @@ public final class ForeignMarks {
     }
 
     private static boolean startsWithAny(String key, List<String> prefixes) {
-        return prefixes.stream().anyMatch(key::startsWith);
+        for (String prefix : prefixes) {
+            if (key.startsWith(prefix)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private ForeignMarks() {}

@@ -1,5 +1,6 @@
 package io.siterecovery.model.definition;
 
+import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,17 +15,14 @@ import java.util.TreeMap;
  */
 public final class PodAffinity {
 
-    private static final String TERMS =
-            "/spec/template/spec/affinity/%s/requiredDuringSchedulingIgnoredDuringExecution";
+    private static final JsonPointer AFFINITY = JsonPointer.compile("/spec/template/spec/affinity");
 
     private final JsonNode vm;
     private final String namespace;
-    private final Map<String, String> labels;
 
     public PodAffinity(JsonNode vm) {
         this.vm = vm;
         this.namespace = vm.at("/metadata/namespace").asText();
-        this.labels = labelsOfPod(vm);
     }
 
     /**
@@ -36,7 +34,7 @@ public final class PodAffinity {
      */
     public List<String> apart() {
         List<String> rules = new ArrayList<>();
-        for (JsonNode term : vm.at(TERMS.formatted("podAntiAffinity"))) {
+        for (JsonNode term : terms("podAntiAffinity")) {
             selector(term)
                     .filter(all -> namespaces(term).contains(namespace) && isOwn(all))
                     .ifPresent(
@@ -56,7 +54,7 @@ public final class PodAffinity {
      */
     public List<String> beside() {
         List<String> rules = new ArrayList<>();
-        for (JsonNode term : vm.at(TERMS.formatted("podAffinity"))) {
+        for (JsonNode term : terms("podAffinity")) {
             List<String> namespaces = namespaces(term);
             boolean isOne = namespaces.size() == 1 && !term.path("namespaceSelector").isObject();
             selector(term)
@@ -67,8 +65,12 @@ public final class PodAffinity {
         return rules;
     }
 
+    private JsonNode terms(String kind) {
+        return vm.at(AFFINITY).path(kind).path("requiredDuringSchedulingIgnoredDuringExecution");
+    }
+
     private boolean isOwn(String selector) {
-        return selector.isEmpty() || NodeSelectors.matches(selector, labels);
+        return selector.isEmpty() || NodeSelectors.matches(selector, labelsOfPod());
     }
 
     /** The term's selector. It is empty if the term matches no pod, or depends on pods' labels. */
@@ -82,7 +84,7 @@ public final class PodAffinity {
                 .properties()
                 .forEach(label -> equal.put(label.getKey(), label.getValue().asText()));
         for (JsonNode key : term.path("matchLabelKeys")) {
-            String value = labels.get(key.asText());
+            String value = labelsOfPod().get(key.asText());
             if (value != null) {
                 equal.put(key.asText(), value);
             }
@@ -106,7 +108,7 @@ public final class PodAffinity {
     }
 
     /** KubeVirt adds two labels to those of the VM's template. */
-    private static Map<String, String> labelsOfPod(JsonNode vm) {
+    private Map<String, String> labelsOfPod() {
         Map<String, String> labels = new HashMap<>();
         vm.at("/spec/template/metadata/labels")
                 .properties()

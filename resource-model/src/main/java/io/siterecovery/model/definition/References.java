@@ -137,6 +137,9 @@ public final class References {
     /** A JSON list, or names separated by commas, each with {@code @interface} if it has one. */
     private void networks(JsonNode annotations, String annotation, String usual) {
         String text = annotations.path(annotation).asText().strip();
+        if (text.isEmpty()) {
+            return;
+        }
         if (text.startsWith("[")) {
             for (JsonNode one : annotated(annotations, annotation)) {
                 network(one.path("namespace").asText(usual), one.path("name").asText());
@@ -164,7 +167,9 @@ public final class References {
     /** The JSON in an annotation. KubeVirt starts no VM with a malformed one. */
     private static JsonNode annotated(JsonNode annotations, String name) {
         try {
-            return JSON.readTree(annotations.path(name).asText());
+            return annotations.has(name)
+                    ? JSON.readTree(annotations.path(name).asText())
+                    : JSON.createArrayNode();
         } catch (JsonProcessingException malformed) {
             return JSON.createArrayNode();
         }
