@@ -69,22 +69,20 @@ public final class GroupPolicy {
      * next holder is selected from the claims.
      */
     public static Optional<String> frozenBy(GroupObservation seen) {
-        return seen.ownership()
-                .filter(o -> !(o.ownership().holder() instanceof Holder.Unclaimed))
-                .flatMap(
-                        o -> {
-                            Claim ours = o.ownership().claim(seen.deployment(), seen.group());
-                            return seen.sites().stream()
-                                    .flatMap(s -> s.members().stream())
-                                    .flatMap(m -> higher(m, ours).stream())
-                                    .findFirst();
-                        });
-    }
-
-    private static Optional<String> higher(Member member, Claim ours) {
-        return member.claim()
-                .filter(claim -> claim.sameGroup(ours) && claim.isHigherThan(ours))
-                .map(claim -> member.name() + " carries " + claim);
+        Ownership ownership = seen.ownership().map(OwnershipSeen::ownership).orElse(null);
+        if (ownership == null || ownership.holder() instanceof Holder.Unclaimed) {
+            return Optional.empty();
+        }
+        Claim ours = ownership.claim(seen.deployment(), seen.group());
+        for (Site site : seen.sites()) {
+            for (Member member : site.members()) {
+                Claim claim = member.claim().orElse(null);
+                if (claim != null && claim.sameGroup(ours) && claim.isHigherThan(ours)) {
+                    return Optional.of(member.name() + " carries " + claim);
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     private boolean mayCreateOwnership() {

@@ -79,14 +79,15 @@ public record Member(
      * the node of a VMI when the guest starts. Until then only the launcher pod shows the node.
      */
     Set<String> guestHosts() {
-        Stream<String> instances =
-                instance.stream()
-                        .filter(i -> !i.isFinal())
-                        .map(i -> Objects.requireNonNullElse(i.node(), ""))
-                        .filter(node -> !node.isEmpty() || launchers.isEmpty());
-        Stream<String> pods =
-                launchers.stream().map(pod -> Objects.requireNonNullElse(pod.node(), ""));
-        return Stream.concat(instances, pods).collect(Collectors.toCollection(TreeSet::new));
+        Set<String> hosts = new TreeSet<>();
+        instance.filter(i -> !i.isFinal())
+                .map(i -> Objects.requireNonNullElse(i.node(), ""))
+                .filter(node -> !node.isEmpty() || launchers.isEmpty())
+                .ifPresent(hosts::add);
+        for (LauncherPodFact pod : launchers) {
+            hosts.add(Objects.requireNonNullElse(pod.node(), ""));
+        }
+        return hosts;
     }
 
     boolean halted() {
@@ -96,9 +97,11 @@ public record Member(
     /** Nodes on which something is left of the VM that could write. */
     Set<String> hosts() {
         Set<String> hosts = guestHosts();
-        disks.stream()
-                .flatMap(disk -> disk.attachments().values().stream())
-                .forEach(attachment -> hosts.add(attachment.node()));
+        for (Disk disk : disks) {
+            for (VolumeAttachmentFact attachment : disk.attachments().values()) {
+                hosts.add(attachment.node());
+            }
+        }
         return hosts;
     }
 

@@ -100,11 +100,8 @@ record StartResources(GroupObservation seen) {
      * A claim of the same name is then another disk.
      */
     private Optional<String> otherVolume(Member member, Disk disk) {
-        String handle =
-                disk.pv()
-                        .map(PersistentVolumeFact::volumeHandle)
-                        .orElse("")
-                        .replaceFirst("/0$", "");
+        String named = disk.pv().map(PersistentVolumeFact::volumeHandle).orElse("");
+        String handle = named.endsWith("/0") ? named.substring(0, named.length() - 2) : named;
         return seen.replication().volumes().stream()
                 .filter(v -> v.vm().equals(member.name()) && v.claim().equals(disk.claim()))
                 .map(v -> v.resource().isPresent() ? v.handle() : "not known")

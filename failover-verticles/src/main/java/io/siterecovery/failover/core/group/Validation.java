@@ -130,7 +130,7 @@ record Validation(List<String> faults, List<String> warnings, int sound) {
             List<String> faults,
             List<String> warnings) {
         for (Disk disk : member.disks()) {
-            String where = "PVC %s for VM %s ".formatted(disk.claim(), member.name());
+            String where = "PVC " + disk.claim() + " for VM " + member.name() + " ";
             if (disk.pvc().isEmpty() && !beingCopied) {
                 faults.add(where + "does not exist on " + site.cluster());
             }
@@ -241,7 +241,7 @@ record Validation(List<String> faults, List<String> warnings, int sound) {
         if (disk.pvc().isEmpty() || disk.isOfDrbdOperator()) {
             return;
         }
-        String where = "PVC %s for VM %s: ".formatted(disk.claim(), member.name());
+        String where = "PVC " + disk.claim() + " for VM " + member.name() + ": ";
         if (Boolean.TRUE.equals(disk.pvc().get().sharedFiles())) {
             faults.add(
                     where
@@ -302,8 +302,9 @@ record Validation(List<String> faults, List<String> warnings, int sound) {
             faults.add(where + "Storage class " + name + " has a layerList without drbd");
         }
         String warning =
-                "Storage class %s has no replicasOnDifferent: its replicas may share a site"
-                        .formatted(name);
+                "Storage class "
+                        + name
+                        + " has no replicasOnDifferent: its replicas may share a site";
         if (!placement.spreads() && !warnings.contains(warning)) {
             warnings.add(warning);
         }

@@ -17,17 +17,20 @@ public record Claim(String deployment, String group, long epoch, long term) {
 
     /** Reads a claim from an annotation; empty if the text is not a claim. */
     public static Optional<Claim> parse(String text) {
-        String[] parts = text.split("/", -1);
-        if (parts.length != 4) {
+        // A decision reads each claim several times, and String.split would take most of that time.
+        int group = text.indexOf('/') + 1;
+        int epoch = text.indexOf('/', group) + 1;
+        int term = text.lastIndexOf('/') + 1;
+        if (epoch == 0 || term <= epoch) {
             return Optional.empty();
         }
         try {
             return Optional.of(
                     new Claim(
-                            parts[0],
-                            parts[1],
-                            Long.parseLong(parts[2]),
-                            Long.parseLong(parts[3])));
+                            text.substring(0, group - 1),
+                            text.substring(group, epoch - 1),
+                            Long.parseLong(text, epoch, term - 1, 10),
+                            Long.parseLong(text, term, text.length(), 10)));
         } catch (NumberFormatException notAClaim) {
             return Optional.empty();
         }

@@ -20,15 +20,11 @@ import io.siterecovery.failover.core.proof.Replication.Beat;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Reads what the replicas of one volume report, and finds the reasons for which a site does not
@@ -49,10 +45,11 @@ public final class Replicas {
     private final Replication replication;
 
     /** Reports of all nodes about the resource. */
-    private final List<NodeReport> reports;
+    private final List<NodeReport> reports = new ArrayList<>();
 
-    private final Map<ClusterId, List<NodeReport>> bySite;
+    private final Map<ClusterId, List<NodeReport>> bySite = new HashMap<>();
     private final Map<ClusterId, List<NodeReport>> withDisk = new HashMap<>();
+    private final Map<ClusterId, List<NodeReport>> heardWithDisk = new HashMap<>();
     private final int number;
     private final Instant now;
     private final Freshness freshness;
@@ -64,11 +61,12 @@ public final class Replicas {
             Instant now,
             Freshness freshness) {
         this.replication = replication;
-        this.reports =
-                replication.reports().stream()
-                        .filter(r -> r.state().resource().equals(resource))
-                        .toList();
-        this.bySite = reports.stream().collect(Collectors.groupingBy(NodeReport::cluster));
+        for (NodeReport report : replication.reports()) {
+            if (report.state().resource().equals(resource)) {
+                reports.add(report);
+                bySite.computeIfAbsent(report.cluster(), _ -> new ArrayList<>()).add(report);
+            }
+        }
         this.number = number;
         this.now = now;
         this.freshness = freshness;
@@ -89,29 +87,33 @@ public final class Replicas {
      * only if no node with a disk is heard.
      */
     public Optional<String> diskAt(ClusterId site) {
-        return reporter(site)
-                .flatMap(
-                        r ->
-                                r.state().volumes().stream()
-                                        .filter(v -> v.volume() == number)
-                                        .map(v -> v.disk().raw())
-                                        .findFirst());
+        return reporter(site).flatMap(r -> r.volume(number)).map(v -> v.disk().raw());
     }
 
     /** The replica of the other site, as the node that answers {@link #diskAt} reports it. */
     public Optional<PeerVolume> seenFrom(ClusterId site) {
-        Set<String> own = at(site).stream().map(NodeReport::node).collect(Collectors.toSet());
-        return reporter(site).stream()
-                .flatMap(r -> Stream.concat(dataPeers(r), r.state().peers().stream()))
-                .sorted(Comparator.comparing(peer -> own.contains(peer.name())))
-                .flatMap(peer -> volumeAt(peer).stream())
-                .findFirst();
+        Optional<NodeReport> reporter = reporter(site);
+        if (reporter.isEmpty()) {
+            return Optional.empty();
+        }
+        List<Peer> peers = dataPeers(reporter.get());
+        peers.addAll(reporter.get().state().peers());
+        Optional<PeerVolume> atOwnSite = Optional.empty();
+        for (Peer peer : peers) {
+            Optional<PeerVolume> volume = volumeAt(peer);
+            if (volume.isPresent() && reportOf(peer.name(), at(site)).isEmpty()) {
+                return volume;
+            }
+            atOwnSite = atOwnSite.isPresent() ? atOwnSite : volume;
+        }
+        return atOwnSite;
     }
 
     private Optional<NodeReport> reporter(ClusterId site) {
-        return Stream.concat(withDisk(site).stream(), at(site).stream())
-                .filter(this::isHeard)
-                .findFirst();
+        List<NodeReport> heard = heardWithDisk(site);
+        return heard.isEmpty()
+                ? at(site).stream().filter(this::isHeard).findFirst()
+                : Optional.of(heard.getFirst());
     }
 
     /** Nodes with a disk of the volume whose reports do not count now. */
@@ -153,10 +155,13 @@ public final class Replicas {
 
     /** Disks of the site that are not UpToDate. */
     public List<Fault> incompleteDisks(ClusterId site) {
-        return heardWithDisk(site)
-                .flatMap(r -> r.disk(number).stream().map(d -> incomplete(r.node(), d)))
-                .flatMap(Optional::stream)
-                .toList();
+        List<Fault> faults = new ArrayList<>();
+        for (NodeReport report : heardWithDisk(site)) {
+            report.disk(number)
+                    .flatMap(disk -> incomplete(report.node(), disk))
+                    .ifPresent(faults::add);
+        }
+        return faults;
     }
 
     private static Optional<Fault> incomplete(String node, Volume disk) {
@@ -212,7 +217,7 @@ public final class Replicas {
     /** Reasons for which DRBD would not let a VM write on the nodes of the site. */
     public List<Fault> writeObstacles(ClusterId site) {
         List<Fault> faults = new ArrayList<>();
-        for (NodeReport report : heardWithDisk(site).toList()) {
+        for (NodeReport report : heardWithDisk(site)) {
             DrbdResourceState state = report.state();
             suspended(report).ifPresent(faults::add);
             if (Boolean.TRUE.equals(state.forceIoFailures())) {
@@ -232,11 +237,11 @@ public final class Replicas {
      */
     public List<Fault> connections(ClusterId site, Predicate<String> to) {
         List<Fault> faults = new ArrayList<>();
-        for (NodeReport report : withDisk(site)) {
-            if (isHeard(report)) {
-                dataPeers(report)
-                        .filter(p -> to.test(p.name()))
-                        .forEach(p -> link(report, p).ifPresent(faults::add));
+        for (NodeReport report : heardWithDisk(site)) {
+            for (Peer peer : dataPeers(report)) {
+                if (to.test(peer.name())) {
+                    link(report, peer).ifPresent(faults::add);
+                }
             }
         }
         return faults;
@@ -249,16 +254,19 @@ public final class Replicas {
     public List<Fault> missingConnections(ClusterId site, ClusterId other) {
         List<NodeReport> others = withDisk(other);
         List<Fault> faults = new ArrayList<>();
-        for (NodeReport report : heardWithDisk(site).toList()) {
-            List<String> peers = dataPeers(report).map(Peer::name).toList();
-            if (!others.isEmpty() && others.stream().noneMatch(o -> peers.contains(o.node()))) {
+        for (NodeReport report : heardWithDisk(site)) {
+            List<Peer> peers = dataPeers(report);
+            if (!others.isEmpty()
+                    && peers.stream().allMatch(p -> reportOf(p.name(), others).isEmpty())) {
                 faults.add(lasting(report.node() + " has no connection to " + other));
             }
-            peers.stream()
-                    .filter(p -> !at(other).isEmpty())
-                    .filter(p -> reportOf(p).isEmpty())
-                    .map(p -> notReported(p + " holds the disk too and has not reported it"))
-                    .forEach(faults::add);
+            for (Peer peer : peers) {
+                if (!at(other).isEmpty() && reportOf(peer.name(), reports).isEmpty()) {
+                    faults.add(
+                            notReported(
+                                    peer.name() + " holds the disk too and has not reported it"));
+                }
+            }
         }
         return faults;
     }
@@ -298,10 +306,14 @@ public final class Replicas {
     }
 
     /** Peers that exist and have a disk of the volume, as far as is known. */
-    Stream<Peer> dataPeers(NodeReport report) {
-        return report.state().peers().stream()
-                .filter(p -> !replication.removed().contains(p.name()))
-                .filter(this::carriesData);
+    List<Peer> dataPeers(NodeReport report) {
+        List<Peer> peers = new ArrayList<>();
+        for (Peer peer : report.state().peers()) {
+            if (!replication.removed().contains(peer.name()) && carriesData(peer)) {
+                peers.add(peer);
+            }
+        }
+        return peers;
     }
 
     private boolean carriesData(Peer peer) {
@@ -312,19 +324,30 @@ public final class Replicas {
         // If a peer is not connected, DRBD may remember that it is a client without a disk.
         // Otherwise the last report of the peer itself decides.
         return at.filter(v -> Boolean.TRUE.equals(v.client())).isEmpty()
-                && reportOf(peer.name()).map(r -> r.disk(number).isPresent()).orElse(true);
+                && reportOf(peer.name(), reports).map(r -> r.disk(number).isPresent()).orElse(true);
     }
 
     Optional<PeerVolume> volumeAt(Peer peer) {
-        return peer.volumes().stream().filter(v -> v.volume() == number).findFirst();
+        for (PeerVolume volume : peer.volumes()) {
+            if (volume.volume() == number) {
+                return Optional.of(volume);
+            }
+        }
+        return Optional.empty();
     }
 
-    private Optional<NodeReport> reportOf(String node) {
-        return reports.stream().filter(r -> r.node().equals(node)).findFirst();
+    private static Optional<NodeReport> reportOf(String node, List<NodeReport> among) {
+        for (NodeReport report : among) {
+            if (report.node().equals(node)) {
+                return Optional.of(report);
+            }
+        }
+        return Optional.empty();
     }
 
-    private Stream<NodeReport> heardWithDisk(ClusterId site) {
-        return withDisk(site).stream().filter(this::isHeard);
+    private List<NodeReport> heardWithDisk(ClusterId site) {
+        return heardWithDisk.computeIfAbsent(
+                site, _ -> withDisk(site).stream().filter(this::isHeard).toList());
     }
 
     boolean isHeard(NodeReport report) {

@@ -94,16 +94,23 @@ public record Replication(
          * failed.
          */
         public Optional<Volume> disk(int number) {
-            return state.volumes().stream()
-                    .filter(v -> v.volume() == number && !v.disk().is(DISKLESS))
-                    .findFirst();
+            return volume(number).filter(v -> !v.disk().is(DISKLESS));
+        }
+
+        Optional<Volume> volume(int number) {
+            for (Volume volume : state.volumes()) {
+                if (volume.volume() == number) {
+                    return Optional.of(volume);
+                }
+            }
+            return Optional.empty();
         }
 
         /** Whether the node has lost its disk of one volume. A client never had one. */
         boolean hasFailedDisk(int number) {
-            return state.volumes().stream()
-                    .filter(v -> v.volume() == number && v.disk().is(DISKLESS))
-                    .anyMatch(v -> Boolean.FALSE.equals(v.client()));
+            return volume(number)
+                    .filter(v -> v.disk().is(DISKLESS) && Boolean.FALSE.equals(v.client()))
+                    .isPresent();
         }
 
         public boolean hasDisk() {

@@ -26,6 +26,9 @@ final class PeerNames {
      * @return whether a name was wrong
      */
     static boolean correct(Map<String, RoutedDrbdState> reports) {
+        if (reports.size() < 2) {
+            return false;
+        }
         Set<String> nodes =
                 reports.values().stream().map(r -> r.state().node()).collect(Collectors.toSet());
         boolean allKnown =

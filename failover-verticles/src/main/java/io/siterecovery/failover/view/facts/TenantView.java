@@ -284,9 +284,8 @@ public final class TenantView {
 
     public <T extends ClusterFact> Optional<T> get(
             Class<T> type, String cluster, ResourceKind kind, String namespace, String name) {
-        return Optional.ofNullable(shelf(cluster, kind, namespace).get(name))
-                .filter(type::isInstance)
-                .map(type::cast);
+        ClusterFact fact = shelf(cluster, kind, namespace).get(name);
+        return type.isInstance(fact) ? Optional.of(type.cast(fact)) : Optional.empty();
     }
 
     /** The resourceVersion of an object in the last fact; empty if there is none. */

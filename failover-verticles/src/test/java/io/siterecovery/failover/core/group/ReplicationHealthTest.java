@@ -11,8 +11,12 @@ import static io.siterecovery.failover.core.Fixtures.volume;
 import static io.siterecovery.failover.core.Fixtures.with;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.DiskState;
+import io.siterecovery.events.drbd.DrbdResourceState.Peer;
+import io.siterecovery.events.drbd.DrbdResourceState.PeerVolume;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
+import io.siterecovery.events.drbd.ReplicationState;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.core.Fixtures;
@@ -66,6 +70,53 @@ class ReplicationHealthTest {
                                 .volumes(SOURCE, "vm", List.of()))
                 .extracting(VolumeStatus::pvc)
                 .containsExactly("a", "b");
+    }
+
+    @Test
+    void the_peer_in_a_status_is_the_replica_at_the_other_site() {
+        Peer beside = peer("n0", DiskState.UP_TO_DATE);
+        Peer tieBreaker = peer("n3", DiskState.DISKLESS);
+        Peer other = peer("n2", DiskState.INCONSISTENT);
+        assertThat(peerDisk(beside, tieBreaker, other)).isEqualTo("Inconsistent");
+        assertThat(peerDisk(beside, tieBreaker)).isEqualTo("Diskless");
+        assertThat(peerDisk(beside)).isEqualTo("UpToDate");
+        assertThat(peerDisk()).isEqualTo("Unknown");
+    }
+
+    /** The peer's disk in the status of the source, whose nodes are n1 and n0. */
+    private static String peerDisk(Peer... peers) {
+        NodeReport first = with(sourceReport(), s -> Fixtures.peers(s, List.of(peers)));
+        NodeReport second =
+                new NodeReport(
+                        SOURCE, "site1", "n0", Fixtures.state("n0", "n1"), first.beat(), 100);
+        return new ReplicationHealth(
+                        Fixtures.replication(first, second),
+                        List.of(SOURCE, TARGET),
+                        Optional.of(SOURCE),
+                        NOW)
+                .volumes(SOURCE, "vm", List.of())
+                .getFirst()
+                .peerDisk();
+    }
+
+    private static Peer peer(String name, DiskState disk) {
+        PeerVolume volume =
+                new PeerVolume(
+                        0,
+                        Word.of(ReplicationState.ESTABLISHED),
+                        Word.of(disk),
+                        List.of("no"),
+                        null,
+                        0L,
+                        0L,
+                        0L);
+        return new Peer(
+                name,
+                1,
+                Word.of(ConnectionState.CONNECTED),
+                Word.of(Role.SECONDARY),
+                0L,
+                List.of(volume));
     }
 
     /** A failover would wait until its deadline for this VM to stop. */

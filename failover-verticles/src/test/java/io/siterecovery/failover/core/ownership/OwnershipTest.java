@@ -88,7 +88,17 @@ class OwnershipTest {
 
     @Test
     void malformed_claims_are_ignored() {
-        for (String text : new String[] {"", "prod", "a/b/c/d", "a/b/1", "a/b/1/2/3", "a/b/1/x"}) {
+        for (String text :
+                List.of(
+                        "",
+                        "prod",
+                        "1/2",
+                        "a/b/c/d",
+                        "a/b/1",
+                        "a/b/1/2/3",
+                        "a/b/1/x",
+                        "a/b//1",
+                        "a/b/1/")) {
             assertThat(Claim.parse(text)).as(text).isEmpty();
         }
     }
