@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -58,7 +59,7 @@ final class TenantsBench implements Callable<Integer> {
     private static final String ORDER =
             """
             {"apiVersion": "siterecovery.trilio.io/v1alpha1", "kind": "Failover",
-             "metadata": {"name": "awaited"},
+             "metadata": {"name": "%s"},
              "spec": {"protectionGroup": "group-1", "targetCluster": "cluster2",
               "failoverType": "planned"}}""";
 
@@ -114,6 +115,14 @@ final class TenantsBench implements Callable<Integer> {
                         + " half a minute (default: ${DEFAULT-VALUE})"
             })
     private int idleSeconds;
+
+    @Option(
+            names = "--takeovers",
+            paramLabel = "T",
+            defaultValue = "1",
+            description =
+                    "how often an instance is killed, each time the older one; the median counts (default: ${DEFAULT-VALUE})")
+    private int takeovers;
 
     @Override
     public Integer call() throws Exception {
@@ -195,13 +204,6 @@ final class TenantsBench implements Callable<Integer> {
         long connections = connections(first.pid());
         int watches = tenantFleet.openWatches();
         try (ServiceProcess second = tenantFleet.controlPlane("second")) {
-            untilShared(first, second, tenants);
-            // The only deployment may be assigned to the second instance.
-            String deployment =
-                    Stream.of(first, second)
-                            .flatMap(each -> runningOn(each).stream().flatMap(List::stream))
-                            .findFirst()
-                            .orElseThrow();
             return new FleetCost(
                     tenants,
                     tenants * groups * vms,
@@ -213,16 +215,41 @@ final class TenantsBench implements Callable<Integer> {
                     watches,
                     writes,
                     start,
-                    takeOver(tenantFleet, first, second, deployment, tenants));
+                    medianTakeover(tenantFleet, List.of(first, second), tenants));
         }
+    }
+
+    private Takeover medianTakeover(
+            TenantFleet tenantFleet, List<ServiceProcess> both, int tenants) {
+        List<Takeover> all = new ArrayList<>();
+        for (int round = 0; round < Math.max(1, takeovers); round++) {
+            ServiceProcess older = both.get(round % 2);
+            ServiceProcess younger = both.get((round + 1) % 2);
+            if (round > 0) {
+                younger.revive();
+            }
+            untilShared(older, younger, tenants);
+            all.add(takeOver(tenantFleet, older, younger, round, tenants));
+            System.out.println("takeover " + all.size() + ": " + all.getLast());
+        }
+        all.sort(Comparator.comparing(Takeover::all));
+        return all.get(all.size() / 2);
     }
 
     private static Takeover takeOver(
             TenantFleet tenantFleet,
             ServiceProcess first,
             ServiceProcess second,
-            String deployment,
+            int round,
             int tenants) {
+        // The only deployment may be assigned to the second instance.
+        List<String> deployments =
+                Stream.of(first, second)
+                        .flatMap(each -> runningOn(each).stream())
+                        .filter(names -> !names.isEmpty())
+                        .findFirst()
+                        .orElseThrow();
+        String deployment = deployments.get(round % deployments.size());
         int moving = Math.max(1, tenants - Math.max(0, running(second)));
         JavaProcess successor = new JavaProcess(second.pid());
         JavaProcess clusters = new JavaProcess(ProcessHandle.current().pid());
@@ -231,7 +258,7 @@ final class TenantsBench implements Callable<Integer> {
         long written = tenantFleet.writes();
         long killed = System.nanoTime();
         first.kill();
-        orderFailover(tenantFleet, deployment);
+        orderFailover(tenantFleet, deployment, "awaited-" + round);
         Duration awaited = Duration.ofNanos(System.nanoTime() - killed);
         until(second, tenants);
         return new Takeover(
@@ -243,15 +270,14 @@ final class TenantsBench implements Callable<Integer> {
     }
 
     /** Returns when the Failover has a status. */
-    private static void orderFailover(TenantFleet tenantFleet, String deployment) {
+    private static void orderFailover(TenantFleet tenantFleet, String deployment, String name) {
         String path =
                 "/apis/siterecovery.trilio.io/v1alpha1/namespaces/dr-%s/failovers"
                         .formatted(deployment);
         try (BareApi quorum = new BareApi(tenantFleet.quorumKubeconfig());
                 WatchedCollection orders = new WatchedCollection(quorum, path)) {
-            quorum.create(path, ORDER).join();
-            orders.until(
-                    all -> WatchedCollection.in(all, "awaited").at("/status/phase").isTextual());
+            quorum.create(path, ORDER.formatted(name)).join();
+            orders.until(all -> WatchedCollection.in(all, name).at("/status/phase").isTextual());
         }
     }
 
