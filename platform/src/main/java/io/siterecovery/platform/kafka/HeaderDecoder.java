@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +17,7 @@ final class HeaderDecoder {
 
     private static final int MOST_SHARED = 16;
 
-    private record Decoded(String name, byte[] bytes, String text) {}
+    private record Decoded(String name, Bytes bytes, String text) {}
 
     private final @Nullable Decoded[] last = new @Nullable Decoded[MOST_SHARED];
 
@@ -37,14 +38,16 @@ final class HeaderDecoder {
         Decoded before = last[position];
         String name = header.key();
         if (before != null && before.name().equals(name)) {
-            if (Arrays.equals(before.bytes(), header.value())) {
+            if (Arrays.equals(before.bytes().get(), header.value())) {
                 return before;
             }
             name = before.name();
         }
         Decoded now =
                 new Decoded(
-                        name, header.value(), new String(header.value(), StandardCharsets.UTF_8));
+                        name,
+                        Bytes.wrap(header.value()),
+                        new String(header.value(), StandardCharsets.UTF_8));
         last[position] = now;
         return now;
     }
