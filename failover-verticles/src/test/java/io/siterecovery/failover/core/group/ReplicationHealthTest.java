@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class ReplicationHealthTest {
@@ -84,7 +85,7 @@ class ReplicationHealthTest {
     }
 
     /** The peer's disk in the status of the source, whose nodes are n1 and n0. */
-    private static String peerDisk(Peer... peers) {
+    private static @Nullable String peerDisk(Peer... peers) {
         NodeReport first = with(sourceReport(), s -> Fixtures.peers(s, List.of(peers)));
         NodeReport second =
                 new NodeReport(
