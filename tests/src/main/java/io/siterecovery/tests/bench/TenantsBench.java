@@ -56,12 +56,6 @@ final class TenantsBench implements Callable<Integer> {
     private static final Duration RETRY = Duration.ofMillis(500);
 
     private static final Duration QUIET = Duration.ofSeconds(5);
-    private static final String ORDER =
-            """
-            {"apiVersion": "siterecovery.trilio.io/v1alpha1", "kind": "Failover",
-             "metadata": {"name": "%s"},
-             "spec": {"protectionGroup": "group-1", "targetCluster": "cluster2",
-              "failoverType": "planned"}}""";
 
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
@@ -274,9 +268,16 @@ final class TenantsBench implements Callable<Integer> {
         String path =
                 "/apis/siterecovery.trilio.io/v1alpha1/namespaces/dr-%s/failovers"
                         .formatted(deployment);
+        String order =
+                """
+            {"apiVersion": "siterecovery.trilio.io/v1alpha1", "kind": "Failover",
+             "metadata": {"name": "%s"},
+             "spec": {"protectionGroup": "group-1", "targetCluster": "cluster2",
+              "failoverType": "planned"}}"""
+                        .formatted(name);
         try (BareApi quorum = new BareApi(tenantFleet.quorumKubeconfig());
                 WatchedCollection orders = new WatchedCollection(quorum, path)) {
-            quorum.create(path, ORDER.formatted(name)).join();
+            quorum.create(path, order).join();
             orders.until(all -> WatchedCollection.in(all, name).at("/status/phase").isTextual());
         }
     }
