@@ -270,10 +270,10 @@ final class TenantsBench implements Callable<Integer> {
                         .formatted(deployment);
         String order =
                 """
-            {"apiVersion": "siterecovery.trilio.io/v1alpha1", "kind": "Failover",
-             "metadata": {"name": "%s"},
-             "spec": {"protectionGroup": "group-1", "targetCluster": "cluster2",
-              "failoverType": "planned"}}"""
+                {"apiVersion": "siterecovery.trilio.io/v1alpha1", "kind": "Failover",
+                 "metadata": {"name": "%s"},
+                 "spec": {"protectionGroup": "group-1", "targetCluster": "cluster2",
+                  "failoverType": "planned"}}"""
                         .formatted(name);
         try (BareApi quorum = new BareApi(tenantFleet.quorumKubeconfig());
                 WatchedCollection orders = new WatchedCollection(quorum, path)) {
