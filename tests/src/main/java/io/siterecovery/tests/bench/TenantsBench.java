@@ -1,6 +1,7 @@
 package io.siterecovery.tests.bench;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.siterecovery.sandbox.quickstart.ServiceProcess;
 import io.siterecovery.sandbox.quickstart.SettledDeployment;
 import io.siterecovery.sandbox.quickstart.TenantFleet;
@@ -23,7 +24,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -52,8 +52,13 @@ final class TenantsBench implements Callable<Integer> {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(15);
 
-    /** The answer lists all deployments, so asking more often would cost what is measured. */
     private static final Duration RETRY = Duration.ofMillis(500);
+
+    /**
+     * An answer lists all deployments, so asking often would cost what is measured. The next
+     * question waits this long for each missing deployment, which is far less than a start takes.
+     */
+    private static final Duration FOR_EACH_MISSING = Duration.ofMillis(10);
 
     private static final Duration QUIET = Duration.ofSeconds(5);
 
@@ -323,9 +328,17 @@ final class TenantsBench implements Callable<Integer> {
     /** Returns when the process runs all deployments and is ready. */
     static void until(ServiceProcess process, int tenants) {
         long end = System.nanoTime() + TIMEOUT.toNanos();
-        while (running(process) != tenants) {
-            waitOrGiveUp(end, RETRY);
+        for (JsonNode answer = readiness(process);
+                !runs(answer, tenants);
+                answer = readiness(process)) {
+            waitOrGiveUp(
+                    end,
+                    FOR_EACH_MISSING.multipliedBy(Math.max(10, answer.path("missing").size())));
         }
+    }
+
+    private static boolean runs(JsonNode readiness, int tenants) {
+        return readiness.path("ready").asBoolean() && readiness.path("tenants").size() == tenants;
     }
 
     private static void waitOrGiveUp(long end, Duration next) {
@@ -342,24 +355,21 @@ final class TenantsBench implements Callable<Integer> {
 
     /** Empty while it is not ready. */
     private static Optional<List<String>> runningOn(ServiceProcess process) {
+        return Optional.of(readiness(process))
+                .filter(answer -> answer.path("ready").asBoolean())
+                .map(answer -> answer.path("tenants").valueStream().map(JsonNode::asText).toList());
+    }
+
+    /** A missing node while it does not answer. */
+    private static JsonNode readiness(ServiceProcess process) {
         HttpRequest request =
                 HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + process.port() + "/readyz"))
                         .timeout(Duration.ofSeconds(5))
                         .build();
         try {
-            var answer = HTTP.send(request, BodyHandlers.ofString());
-            return answer.statusCode() == 200
-                    ? Optional.of(
-                            StreamSupport.stream(
-                                            BareApi.parse(answer.body())
-                                                    .path("tenants")
-                                                    .spliterator(),
-                                            false)
-                                    .map(JsonNode::asText)
-                                    .toList())
-                    : Optional.empty();
+            return BareApi.parse(HTTP.send(request, BodyHandlers.ofString()).body());
         } catch (IOException notYet) {
-            return Optional.empty();
+            return MissingNode.getInstance();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);
