@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 final class CompactSnapshot {
 
     private static final int BUFFER = 1 << 13;
+    private static final int USUAL_VALUES = 2_000;
     private static final int UID_LENGTH = 36;
     private static final int UID_BYTES = 16;
 
@@ -177,13 +178,13 @@ final class CompactSnapshot {
         private final Bytes texts = new Bytes();
 
         private final Map<@Nullable Object, Integer> references = new LinkedHashMap<>();
-        private final Map<Object, Integer> equal = new HashMap<>();
+        private final Map<Object, Integer> equal = HashMap.newHashMap(USUAL_VALUES);
 
         /**
          * Records are compared by identity. Equal records usually are one object, and a comparison
          * of their content would cost more than it saves.
          */
-        private final IdentityHashMap<Object, Integer> same = new IdentityHashMap<>();
+        private final IdentityHashMap<Object, Integer> same = new IdentityHashMap<>(USUAL_VALUES);
 
         void writeTo(OutputStream to) throws IOException {
             Bytes size = new Bytes();
