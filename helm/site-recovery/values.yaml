@@ -24,6 +24,7 @@ controlPlane:
   replicas: 2
   memory: 1792Mi
   cpu: 500m
+  manyDeployments: false
   kafkaSecret: control-plane-kafka
   image:
     repository: site-recovery/control-plane

@@ -41,6 +41,19 @@ spec:
       containers:
         - name: control-plane
           image: {{ include "site-recovery.image" $this }}
+          {{- if .Values.controlPlane.manyDeployments }}
+          # The image's own command, with further options for the JVM.
+          command:
+            - java
+            - "@/app/jvm.options"
+            - "@/app/many-deployments.options"
+            - -XX:CompilerDirectivesFile=/app/many-deployments.json
+            - -XX:+UseTransparentHugePages
+            - -Xlog:pagesize=off
+            - -cp
+            - /app/lib/*
+            - io.siterecovery.platform.server.ControlPlaneCommand
+          {{- end }}
           securityContext: {{- include "site-recovery.containerSecurity" . | nindent 12 }}
           env: {{- include "site-recovery.settings" $this | nindent 12 }}
             - name: SITE_RECOVERY_FORBIDDEN_CIDRS

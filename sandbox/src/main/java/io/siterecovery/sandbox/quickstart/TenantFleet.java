@@ -37,6 +37,9 @@ public final class TenantFleet implements AutoCloseable {
     /** The namespaces on the workload clusters have the names of their deployments. */
     private static final String PREFIX = "tenant-";
 
+    /** With more deployments, the manual tells operators to set the control plane up for many. */
+    private static final int MANY = 200;
+
     private static final int SITE_ID_LENGTH = 12;
 
     private static final String AN_HOUR = String.valueOf(Duration.ofHours(1).toMillis());
@@ -103,6 +106,7 @@ public final class TenantFleet implements AutoCloseable {
                                 quorum.kubeconfig("site-recovery", EmbeddedClusters.CONTROL_PLANE))
                         .toString());
         settings.put("SITE_RECOVERY_HTTP_HOST", "127.0.0.1");
+        settings.put("SITE_RECOVERY_MANY_DEPLOYMENTS", String.valueOf(copies > MANY));
         progress.say("%d deployments on %d pairs of clusters", copies, pairs);
     }
 

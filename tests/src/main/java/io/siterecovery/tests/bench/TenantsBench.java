@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 
 /** {@code bin/bench tenants}. */
@@ -41,8 +42,8 @@ import picocli.CommandLine.Option;
             "The deployments are copies of one that was protected before, on pairs"
                     + " of embedded clusters in this process. The control planes are processes"
                     + " of their own. 1,000 deployments need"
-                    + " SITE_RECOVERY_BENCH_JAVA_OPTIONS=-Xmx10g for this process and"
-                    + " SITE_RECOVERY_JAVA_OPTIONS=-Xmx1g for the control planes.",
+                    + " SITE_RECOVERY_BENCH_JAVA_OPTIONS=-Xmx10g for this process."
+                    + " With more than 200, the control planes have SITE_RECOVERY_MANY_DEPLOYMENTS=true.",
             "ratio: heap per VM with the largest number of deployments, to that with"
                     + " the smallest; the aim is 1, so that the cost grows linearly at most."
                     + " heapKibPerFurtherVm: the cost of one more VM in each deployment, with"
@@ -125,6 +126,10 @@ final class TenantsBench implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        if (takeovers < 1) {
+            System.err.println("--takeovers must be 1 or more, not " + takeovers);
+            return ExitCode.USAGE;
+        }
         Path home = Path.of(System.getProperty("site-recovery.home", "")).toAbsolutePath();
         SettledDeployment original = original(home, vms);
         List<FleetCost> costs = new ArrayList<>();
@@ -221,7 +226,7 @@ final class TenantsBench implements Callable<Integer> {
     private Takeover medianTakeover(
             TenantFleet tenantFleet, List<ServiceProcess> both, int tenants) {
         List<Takeover> all = new ArrayList<>();
-        for (int round = 0; round < Math.max(1, takeovers); round++) {
+        for (int round = 0; round < takeovers; round++) {
             ServiceProcess older = both.get(round % 2);
             ServiceProcess younger = both.get((round + 1) % 2);
             if (round > 0) {

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ArchiveIT {
 
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final String MANY = "SITE_RECOVERY_MANY_DEPLOYMENTS=";
 
     @TempDir Path dir;
 
@@ -26,7 +27,13 @@ class ArchiveIT {
         run(0, folder, "tar", "xzf", archive.toString());
         Path top = folder.resolve("site-recovery");
 
-        assertThat(run(2, top, "bin/control-plane")).contains("KUBECONFIG is required");
+        assertThat(run(2, top, "bin/control-plane"))
+                .contains("KUBECONFIG is required")
+                .doesNotContain("compiler directives");
+        assertThat(run(2, top, "env", MANY + "true", "bin/control-plane"))
+                .contains("compiler directives added", "KUBECONFIG is required");
+        assertThat(run(2, top, "env", MANY + "yes", "bin/control-plane"))
+                .contains("MANY_DEPLOYMENTS must be true or false, not \"yes\"");
         assertThat(run(2, top, "bin/tenant-manager")).contains("KUBECONFIG is required");
         assertThat(run(2, top, "bin/sandbox", "quickstart", "--such")).contains("Unknown option");
         assertThat(top.resolve("charts/site-recovery/files/crds/failover-crd.yaml")).exists();

@@ -22,6 +22,7 @@ import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import io.siterecovery.tests.clusters.TestCluster;
 import java.io.IOException;
 import java.net.URI;
@@ -253,6 +254,9 @@ final class ChartPods implements AutoCloseable {
         arguments.add("--env=KUBERNETES_SERVICE_HOST=127.0.0.1");
         arguments.add("--env=KUBERNETES_SERVICE_PORT=" + server.port());
         arguments.add("--env=SITE_RECOVERY_HTTP_HOST=" + address);
+        if (!container.getCommand().isEmpty()) {
+            arguments.add("--entrypoint=" + Serialization.asJson(container.getCommand()));
+        }
         arguments.add(container.getImage());
         arguments.addAll(container.getArgs());
         pod.setStatus(new PodStatusBuilder().withPodIP(address).build());

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -145,6 +146,35 @@ class ChartVariantsIT {
                 assertThat(security.at("/capabilities/drop").toString()).isEqualTo("[\"ALL\"]");
             }
         }
+    }
+
+    @Test
+    void many_deployments_add_options_to_the_command_of_the_image() throws Exception {
+        String image = Files.readString(Path.of("../images/control-plane/Containerfile"));
+        List<String> command =
+                new ArrayList<>(texts(YAML.readTree(image.replaceFirst("(?s).*ENTRYPOINT ", ""))));
+        command.addAll(
+                command.indexOf("@/app/jvm.options") + 1,
+                List.of(
+                        "@/app/many-deployments.options",
+                        "-XX:CompilerDirectivesFile=/app/many-deployments.json"));
+
+        assertThat(commands(" --set controlPlane.manyDeployments=true")).containsExactly(command);
+        assertThat(commands("")).isEmpty();
+        assertThat(image)
+                .contains(
+                        "COPY bin/jvm/many-deployments.options bin/jvm/many-deployments.json /app/");
+    }
+
+    private static List<List<String>> commands(String values) throws Exception {
+        return rendered("site-recovery", values).stream()
+                .map(object -> texts(object.at("/spec/template/spec/containers/0/command")))
+                .filter(command -> !command.isEmpty())
+                .toList();
+    }
+
+    private static List<String> texts(JsonNode list) {
+        return list.valueStream().map(JsonNode::asText).toList();
     }
 
     private static List<JsonNode> rendered(String chart, String more) throws Exception {

@@ -232,7 +232,7 @@ class InstallationIT {
         backup = VeleroBackup.of(quorum, "dr-prod");
         quorum.type(
                 operating.startingWith("helm upgrade site-recovery").getFirst()
-                        + " --set controlPlane.cpu=400m");
+                        + " --set controlPlane.manyDeployments=true");
         quorum.type(operating.startingWith("kubectl -n site-recovery rollout status").getFirst());
         primary.type(vmi + WorkloadPlayers.HANGS + "-");
         primary.type(
