@@ -16,6 +16,8 @@ class ArchiveIT {
 
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final String MANY = "SITE_RECOVERY_MANY_DEPLOYMENTS=";
+    private static final String SHOW_FLAGS =
+            "SITE_RECOVERY_JAVA_OPTIONS=-XX:+PrintCommandLineFlags";
 
     @TempDir Path dir;
 
@@ -27,11 +29,13 @@ class ArchiveIT {
         run(0, folder, "tar", "xzf", archive.toString());
         Path top = folder.resolve("site-recovery");
 
-        assertThat(run(2, top, "bin/control-plane"))
-                .contains("KUBECONFIG is required")
-                .doesNotContain("compiler directives");
-        assertThat(run(2, top, "env", MANY + "true", "bin/control-plane"))
-                .contains("compiler directives added", "KUBECONFIG is required");
+        assertThat(run(2, top, "env", SHOW_FLAGS, "bin/control-plane"))
+                .contains("KUBECONFIG is required", "TieredStopAtLevel=1");
+        assertThat(run(2, top, "env", SHOW_FLAGS, MANY + "true", "bin/control-plane"))
+                .contains(
+                        "TieredStopAtLevel=4",
+                        "compiler directives added",
+                        "KUBECONFIG is required");
         assertThat(run(2, top, "env", MANY + "yes", "bin/control-plane"))
                 .contains("MANY_DEPLOYMENTS must be true or false, not \"yes\"");
         assertThat(run(2, top, "bin/tenant-manager")).contains("KUBECONFIG is required");
