@@ -18,7 +18,6 @@ import io.siterecovery.platform.ObjectName;
 import io.siterecovery.platform.Selector;
 import io.siterecovery.platform.ServiceAnswer;
 import io.siterecovery.platform.ServiceRequest;
-import io.siterecovery.platform.Urgency;
 import io.siterecovery.platform.Watch;
 import io.siterecovery.platform.flowcontrol.TenantCallLimiter;
 import io.siterecovery.platform.kubernetes.http.ApiAnswers;
@@ -328,8 +327,7 @@ final class ClusterClient extends KubernetesCluster {
 
     @Override
     public Future<Void> tryToList(ResourceKind kind) {
-        ApiPath one = ApiPath.collection(kind, null).with("limit", "1");
-        return onCallersContext(calls.call(Urgency.FIRST, one, null)).mapEmpty();
+        return onCallersContext(calls.tryToList(ApiPath.collection(kind, null)));
     }
 
     @Override

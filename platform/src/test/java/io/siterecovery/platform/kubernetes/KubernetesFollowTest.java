@@ -13,8 +13,12 @@ import io.siterecovery.platform.KubernetesJson;
 import io.siterecovery.platform.ObjectName;
 import io.siterecovery.platform.Selector;
 import io.siterecovery.platform.Watch;
+import io.siterecovery.platform.kubernetes.http.ApiCalls;
+import io.siterecovery.platform.kubernetes.http.ApiConnection;
+import io.siterecovery.platform.kubernetes.http.ApiPath;
 import io.siterecovery.platform.kubernetes.watch.NameTrackingFollower;
 import io.siterecovery.platform.kubernetes.watch.ObjectCache;
+import io.siterecovery.platform.kubernetes.watch.Reflectors;
 import io.vertx.core.Vertx;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +28,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -227,6 +233,41 @@ class KubernetesFollowTest extends ClusterScene {
         await().atMost(TIMEOUT).until(() -> Collections.frequency(seen, "lost UNREACHABLE") == 8);
         server.start();
         await().atMost(TIMEOUT).until(() -> Collections.frequency(seen, "listed") == 16);
+    }
+
+    /** The watches of a lost site are ten for each deployment, and a thread needs kilobytes. */
+    @Test
+    void watches_that_wait_for_their_cluster_keep_no_threads(Vertx vertx) {
+        AtomicInteger threads = new AtomicInteger();
+        Executor counted =
+                task -> {
+                    threads.incrementAndGet();
+                    Thread.startVirtualThread(
+                            () -> {
+                                task.run();
+                                threads.decrementAndGet();
+                            });
+                };
+        try (ApiConnection connection = new ApiConnection(vertx, server.kubeconfig(), null)) {
+            server.stop();
+            ApiCalls calls = new ApiCalls(connection, DEADLINE, new ClusterClients().limiter("t"));
+            Reflectors watches = new Reflectors("cluster1", calls, counted, (_, _, _) -> {});
+            ApiPath path = ApiPath.collection(ResourceKind.CONFIG_MAP, "ns");
+            for (int i = 0; i < 8; i++) {
+                watches.start(
+                        path,
+                        calls.source(path),
+                        ResourceKind.CONFIG_MAP,
+                        vertx.getOrCreateContext(),
+                        new NameTrackingFollower(recorder()),
+                        "");
+            }
+
+            await().atMost(TIMEOUT)
+                    .until(() -> Collections.frequency(seen, "lost UNREACHABLE") == 8);
+            await().atMost(TIMEOUT).until(() -> threads.get() == 0);
+            watches.close();
+        }
     }
 
     @Test

@@ -156,6 +156,11 @@ public final class ApiCalls {
                         });
     }
 
+    /** Succeeds if the collection can be listed. It asks for one object only. */
+    public CompletableFuture<Void> tryToList(ApiPath path) {
+        return call(Urgency.FIRST, path.with("limit", "1"), null).thenAccept(_ -> {});
+    }
+
     /** Reads one page of a list. Each page has the deadline of a call. */
     public CompletableFuture<Page> page(ApiPath path, ResourceKind kind, String continueToken) {
         return answer(Urgency.FIRST, page(path, continueToken), null)

@@ -20,9 +20,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,9 +31,10 @@ import org.slf4j.LoggerFactory;
  * A running watch of one follower. It lists the objects, watches from there, and lists again if the
  * stream cannot be resumed.
  *
- * <p>It stores no objects. It uses a virtual thread only while it lists or waits for a retry,
- * because there are many watches and most are idle. While the follower is busy, at most one page of
- * a list or 1 MiB of the stream are read. The rest waits at the API server.
+ * <p>It stores no objects. It uses a virtual thread only while it lists or connects, because there
+ * are many watches: most are idle, and all of a lost site wait for a retry. While the follower is
+ * busy, at most one page of a list or 1 MiB of the stream are read. The rest waits at the API
+ * server.
  */
 final class Reflector implements Runnable, Watch {
 
@@ -61,9 +62,10 @@ final class Reflector implements Runnable, Watch {
     private final ResourceKind kind;
     private final Context context;
     private final Keeper follower;
-    private final Semaphore wake = new Semaphore(0);
+
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private volatile CompletableFuture<Void> delivering = CompletableFuture.completedFuture(null);
+    private volatile CompletableFuture<Boolean> woken = new CompletableFuture<>();
     private volatile @Nullable Stream stream;
     private volatile String version;
     private Duration wait = MIN_RETRY_DELAY;
@@ -94,31 +96,50 @@ final class Reflector implements Runnable, Watch {
 
     @Override
     public void run() {
-        connect(null);
+        attempt(this::connect);
     }
 
-    /**
-     * Lists and connects until a stream is open.
-     *
-     * @param ended the previous stream, if there was one
-     */
-    private void connect(@Nullable Stream ended) {
-        Stream last = ended;
-        while (!closed.isDone()) {
-            try {
-                if (last != null) {
-                    resumeAfter(last);
-                } else if (version.isEmpty()) {
-                    listed();
-                }
-                new Stream().open();
-                return;
-            } catch (RuntimeException e) {
-                last = null;
-                version = "";
-                if (!closed.isDone()) {
-                    failed(ApiAnswers.ofThrown(e));
-                }
+    private void connect() {
+        if (version.isEmpty()) {
+            listed();
+        }
+        new Stream().open();
+    }
+
+    /** Continues after a stream. */
+    private void resume(Stream ended) {
+        if (resumesAtOnce(ended)) {
+            new Stream().open();
+        } else {
+            woken = new CompletableFuture<>();
+            backOff(MAX_RETRY_DELAY);
+        }
+    }
+
+    private void reconnect() {
+        if (!version.isEmpty()) {
+            new Stream().open();
+            return;
+        }
+        if (reported != null) {
+            // A server that does not answer must take no turn from those that do.
+            peers.calls().tryToList(path).join();
+            peers.answered(this);
+        }
+        peers.inTurn(this);
+    }
+
+    /** Runs a step towards an open stream. If it fails, the next attempt is planned. */
+    private void attempt(Runnable step) {
+        if (closed.isDone()) {
+            return;
+        }
+        try {
+            step.run();
+        } catch (RuntimeException e) {
+            version = "";
+            if (!closed.isDone()) {
+                failed(ApiAnswers.ofThrown(e));
             }
         }
     }
@@ -132,9 +153,10 @@ final class Reflector implements Runnable, Watch {
     }
 
     /**
-     * Prepares to resume after a stream. Throws if the next stream cannot continue where it ended.
+     * Whether the next stream follows without a pause. Throws if it cannot continue where the last
+     * one ended.
      */
-    private void resumeAfter(Stream last) {
+    private boolean resumesAtOnce(Stream last) {
         KubernetesFailure failure = last.failure;
         if (failure == null) {
             resuming = false;
@@ -144,11 +166,10 @@ final class Reflector implements Runnable, Watch {
             throw failure;
         }
         if (!last.progressed && !resuming) {
-            wake.drainPermits();
-            pause(MAX_RETRY_DELAY);
-        } else {
-            wait = MIN_RETRY_DELAY;
+            return false;
         }
+        wait = MIN_RETRY_DELAY;
+        return true;
     }
 
     @Override
@@ -158,7 +179,7 @@ final class Reflector implements Runnable, Watch {
 
     /** Ends a wait between attempts, because the API server answers again. */
     void reconnectNow() {
-        wake.release();
+        woken.complete(true);
     }
 
     /** Ends the present stream, because its connection was replaced. */
@@ -167,7 +188,7 @@ final class Reflector implements Runnable, Watch {
         if (present != null) {
             present.stop();
         }
-        wake.release();
+        woken.complete(true);
     }
 
     @Override
@@ -185,6 +206,7 @@ final class Reflector implements Runnable, Watch {
         if (failure.reason() == Reason.EXPIRED && wait.equals(MIN_RETRY_DELAY)) {
             // No change was lost. Only the version has expired, and a list returns a new one.
             wait = wait.multipliedBy(2);
+            peers.inTurn(this);
             return;
         }
         if (reported != failure.reason()) {
@@ -193,43 +215,42 @@ final class Reflector implements Runnable, Watch {
         }
         // This comes before the choice of the prober, because the prober may get its answer at
         // once.
-        wake.drainPermits();
+        woken = new CompletableFuture<>();
         switch (failure.reason()) {
             case UNREACHABLE -> {
                 if (peers.probes(this)) {
-                    pause(MAX_RETRY_DELAY);
+                    backOff(MAX_RETRY_DELAY);
                 } else {
-                    isWokenWithin(WAIT_FOR_PROBER);
+                    retryWithin(WAIT_FOR_PROBER, _ -> {});
                 }
             }
             case NOT_FOUND, FORBIDDEN -> {
                 peers.answered(this);
-                pause(MAX_RETRY_DELAY_WHEN_REFUSED);
+                backOff(MAX_RETRY_DELAY_WHEN_REFUSED);
             }
             default -> {
                 peers.answered(this);
-                pause(MAX_RETRY_DELAY);
+                backOff(MAX_RETRY_DELAY);
             }
         }
     }
 
-    private boolean isWokenWithin(Duration time) {
-        try {
-            return wake.tryAcquire(time.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            close();
-            return false;
-        }
+    private void backOff(Duration longest) {
+        Duration doubled = wait.multipliedBy(2);
+        Duration next = doubled.compareTo(longest) > 0 ? longest : doubled;
+        retryWithin(wait, early -> wait = early ? MIN_RETRY_DELAY : next);
     }
 
-    private void pause(Duration longest) {
-        if (isWokenWithin(wait)) {
-            wait = MIN_RETRY_DELAY;
-            return;
-        }
-        Duration doubled = wait.multipliedBy(2);
-        wait = doubled.compareTo(longest) > 0 ? longest : doubled;
+    /**
+     * Connects after this time, or when the watch is woken.
+     *
+     * @param before is told whether it was woken
+     */
+    private void retryWithin(Duration time, Consumer<Boolean> before) {
+        var _ =
+                woken.completeOnTimeout(false, time.toMillis(), TimeUnit.MILLISECONDS)
+                        .thenAccept(before)
+                        .thenRun(() -> peers.executor().execute(() -> attempt(this::reconnect)));
     }
 
     private String list() {
@@ -342,7 +363,7 @@ final class Reflector implements Runnable, Watch {
             buffer.finish();
             onContext(buffer::read).join();
             stream = null;
-            connect(this);
+            attempt(() -> resume(this));
         }
 
         void stop() {

@@ -7,6 +7,7 @@ import io.siterecovery.platform.kubernetes.http.ApiCalls;
 import io.siterecovery.platform.kubernetes.http.ApiPath;
 import io.siterecovery.platform.kubernetes.http.WatchSource;
 import io.vertx.core.Context;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -23,6 +24,11 @@ public final class Reflectors {
     public interface Listener {
         void received(ResourceKind kind, GenericKubernetesResource object, byte[] event);
     }
+
+    /** Shared by all clients of the process, like its processors and its memory. */
+    private static final RelistLimiter RELISTS =
+            new RelistLimiter(
+                    3 * Runtime.getRuntime().availableProcessors(), Duration.ofSeconds(2));
 
     private final String cluster;
     private final ApiCalls calls;
@@ -79,6 +85,11 @@ public final class Reflectors {
 
     Listener objects() {
         return objects;
+    }
+
+    /** Lets a watch list again when it is the turn of this client. */
+    void inTurn(Reflector reflector) {
+        RELISTS.submit(this, reflector, executor);
     }
 
     /** Whether this watch is the one that probes the cluster. */
