@@ -29,6 +29,11 @@ public final class FailoverModule implements ServiceModule {
     }
 
     @Override
+    public void startsWait(boolean now) {
+        limiter.startsWait(now);
+    }
+
+    @Override
     public Future<? extends TenantPart> start(TenantContext tenant) {
         instanceMetrics.shownIn(tenant.metrics());
         FailoverVerticle verticle =

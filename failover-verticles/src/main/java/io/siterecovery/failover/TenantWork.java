@@ -6,6 +6,7 @@ import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.drbd.RoutedBeats;
 import io.siterecovery.events.drbd.RoutedDrbdState;
+import io.siterecovery.failover.PlaceInMemory.Entry;
 import io.siterecovery.failover.adapter.FencePolicies;
 import io.siterecovery.failover.adapter.FenceWrites;
 import io.siterecovery.failover.adapter.GroupObjects;
@@ -36,6 +37,7 @@ import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.failover.zones.Zones;
+import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.ReceivedEvent;
 import io.siterecovery.platform.Tenant;
@@ -63,7 +65,20 @@ public final class TenantWork {
     private static final Duration BURST = Duration.ofMillis(20);
 
     private static final Duration ALL_GROUPS_DELAY = Duration.ofMillis(250);
+
+    /** A look at a site that is still being listed decides nothing, and is repeated. */
+    private static final Duration UNTIL_LISTED = Duration.ofSeconds(2);
+
+    /**
+     * A deployment that has not started protects nothing, while the statuses of a started one are
+     * rarely outdated. So its first statuses wait for the other starts, for at most this long.
+     */
+    private static final Duration UNTIL_OTHERS_STARTED = Duration.ofMinutes(2);
+
     private static final Duration A_SECOND = Duration.ofSeconds(1);
+
+    private static final Set<String> COMMON_KINDS =
+            Set.of(ResourceKind.NODE.qualified(), ResourceKind.STORAGE_CLASS.qualified());
 
     private final Ports ports;
     private final TenantExecutor executor;
@@ -72,8 +87,10 @@ public final class TenantWork {
     private final GroupViews views;
     private final OwnershipStore ownerships;
     private final FencePolicies policies;
+    private final ProtectionGroups groups;
     private final Definitions definitions;
     private final Failovers failovers;
+    private final PlaceInMemory place;
 
     /** Each change is passed to them in this order. */
     private final List<Capability> capabilities;
@@ -86,11 +103,11 @@ public final class TenantWork {
     private boolean everyGroupAwaited;
     private boolean begun;
 
-    /**
-     * Whether the deployment has a place of the {@code ActiveTenantLimiter}. It keeps the place
-     * until its state is compressed.
-     */
-    private boolean hasPlace;
+    /** Until when the first look at all groups waits for the lists of the sites. */
+    private Instant listedBy = Instant.MIN;
+
+    /** Until when the first statuses wait for the starts of other deployments. */
+    private Optional<Instant> statusesBy = Optional.empty();
 
     private TenantExecutor.@Nullable Timer fullPass;
 
@@ -106,6 +123,12 @@ public final class TenantWork {
         policies = new FencePolicies(tenant);
         views = new GroupViews(view, tenant, policies::inForce, this::findings);
         ownerships = new OwnershipStore(ports.quorum(), tenant.namespace(), view);
+        place =
+                new PlaceInMemory(
+                        executor,
+                        tenant.isAutomatic(),
+                        this::mayWaitForAPlace,
+                        this::everythingChanged);
         DeploymentServices services =
                 new DeploymentServices(
                         ports,
@@ -118,9 +141,9 @@ public final class TenantWork {
                         new FenceWrites(ports, view),
                         new GroupObjects(ports, view),
                         this::afterwards,
-                        this::hasRoom,
+                        place::enter,
                         this::everythingChanged);
-        ProtectionGroups groups = new ProtectionGroups(services);
+        groups = new ProtectionGroups(services, () -> statusesBy.isPresent());
         definitions = new Definitions(services, groups::compared);
         failovers = new Failovers(services);
         // Failovers are first, because users wait for them.
@@ -144,17 +167,31 @@ public final class TenantWork {
     /** A record of {@code dr-<d>.clusters}. */
     public void fact(ReceivedEvent event) {
         if (event.data() == null || event.data() instanceof ClusterFact) {
-            view.apply(FactKey.parse(event.key()), (ClusterFact) event.data());
+            FactKey key = FactKey.parse(event.key());
+            ClusterFact fact = (ClusterFact) event.data();
+            place.offer("clusters/" + event.key(), entry(key), () -> view.apply(key, fact));
         }
+    }
+
+    /** Nodes and StorageClasses belong to all deployments of their cluster. */
+    private static Entry entry(FactKey key) {
+        if (key.isReachability()) {
+            return Entry.IN_ORDER;
+        }
+        return COMMON_KINDS.contains(key.kind()) ? Entry.WITH_A_PLACE : Entry.AT_ONCE;
     }
 
     /** A record of {@code dr-<d>.drbd}. */
     public void drbd(ReceivedEvent event) {
         String[] key = event.key().split("/", 3);
         if (event.data() instanceof RoutedBeats beats) {
-            view.applyBeats(beats);
+            place.offer("drbd/" + event.key(), Entry.IN_ORDER, () -> view.applyBeats(beats));
         } else if (key.length == 3) {
-            view.applyDrbd(key[0], key[1], key[2], (RoutedDrbdState) event.data());
+            RoutedDrbdState state = (RoutedDrbdState) event.data();
+            place.offer(
+                    "drbd/" + event.key(),
+                    Entry.WITH_A_PLACE,
+                    () -> view.applyDrbd(key[0], key[1], key[2], state));
         }
     }
 
@@ -164,7 +201,11 @@ public final class TenantWork {
      */
     public void begin() {
         begun = true;
-        wake();
+        place.occupy();
+        listedBy = runtime.now().plus(UNTIL_LISTED);
+        if (executor.doOthersWaitToStart()) {
+            statusesBy = Optional.of(runtime.now().plus(UNTIL_OTHERS_STARTED));
+        }
         sites().forEach(policyQueue::wake);
         fullPassLater();
         beginning.wake();
@@ -219,6 +260,9 @@ public final class TenantWork {
         if (begun) {
             fullPassLater();
             sites().forEach(policies::check);
+            if (!place.enter()) { // Everything is looked at when the deployment gets its place.
+                return;
+            }
             Change everything = new Change.Everything();
             views.changed(everything);
             capabilities.forEach(capability -> capability.changed(ChangeBatch.EVERYTHING));
@@ -228,14 +272,14 @@ public final class TenantWork {
     }
 
     /** Wakes the groups over the time until the next pass, so that other work is not delayed. */
-    private void lookAt(List<GroupId> groups, int eachSecond) {
+    private void lookAt(List<GroupId> left, int eachSecond) {
         if (!begun) {
             return;
         }
-        int now = Math.min(eachSecond, groups.size());
-        groups.subList(0, now).forEach(this::lookAt);
-        if (now < groups.size()) {
-            executor.after(A_SECOND, () -> lookAt(groups.subList(now, groups.size()), eachSecond));
+        int now = Math.min(eachSecond, left.size());
+        left.subList(0, now).forEach(this::lookAt);
+        if (now < left.size()) {
+            executor.after(A_SECOND, () -> lookAt(left.subList(now, left.size()), eachSecond));
         }
     }
 
@@ -246,21 +290,23 @@ public final class TenantWork {
      */
     public void rest() {
         views.forgetObservations();
-        if (executor.isAlone() ? view.isIdle() : view.rest()) {
-            if (hasPlace) {
-                hasPlace = false;
-                executor.leave();
-            }
+        // The answers would uncompress the facts again, while another deployment has the place.
+        boolean awaitsAnswers = executor.isCrowded() && !view.isAtRest() && groups.isAnyStatusDue();
+        if (!awaitsAnswers && (executor.isAlone() ? view.isIdle() : view.rest())) {
+            place.leave();
             views.rest();
             capabilities.forEach(Capability::rest);
-        } else if (begun && !hasPlace) {
-            wake();
+        } else if (begun) {
+            place.occupy();
+        }
+        if (statusesBy.filter(this::haveOthersStarted).isPresent()) {
+            statusesBy = Optional.empty();
+            everythingChanged();
         }
     }
 
-    private void wake() {
-        hasPlace = true;
-        executor.wake();
+    private boolean haveOthersStarted(Instant latest) {
+        return !executor.doOthersWaitToStart() || runtime.now().isAfter(latest);
     }
 
     private void everythingChanged() {
@@ -269,7 +315,10 @@ public final class TenantWork {
 
     private void changed(Change change) {
         views.changed(change);
-        dirty.add(change);
+        // The first look at everything covers the others.
+        if (begun || change instanceof Change.Overtaken || change instanceof Change.Operation) {
+            dirty.add(change);
+        }
         if (!begun || scheduled) {
             return;
         }
@@ -321,7 +370,10 @@ public final class TenantWork {
         }
         Set<Change> changes = dirty;
         dirty = new LinkedHashSet<>();
-        boolean everything = changes.remove(new Change.Everything()) && hasRoom();
+        boolean everything = changes.remove(new Change.Everything()) && place.enter();
+        if (!everything && changes.isEmpty()) {
+            return;
+        }
         List<GroupId> concerned = views.concerned(changes);
         List<Change> besidesPower =
                 changes.stream().filter(change -> !(change instanceof Change.Running)).toList();
@@ -348,21 +400,8 @@ public final class TenantWork {
                 .isPresent();
     }
 
-    /**
-     * Whether the deployment may decompress its state. One with an open failover always may; others
-     * wait for a place.
-     */
-    private boolean hasRoom() {
-        if (!hasPlace && view.isAtRest() && !failovers.isAnyOpen()) {
-            hasPlace = executor.enter(ports.tenant().isAutomatic(), this::admitted);
-            return hasPlace;
-        }
-        return true;
-    }
-
-    private void admitted() {
-        hasPlace = true;
-        everythingChanged();
+    private boolean mayWaitForAPlace() {
+        return view.isAtRest() && !failovers.isAnyOpen();
     }
 
     /**
@@ -372,16 +411,21 @@ public final class TenantWork {
     private void everyGroupSoon() {
         if (!everyGroupAwaited) {
             everyGroupAwaited = true;
-            executor.after(
-                    ALL_GROUPS_DELAY,
-                    () -> {
-                        everyGroupAwaited = false;
-                        if (begun) {
-                            views.keepOnly(views.groups());
-                            views.concerned(Set.of(new Change.Everything())).forEach(this::lookAt);
-                        }
-                    });
+            executor.after(ALL_GROUPS_DELAY, this::everyGroup);
         }
+    }
+
+    private void everyGroup() {
+        everyGroupAwaited = false;
+        if (!begun) {
+            return;
+        }
+        if (runtime.now().isBefore(listedBy) && views.isBeingListed() && !failovers.isAnyOpen()) {
+            everyGroupSoon();
+            return;
+        }
+        views.keepOnly(views.groups());
+        views.concerned(Set.of(new Change.Everything())).forEach(this::lookAt);
     }
 
     private void lookAt(GroupId group) {

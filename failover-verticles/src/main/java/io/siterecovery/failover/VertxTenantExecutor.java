@@ -40,6 +40,16 @@ public record VertxTenantExecutor(
     }
 
     @Override
+    public boolean isCrowded() {
+        return limiter.isFull();
+    }
+
+    @Override
+    public boolean doOthersWaitToStart() {
+        return limiter.doStartsWait();
+    }
+
+    @Override
     public void wake() {
         limiter.wake(context);
     }

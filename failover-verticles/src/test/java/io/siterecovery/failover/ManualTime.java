@@ -20,6 +20,11 @@ public final class ManualTime extends Clock implements TenantExecutor {
     private Instant now;
     private boolean othersFailOver;
     private int failoverSteps;
+    private boolean othersWaitToStart;
+    private boolean crowded;
+    private boolean hasPlace;
+    private int placesGiven;
+    private Runnable admitted = () -> {};
 
     public ManualTime(Instant start) {
         now = start;
@@ -70,6 +75,58 @@ public final class ManualTime extends Clock implements TenantExecutor {
     @Override
     public boolean doOthersFailOver() {
         return othersFailOver;
+    }
+
+    public void letOthersWaitToStart(boolean theyDo) {
+        othersWaitToStart = theyDo;
+    }
+
+    @Override
+    public boolean doOthersWaitToStart() {
+        return othersWaitToStart;
+    }
+
+    public void letOthersTakeAllPlaces() {
+        crowded = true;
+    }
+
+    /** Gives a place to the deployment that waits for one. */
+    public void freeAPlace() {
+        wake();
+        admitted.run();
+    }
+
+    public boolean hasGivenAPlace() {
+        return hasPlace;
+    }
+
+    public int placesGiven() {
+        return placesGiven;
+    }
+
+    @Override
+    public boolean isCrowded() {
+        return crowded;
+    }
+
+    @Override
+    public boolean enter(boolean urgent, Runnable whenAdmitted) {
+        admitted = whenAdmitted;
+        if (!crowded) {
+            wake();
+        }
+        return !crowded;
+    }
+
+    @Override
+    public void wake() {
+        hasPlace = true;
+        placesGiven++;
+    }
+
+    @Override
+    public void leave() {
+        hasPlace = false;
     }
 
     @Override

@@ -25,6 +25,12 @@ public interface ServiceModule {
     }
 
     /**
+     * Tells every second whether tenants wait for their start. Meanwhile the module should put off
+     * work that protects nothing.
+     */
+    default void startsWait(boolean now) {}
+
+    /**
      * Starts the module's part for one tenant. Called on the tenant's own virtual-thread context,
      * so it may wait.
      *

@@ -150,6 +150,11 @@ final class GroupStatuses {
         }
     }
 
+    /** Whether a status is still to be composed or written. */
+    boolean isAnyDue() {
+        return !dueStatuses.isEmpty() || !untold.isEmpty();
+    }
+
     void close() {
         reports.close();
         writes.close();
@@ -185,7 +190,7 @@ final class GroupStatuses {
         untold.keySet().removeIf(at -> at.group().equals(group));
         List<WriteStatus> statuses = early ? decision.statusesOfOriginals() : decision.statuses();
         statuses.forEach(status -> tell(group, status));
-        Optional<Copy> hub = views.hubCopy(group);
+        Optional<Copy> hub = views.hubCopy(group).filter(_ -> !views.isHubSilent());
         hub.flatMap(decision.report()::ofHub)
                 .map(status -> new WriteStatus(Optional.empty(), hubVersion(hub), status))
                 .ifPresent(status -> tell(group, status));

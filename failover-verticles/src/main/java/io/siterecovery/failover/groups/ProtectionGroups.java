@@ -67,11 +67,17 @@ public final class ProtectionGroups implements Capability {
     private final NewGroupLimiter newGroups;
     private final ReconcileLoop slowGroups;
     private final BooleanSupplier isAdmitted;
+    private final BooleanSupplier statusesWait;
     private Set<Speaker> speaking = Set.of();
 
     private final Map<GroupId, Asked> asked = new HashMap<>();
 
-    public ProtectionGroups(DeploymentServices services) {
+    /**
+     * @param statusesWait whether only changes of a group renew its status now; all groups are
+     *     looked at afterwards
+     */
+    public ProtectionGroups(DeploymentServices services, BooleanSupplier statusesWait) {
+        this.statusesWait = statusesWait;
         this.runtime = services.runtime();
         this.views = services.views();
         this.effects =
@@ -117,18 +123,26 @@ public final class ProtectionGroups implements Capability {
     public void lookAt(GroupId group) {
         actions.wake(group);
         returned.lookAt(group);
-        statuses.renewWithAll(group);
+        if (!statusesWait.getAsBoolean()) {
+            statuses.renewWithAll(group);
+        }
     }
 
     /** The definitions of a group were compared or copied, with another result than before. */
     public void compared(GroupId group) {
         newGroups.leave(group, runtime.now());
-        tell(group);
+        if (!statusesWait.getAsBoolean()) {
+            tell(group);
+        }
     }
 
     /** The status of a group may be outdated. Nothing else has to be done for it. */
     public void tell(GroupId group) {
         statuses.renew(group);
+    }
+
+    public boolean isAnyStatusDue() {
+        return statuses.isAnyDue();
     }
 
     @Override
@@ -153,7 +167,7 @@ public final class ProtectionGroups implements Capability {
     private Optional<Instant> listen() {
         Instant now = runtime.now();
         Set<Speaker> heard = views.speaking(now);
-        if (!heard.equals(speaking) && isAdmitted.getAsBoolean()) {
+        if (!heard.equals(speaking) && !statusesWait.getAsBoolean() && isAdmitted.getAsBoolean()) {
             speaking = heard;
             views.groups().forEach(statuses::renewWithAll);
         }

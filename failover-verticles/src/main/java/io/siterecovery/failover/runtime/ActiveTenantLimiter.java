@@ -34,6 +34,9 @@ public final class ActiveTenantLimiter {
     /** Processors that are never idle still admit one deployment after so many ticks. */
     static final int MOST_TICKS_WITHOUT_ADMISSION = 10;
 
+    /** So do deployments that never give their places up, but later: the memory is the limit. */
+    static final int MOST_TICKS_WITHOUT_A_PLACE = 40;
+
     private record Waiting(boolean urgent, Runnable admitted) {}
 
     private final int places;
@@ -42,6 +45,7 @@ public final class ActiveTenantLimiter {
     private final Set<Object> active = new HashSet<>();
     private final Map<Object, Waiting> waiting = new LinkedHashMap<>();
     private final AtomicInteger running = new AtomicInteger();
+    private volatile boolean startsWait;
     private boolean ticking;
     private int ticksWithoutAdmission;
 
@@ -78,6 +82,14 @@ public final class ActiveTenantLimiter {
         return running.get() == 1;
     }
 
+    public void startsWait(boolean now) {
+        startsWait = now;
+    }
+
+    public boolean doStartsWait() {
+        return startsWait;
+    }
+
     public synchronized boolean isFull() {
         return active.size() >= places;
     }
@@ -88,7 +100,7 @@ public final class ActiveTenantLimiter {
      * @param admitted called when a place becomes free, if none is free now
      */
     public synchronized boolean enter(Object deployment, boolean urgent, Runnable admitted) {
-        if (!isFull() && waiting.isEmpty() && !busy.getAsBoolean()) {
+        if (waiting.isEmpty() && isFree()) {
             active.add(deployment);
         }
         if (!active.contains(deployment)) {
@@ -98,8 +110,11 @@ public final class ActiveTenantLimiter {
         return active.contains(deployment);
     }
 
-    /** Counts the deployment as uncompressed, also if there is no free place. */
+    /**
+     * Counts the deployment as uncompressed, also if there is no free place. It waits no longer.
+     */
     public synchronized void wake(Object deployment) {
+        waiting.remove(deployment);
         active.add(deployment);
     }
 
@@ -111,7 +126,7 @@ public final class ActiveTenantLimiter {
     private synchronized Optional<Waiting> release(Object deployment) {
         waiting.remove(deployment);
         active.remove(deployment);
-        return busy.getAsBoolean() ? Optional.empty() : next();
+        return isFree() ? next() : Optional.empty();
     }
 
     private void keepTicking() {
@@ -123,17 +138,18 @@ public final class ActiveTenantLimiter {
 
     private synchronized Optional<Waiting> tick() {
         ticking = false;
-        boolean due =
-                !busy.getAsBoolean() || ++ticksWithoutAdmission >= MOST_TICKS_WITHOUT_ADMISSION;
+        int most = isFull() ? MOST_TICKS_WITHOUT_A_PLACE : MOST_TICKS_WITHOUT_ADMISSION;
+        boolean due = isFree() || ++ticksWithoutAdmission >= most;
         Optional<Waiting> next = due ? next() : Optional.empty();
         keepTicking();
         return next;
     }
 
+    private boolean isFree() {
+        return !isFull() && !busy.getAsBoolean();
+    }
+
     private Optional<Waiting> next() {
-        if (isFull()) {
-            return Optional.empty();
-        }
         ticksWithoutAdmission = 0;
         Optional<Object> next =
                 waiting.entrySet().stream()

@@ -25,6 +25,16 @@ public interface TenantExecutor {
         return true;
     }
 
+    /** Whether other deployments have all places. */
+    default boolean isCrowded() {
+        return false;
+    }
+
+    /** Whether other deployments of this instance wait for their start. */
+    default boolean doOthersWaitToStart() {
+        return false;
+    }
+
     /** The deployment has work of its own. It takes a place even if none is free. */
     default void wake() {}
 

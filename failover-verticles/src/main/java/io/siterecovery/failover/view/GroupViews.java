@@ -142,6 +142,11 @@ public final class GroupViews {
         register.rest();
     }
 
+    /** Whether the facts are compressed. */
+    public boolean isAtRest() {
+        return view.isAtRest();
+    }
+
     /** Updates the members of groups. Called before any reader of the change. */
     public void changed(Change change) {
         rosters.changed(change);
@@ -207,6 +212,10 @@ public final class GroupViews {
 
     public boolean hubComplete() {
         return view.reachability(FactKey.QUORUM).filter(ReachabilityFact::complete).isPresent();
+    }
+
+    public boolean isHubSilent() {
+        return view.reachability(FactKey.QUORUM).filter(hub -> !hub.reachable()).isPresent();
     }
 
     public boolean known(ClusterId site) {

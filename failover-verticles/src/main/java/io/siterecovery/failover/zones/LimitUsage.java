@@ -92,6 +92,10 @@ final class LimitUsage {
         if (!views.hubComplete()) {
             return Optional.empty();
         }
+        if (runtime.executor().isCrowded()
+                && views.isAtRest()) { // Numbers are no reason to take memory that others wait for.
+            return Optional.of(now.plus(PAUSE));
+        }
         long all = events.written(tenant.name());
         if (countedAt != null) {
             long seconds = Duration.between(countedAt, now).toSeconds();

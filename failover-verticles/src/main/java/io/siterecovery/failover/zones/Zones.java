@@ -120,7 +120,9 @@ public final class Zones implements Capability {
         Instant now = runtime.now();
         Map<ClusterId, Optional<Diagnosis>> diagnoses = new LinkedHashMap<>(views.diagnoses(now));
         Optional<Instant> later = putOff(diagnoses, now);
-        if ((stirred || !diagnoses.equals(last)) && isAdmitted.getAsBoolean()) {
+        boolean due = stirred || !diagnoses.equals(last);
+        // Retries of a write to a silent cluster would keep the facts uncompressed.
+        if (due && !views.isHubSilent() && isAdmitted.getAsBoolean()) {
             stirred = false;
             last = diagnoses;
             try {

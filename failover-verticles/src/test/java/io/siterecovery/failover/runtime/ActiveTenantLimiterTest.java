@@ -67,6 +67,29 @@ class ActiveTenantLimiterTest {
     }
 
     @Test
+    void tenants_that_never_release_their_places_do_not_starve_another() {
+        enter("a", false);
+        enter("b", false);
+        enter("c", false);
+        for (int i = 0; i < ActiveTenantLimiter.MOST_TICKS_WITHOUT_A_PLACE; i++) {
+            assertThat(admitted).isEmpty();
+            ticks.remove().run();
+        }
+        assertThat(admitted).containsExactly("c");
+    }
+
+    @Test
+    void a_waiting_tenant_that_wakes_by_itself_leaves_the_next_place_to_another() {
+        busy = true;
+        enter("a", false);
+        enter("b", false);
+        room.wake("a");
+        busy = false;
+        ticks.remove().run();
+        assertThat(admitted).containsExactly("b");
+    }
+
+    @Test
     void a_tenant_that_stopped_waiting_is_not_admitted() {
         enter("a", false);
         enter("b", false);

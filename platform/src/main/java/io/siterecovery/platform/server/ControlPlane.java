@@ -165,7 +165,7 @@ public final class ControlPlane implements TenantVerticle.Environment {
         tenantsContext.runOnContext(
                 now -> {
                     tenants.start();
-                    vertx.setPeriodic(START_INTERVAL.toMillis(), _ -> tenants.startMore());
+                    vertx.setPeriodic(START_INTERVAL.toMillis(), _ -> startMore());
                 });
         membership.start();
         return new HttpEndpoints(vertx, tenants, membership, kafka, metrics)
@@ -181,6 +181,11 @@ public final class ControlPlane implements TenantVerticle.Environment {
                                     .log("control plane started");
                             return server.actualPort();
                         });
+    }
+
+    private void startMore() {
+        tenants.startMore();
+        modules.forEach(module -> module.startsWait(tenants.doStartsWait()));
     }
 
     private Future<Void> shareChanged(PartitionAssignment share) {

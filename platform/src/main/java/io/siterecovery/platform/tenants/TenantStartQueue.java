@@ -64,6 +64,10 @@ public final class TenantStartQueue {
         deployments.remove(deployment);
     }
 
+    boolean isEmpty() {
+        return deployments.isEmpty();
+    }
+
     /** A start has succeeded or failed. */
     void startEnded() {
         starting--;

@@ -132,6 +132,11 @@ public final class Tenants {
         startQueue.startOne();
     }
 
+    /** Whether deployments wait for their start. Call it on the context of {@link #start()}. */
+    public boolean doStartsWait() {
+        return !startQueue.isEmpty();
+    }
+
     /**
      * Sets the partitions of this instance. Must be called on the context of {@link #start()}.
      *

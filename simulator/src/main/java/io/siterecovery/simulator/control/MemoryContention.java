@@ -26,6 +26,11 @@ final class MemoryContention implements TenantExecutor {
     }
 
     @Override
+    public boolean isCrowded() {
+        return true;
+    }
+
+    @Override
     public boolean enter(boolean urgent, Runnable admitted) {
         if (!waits) {
             waits = true;

@@ -97,6 +97,11 @@ final class TenantProcess {
                     }
 
                     @Override
+                    public boolean isCrowded() {
+                        return turns.isCrowded();
+                    }
+
+                    @Override
                     public boolean enter(boolean urgent, Runnable admitted) {
                         return turns.enter(urgent, admitted);
                     }

@@ -1,0 +1,234 @@
+package io.siterecovery.failover;
+
+import static io.siterecovery.failover.SampleServices.answering;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.events.cluster.CustomResourceFact;
+import io.siterecovery.events.cluster.FactKey;
+import io.siterecovery.events.cluster.ObjectMeta;
+import io.siterecovery.events.cluster.ReachabilityFact;
+import io.siterecovery.failover.core.Decisions;
+import io.siterecovery.failover.core.group.GroupObservation;
+import io.siterecovery.failover.runtime.Ports;
+import io.siterecovery.model.ResourceKind;
+import io.siterecovery.platform.EventWriter;
+import io.siterecovery.platform.KubernetesApi;
+import io.siterecovery.platform.KubernetesFailure;
+import io.siterecovery.platform.KubernetesFailure.Reason;
+import io.siterecovery.platform.ReceivedEvent;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Checks what a deployment does while it shares an instance with many others. */
+class TenantWorkTest {
+
+    private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
+    private static final Duration IDLE_TIME = Duration.ofSeconds(3);
+
+    private final ManualTime time = new ManualTime(START);
+    private final List<Instant> decided = new ArrayList<>();
+    private final List<String> statuses = new ArrayList<>();
+    private final TenantWork work = work();
+    private int version;
+
+    @Test
+    void a_lost_site_does_not_uncompress_the_facts_before_there_is_a_place() {
+        startAndRest();
+        time.letOthersTakeAllPlaces();
+
+        reach("east", false, false);
+        work.drbd(event("west/node/disk", null));
+        work.fact(event(new FactKey("west", ResourceKind.NODE.qualified(), "", "node"), null));
+        run(Duration.ofMinutes(6));
+
+        assertThat(time.placesGiven()).as("only that of the start").isEqualTo(1);
+    }
+
+    @Test
+    void a_changed_group_does_not_wait_for_a_place() {
+        startAndRest();
+        time.letOthersTakeAllPlaces();
+
+        group("other-vm");
+        time.pass(Duration.ofMillis(50));
+
+        assertThat(decided).isNotEmpty();
+    }
+
+    @Test
+    void a_verdict_that_the_quorum_cluster_cannot_take_does_not_keep_a_place() {
+        object(FactKey.QUORUM, ResourceKind.PROTECTION_ZONE, "dr-prod", "prod", object());
+        reach(FactKey.QUORUM, false, false);
+        reach("east", true, true);
+        reach("west", true, true);
+        work.begin();
+
+        run(Duration.ofSeconds(30));
+        assertThat(time.hasGivenAPlace()).isFalse();
+        assertThat(statuses).isEmpty();
+
+        reach(FactKey.QUORUM, true, true);
+        run(IDLE_TIME);
+        assertThat(statuses).contains("prod");
+    }
+
+    @Test
+    void the_first_look_at_groups_waits_for_the_lists_of_the_sites() {
+        start(false);
+        time.pass(Duration.ofSeconds(1));
+        assertThat(decided).isEmpty();
+
+        reach("west", true, true);
+        time.pass(Duration.ofMillis(250));
+        assertThat(decided).isNotEmpty();
+    }
+
+    @Test
+    void a_site_that_is_never_listed_delays_the_first_look_by_two_seconds() {
+        start(false);
+
+        time.pass(IDLE_TIME);
+
+        assertThat(decided).startsWith(START.plusSeconds(2));
+    }
+
+    @Test
+    void groups_are_decided_at_once_and_their_statuses_follow_the_starts_of_others() {
+        time.letOthersWaitToStart(true);
+        start(true);
+        run(Duration.ofMinutes(1));
+        assertThat(decided).startsWith(START.plusMillis(250));
+        assertThat(statuses).isEmpty();
+
+        time.letOthersWaitToStart(false);
+        run(IDLE_TIME.multipliedBy(2));
+
+        assertThat(statuses).contains("web");
+    }
+
+    @Test
+    void the_status_of_a_changed_group_does_not_wait_for_the_starts_of_others() {
+        time.letOthersWaitToStart(true);
+        start(true);
+        run(IDLE_TIME);
+
+        group("other-vm");
+        run(IDLE_TIME);
+
+        assertThat(statuses).contains("web");
+    }
+
+    @Test
+    void starts_that_never_end_delay_the_first_statuses_by_two_minutes() {
+        time.letOthersWaitToStart(true);
+        start(true);
+
+        run(Duration.ofMinutes(2));
+        assertThat(statuses).isEmpty();
+        run(IDLE_TIME.multipliedBy(2));
+        assertThat(statuses).contains("web");
+    }
+
+    private void startAndRest() {
+        reach("east", true, true);
+        reach("west", true, true);
+        work.begin();
+        run(Duration.ofSeconds(30));
+        assertThat(time.hasGivenAPlace()).isFalse();
+        decided.clear();
+    }
+
+    private void start(boolean listed) {
+        group("vm");
+        reach("east", true, true);
+        reach("west", true, listed);
+        work.begin();
+    }
+
+    private void run(Duration howLong) {
+        for (long i = 0; i < howLong.dividedBy(IDLE_TIME); i++) {
+            time.pass(IDLE_TIME);
+            work.rest();
+        }
+    }
+
+    private void group(String vm) {
+        ObjectNode spec = object();
+        spec.putArray("virtualMachines").addObject().put("name", vm);
+        object("east", ResourceKind.PROTECTION_GROUP, "shop", "web", spec);
+    }
+
+    private static ObjectNode object() {
+        return JsonNodeFactory.instance.objectNode();
+    }
+
+    private void object(
+            String cluster, ResourceKind kind, String namespace, String name, ObjectNode spec) {
+        ObjectMeta meta = new ObjectMeta(name, String.valueOf(++version), 1, START, null, Map.of());
+        work.fact(
+                event(
+                        new FactKey(cluster, kind.qualified(), namespace, name),
+                        new CustomResourceFact(meta, List.of(), spec, object())));
+    }
+
+    private void reach(String cluster, boolean answers, boolean listed) {
+        work.fact(
+                event(
+                        FactKey.reachability(cluster),
+                        new ReachabilityFact(answers, listed, time.instant(), cluster, "")));
+    }
+
+    private ReceivedEvent event(Object key, @Nullable Record data) {
+        return new ReceivedEvent("topic", key.toString(), 0, time.instant(), data, Map.of());
+    }
+
+    private TenantWork work() {
+        Decisions core = new Decisions.Core();
+        Decisions counted =
+                answering(
+                        Decisions.class,
+                        (_, arguments) -> {
+                            decided.add(time.instant());
+                            return core.group((GroupObservation) arguments[0]);
+                        });
+        Ports ports =
+                new Ports(
+                        SampleTenant.between("east", "west"),
+                        "us",
+                        cluster(FactKey.QUORUM),
+                        cluster("east"),
+                        cluster("west"),
+                        answering(EventWriter.class, (_, _) -> 0L),
+                        time);
+        return new TenantWork(ports, time, counted, new Random(1));
+    }
+
+    /** Has no objects and no admission policies, and refuses each write. */
+    private KubernetesApi cluster(String name) {
+        return answering(
+                KubernetesApi.class,
+                (method, arguments) -> {
+                    if (method.endsWith("atchStatus")) {
+                        statuses.add((String) arguments[2]);
+                    }
+                    return switch (method) {
+                        case "name", "toString" -> name;
+                        case "hashCode" -> name.hashCode();
+
+                        case "list" -> Future.succeededFuture(List.of());
+                        default ->
+                                Future.failedFuture(
+                                        new KubernetesFailure(Reason.FORBIDDEN, 403, "refused"));
+                    };
+                });
+    }
+}
