@@ -16,11 +16,14 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -66,6 +69,8 @@ public final class TenantFleet implements AutoCloseable {
     private final EmbeddedKafka kafka;
     private final KafkaProducer<String, byte[]> agents;
     private final Map<String, String> settings = new HashMap<>();
+    private final Map<Copy, KubernetesApiServer> atDrSite = new LinkedHashMap<>();
+    private volatile boolean primariesLost;
 
     private TenantFleet(SettledDeployment original, Path folder, Path home, int copies, int pairs) {
         this.original = original;
@@ -126,6 +131,35 @@ public final class TenantFleet implements AutoCloseable {
         return state.write("admin.kubeconfig", quorum.kubeconfig("admin", "system:masters"));
     }
 
+    /** Stops the API servers and the agents of all primary sites. The DR sites report the cut. */
+    public void losePrimarySites() {
+        primariesLost = true;
+        primaries().forEach(KubernetesApiServer::stop);
+        reportDisksOfDrSites(state -> state.replace("\"Connected\"", "\"Connecting\""));
+    }
+
+    public void restorePrimarySites() {
+        primaries().forEach(KubernetesApiServer::resume);
+        primariesLost = false;
+        reportDisksOfDrSites(UnaryOperator.identity());
+    }
+
+    private List<KubernetesApiServer> primaries() {
+        return pairs.stream()
+                .map(sites -> Objects.requireNonNull(sites.get(Role.PRIMARY)))
+                .toList();
+    }
+
+    private void reportDisksOfDrSites(UnaryOperator<String> change) {
+        atDrSite.forEach(
+                (copy, site) -> {
+                    for (Word template : original.states(Role.DR)) {
+                        Word word = copy.of(template);
+                        say(site, new Word(word.key(), change.apply(word.value()), word.headers()));
+                    }
+                });
+    }
+
     /** Watches that are open now, on all clusters. */
     public int openWatches() {
         return quorum.openWatches()
@@ -173,6 +207,7 @@ public final class TenantFleet implements AutoCloseable {
                                     .encodeToString(kubeconfig.getBytes(StandardCharsets.UTF_8)));
                 });
         Copy copy = new Copy(name, number, kubeSystem, kubeconfigs);
+        atDrSite.put(copy, Objects.requireNonNull(sites.get(Role.DR)));
         sites.forEach(
                 (role, site) -> {
                     original.own(role).forEach(object -> site.put(copy.of(object)));
@@ -185,23 +220,16 @@ public final class TenantFleet implements AutoCloseable {
     private void letAgentsBeat() {
         ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
         cleanup.hold(clock::shutdownNow);
-        var _ =
-                clock.scheduleAtFixedRate(
-                        () ->
-                                pairs.forEach(
-                                        sites ->
-                                                sites.forEach(
-                                                        (role, site) ->
-                                                                original.beats(role)
-                                                                        .forEach(
-                                                                                beat ->
-                                                                                        say(
-                                                                                                site,
-                                                                                                now(
-                                                                                                        beat))))),
-                        0,
-                        1,
-                        TimeUnit.SECONDS);
+        var _ = clock.scheduleAtFixedRate(() -> pairs.forEach(this::beat), 0, 1, TimeUnit.SECONDS);
+    }
+
+    private void beat(Map<Role, KubernetesApiServer> sites) {
+        sites.forEach(
+                (role, site) -> {
+                    if (role == Role.DR || !primariesLost) {
+                        original.beats(role).forEach(beat -> say(site, now(beat)));
+                    }
+                });
     }
 
     private static Word now(Word beat) {

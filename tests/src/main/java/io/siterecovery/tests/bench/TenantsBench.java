@@ -124,6 +124,12 @@ final class TenantsBench implements Callable<Integer> {
                     "how often an instance is killed, each time the older one; the median counts (default: ${DEFAULT-VALUE})")
     private int takeovers;
 
+    @Option(
+            names = "--lose-sites",
+            description =
+                    "afterwards the primary sites of all deployments are lost at once, and return")
+    private boolean loseSites;
+
     @Override
     public Integer call() throws Exception {
         if (takeovers < 1) {
@@ -233,8 +239,13 @@ final class TenantsBench implements Callable<Integer> {
                 younger.revive();
             }
             untilShared(older, younger, tenants);
+            untilQuiet(tenantFleet);
             all.add(takeOver(tenantFleet, older, younger, round, tenants));
             System.out.println("takeover " + all.size() + ": " + all.getLast());
+        }
+        if (loseSites) {
+            untilQuiet(tenantFleet);
+            System.out.println(SiteLoss.of(tenantFleet));
         }
         all.sort(Comparator.comparing(Takeover::all));
         return all.get(all.size() / 2);
