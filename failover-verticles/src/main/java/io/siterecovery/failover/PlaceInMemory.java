@@ -29,7 +29,7 @@ final class PlaceInMemory {
     private final Runnable admitted;
 
     /** The latest record of each key, in their order: as a compacted topic would deliver them. */
-    private final Map<String, Runnable> waiting = new LinkedHashMap<>();
+    private final Map<Object, Runnable> waiting = new LinkedHashMap<>();
 
     private boolean hasPlace;
     private boolean refused;
@@ -47,7 +47,10 @@ final class PlaceInMemory {
         this.admitted = admitted;
     }
 
-    /** Whether the deployment may uncompress its facts for work that concerns all deployments. */
+    /**
+     * Whether the deployment may uncompress its facts for work that concerns all deployments, and
+     * no record is missing in them. If not, that work is asked for again later.
+     */
     boolean enter() {
         if (isOutside()) {
             hasPlace = executor.enter(urgent, this::admit);
@@ -56,8 +59,13 @@ final class PlaceInMemory {
                 return false;
             }
         }
-        applyWaiting();
-        return true;
+        if (waiting.isEmpty()) {
+            return true;
+        }
+        // The caller has seen old heartbeats, and would take agents for silent.
+        executor.wake();
+        admit();
+        return false;
     }
 
     /**
@@ -65,7 +73,7 @@ final class PlaceInMemory {
      *
      * @param key identifies the record among those of both topics
      */
-    void offer(String key, Entry entry, Runnable apply) {
+    void offer(Object key, Entry entry, Runnable apply) {
         if (waits(entry)) {
             waiting.remove(key);
             waiting.put(key, apply);

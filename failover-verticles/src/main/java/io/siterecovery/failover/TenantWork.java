@@ -2,11 +2,6 @@ package io.siterecovery.failover;
 
 import static io.vertx.core.Future.await;
 
-import io.siterecovery.events.cluster.ClusterFact;
-import io.siterecovery.events.cluster.FactKey;
-import io.siterecovery.events.drbd.RoutedBeats;
-import io.siterecovery.events.drbd.RoutedDrbdState;
-import io.siterecovery.failover.PlaceInMemory.Entry;
 import io.siterecovery.failover.adapter.FencePolicies;
 import io.siterecovery.failover.adapter.FenceWrites;
 import io.siterecovery.failover.adapter.GroupObjects;
@@ -37,7 +32,6 @@ import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.failover.zones.Zones;
-import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.ReceivedEvent;
 import io.siterecovery.platform.Tenant;
@@ -66,7 +60,7 @@ public final class TenantWork {
 
     private static final Duration ALL_GROUPS_DELAY = Duration.ofMillis(250);
 
-    /** A look at a site that is still being listed decides nothing, and is repeated. */
+    /** A look before the sites are listed would have to be repeated a moment later. */
     private static final Duration UNTIL_LISTED = Duration.ofSeconds(2);
 
     /**
@@ -76,9 +70,6 @@ public final class TenantWork {
     private static final Duration UNTIL_OTHERS_STARTED = Duration.ofMinutes(2);
 
     private static final Duration A_SECOND = Duration.ofSeconds(1);
-
-    private static final Set<String> COMMON_KINDS =
-            Set.of(ResourceKind.NODE.qualified(), ResourceKind.STORAGE_CLASS.qualified());
 
     private final Ports ports;
     private final TenantExecutor executor;
@@ -91,6 +82,7 @@ public final class TenantWork {
     private final Definitions definitions;
     private final Failovers failovers;
     private final PlaceInMemory place;
+    private final FactIntake intake;
 
     /** Each change is passed to them in this order. */
     private final List<Capability> capabilities;
@@ -129,6 +121,7 @@ public final class TenantWork {
                         tenant.isAutomatic(),
                         this::mayWaitForAPlace,
                         this::everythingChanged);
+        intake = new FactIntake(view, place);
         DeploymentServices services =
                 new DeploymentServices(
                         ports,
@@ -166,33 +159,12 @@ public final class TenantWork {
 
     /** A record of {@code dr-<d>.clusters}. */
     public void fact(ReceivedEvent event) {
-        if (event.data() == null || event.data() instanceof ClusterFact) {
-            FactKey key = FactKey.parse(event.key());
-            ClusterFact fact = (ClusterFact) event.data();
-            place.offer("clusters/" + event.key(), entry(key), () -> view.apply(key, fact));
-        }
-    }
-
-    /** Nodes and StorageClasses belong to all deployments of their cluster. */
-    private static Entry entry(FactKey key) {
-        if (key.isReachability()) {
-            return Entry.IN_ORDER;
-        }
-        return COMMON_KINDS.contains(key.kind()) ? Entry.WITH_A_PLACE : Entry.AT_ONCE;
+        intake.fact(event);
     }
 
     /** A record of {@code dr-<d>.drbd}. */
     public void drbd(ReceivedEvent event) {
-        String[] key = event.key().split("/", 3);
-        if (event.data() instanceof RoutedBeats beats) {
-            place.offer("drbd/" + event.key(), Entry.IN_ORDER, () -> view.applyBeats(beats));
-        } else if (key.length == 3) {
-            RoutedDrbdState state = (RoutedDrbdState) event.data();
-            place.offer(
-                    "drbd/" + event.key(),
-                    Entry.WITH_A_PLACE,
-                    () -> view.applyDrbd(key[0], key[1], key[2], state));
-        }
+        intake.drbd(event);
     }
 
     /**
@@ -260,9 +232,11 @@ public final class TenantWork {
         if (begun) {
             fullPassLater();
             sites().forEach(policies::check);
-            if (!place.enter()) { // Everything is looked at when the deployment gets its place.
+            if (executor.isCrowded() && !place.enter()) {
+                // Everything is looked at when the deployment gets its place.
                 return;
             }
+            place.occupy();
             Change everything = new Change.Everything();
             views.changed(everything);
             capabilities.forEach(capability -> capability.changed(ChangeBatch.EVERYTHING));

@@ -68,6 +68,18 @@ class PlaceInMemoryTest {
     }
 
     @Test
+    void work_that_has_seen_facts_without_the_waiting_records_begins_again() {
+        others.letOthersTakeAllPlaces();
+        offer("disk", 1, Entry.WITH_A_PLACE);
+        mayWait = false;
+
+        assertThat(place.enter()).isFalse();
+
+        assertThat(done).containsExactly("disk 1", EVERYTHING);
+        assertThat(place.enter()).isTrue();
+    }
+
+    @Test
     void refused_work_is_not_lost_when_the_deployment_wakes_for_another_reason() {
         others.letOthersTakeAllPlaces();
         assertThat(place.enter()).isFalse();

@@ -32,6 +32,7 @@ import io.siterecovery.model.ProtectionZoneStatus.SiteStatus;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.Tenant;
+import io.siterecovery.platform.Urgency;
 import io.siterecovery.platform.tenants.NamespaceAllocation;
 import java.time.Duration;
 import java.time.Instant;
@@ -87,7 +88,7 @@ public final class Zones implements Capability {
                         services.ports().writer(),
                         this::wakeSites,
                         services.everythingChanged());
-        this.responses = runtime.queue(views::urgency, this::respond);
+        this.responses = runtime.queue(_ -> Urgency.NORMAL, this::respondWithAPlace);
     }
 
     @Override
@@ -216,6 +217,13 @@ public final class Zones implements Capability {
                         free ? tenant.zone().with(kept) : tenant.zone(),
                         site -> view.reachability(site).map(ReachabilityFact::siteId).orElse(""));
         return inUse.isEmpty() ? before.namespaces() : inUse;
+    }
+
+    /** The delays of all deployments of a lost site end together. */
+    private Optional<Instant> respondWithAPlace(GroupId group) throws Exception {
+        return isAdmitted.getAsBoolean()
+                ? views.urgency(group).during(() -> respond(group))
+                : Optional.empty();
     }
 
     private Optional<Instant> respond(GroupId group) {
