@@ -65,6 +65,44 @@ class TenantWorkTest {
     }
 
     @Test
+    void the_count_of_limits_takes_no_place_that_others_wait_for() {
+        reach(FactKey.QUORUM, true, true);
+        work.begin();
+        time.pass(Duration.ofSeconds(1));
+        reach("east", true, true);
+        time.letOthersTakeAllPlaces();
+
+        run(Duration.ofSeconds(30));
+
+        assertThat(time.placesGiven()).isEqualTo(1);
+    }
+
+    @Test
+    void a_place_is_kept_until_the_statuses_are_written() {
+        start(false);
+        time.letOthersTakeAllPlaces();
+
+        run(Duration.ofSeconds(15));
+
+        assertThat(statuses).contains("web");
+        assertThat(time.placesGiven()).isEqualTo(1);
+    }
+
+    @Test
+    void no_status_of_a_group_is_sent_to_a_silent_quorum_cluster() {
+        reach(FactKey.QUORUM, false, false);
+        object(FactKey.QUORUM, ResourceKind.PROTECTION_GROUP, "dr-prod", "web", spec("vm"));
+        work.begin();
+
+        run(Duration.ofSeconds(30));
+        assertThat(statuses).isEmpty();
+
+        reach(FactKey.QUORUM, true, true);
+        run(Duration.ofSeconds(30));
+        assertThat(statuses).contains("web");
+    }
+
+    @Test
     void a_verdict_that_the_quorum_cluster_cannot_take_does_not_keep_a_place() {
         object(FactKey.QUORUM, ResourceKind.PROTECTION_ZONE, "dr-prod", "prod", object());
         reach(FactKey.QUORUM, false, false);
@@ -162,9 +200,13 @@ class TenantWorkTest {
     }
 
     private void group(String vm) {
+        object("east", ResourceKind.PROTECTION_GROUP, "shop", "web", spec(vm));
+    }
+
+    private static ObjectNode spec(String vm) {
         ObjectNode spec = object();
-        spec.putArray("virtualMachines").addObject().put("name", vm);
-        object("east", ResourceKind.PROTECTION_GROUP, "shop", "web", spec);
+        spec.putArray("virtualMachines").addObject().put("name", vm).put("namespace", "shop");
+        return spec;
     }
 
     private static ObjectNode object() {

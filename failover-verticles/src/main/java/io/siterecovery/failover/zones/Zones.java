@@ -14,6 +14,7 @@ import io.siterecovery.failover.core.diagnosis.AutomaticResponse;
 import io.siterecovery.failover.core.diagnosis.AutomaticResponse.Answer;
 import io.siterecovery.failover.core.diagnosis.Diagnosis;
 import io.siterecovery.failover.core.diagnosis.RiskRecord;
+import io.siterecovery.failover.core.diagnosis.Verdict;
 import io.siterecovery.failover.core.diagnosis.ZoneReport;
 import io.siterecovery.failover.core.group.GroupObservation;
 import io.siterecovery.failover.core.group.GroupPolicy;
@@ -21,6 +22,7 @@ import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Holder;
 import io.siterecovery.failover.core.ownership.OwnershipSeen;
+import io.siterecovery.failover.core.proof.Freshness;
 import io.siterecovery.failover.runtime.ReconcileLoop;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantRuntime;
@@ -36,6 +38,7 @@ import io.siterecovery.platform.Urgency;
 import io.siterecovery.platform.tenants.NamespaceAllocation;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +70,7 @@ public final class Zones implements Capability {
     private final ReconcileLoop sites;
     private final LimitUsage usage;
     private final ReconcileQueue<GroupId> responses;
+    private final Map<ClusterId, Instant> doubted = new HashMap<>();
     private Map<ClusterId, Optional<Diagnosis>> last = Map.of();
     private boolean stirred;
 
@@ -133,9 +137,11 @@ public final class Zones implements Capability {
                 throw e;
             }
         }
+        // Heartbeats wake no loop. While all agents are silent, only this one notices their return.
         return Stream.of(views.lookAtSitesAgain(now), later)
                 .flatMap(Optional::stream)
-                .min(Instant::compareTo);
+                .min(Instant::compareTo)
+                .or(() -> Optional.of(Freshness.PROOF.until(now)));
     }
 
     /** Keeps the previous verdicts while new ones are not confirmed. Returns when they will be. */
@@ -143,13 +149,29 @@ public final class Zones implements Capability {
         Optional<Instant> later = Optional.empty();
         for (var entry : diagnoses.entrySet()) {
             Optional<Instant> from =
-                    entry.getValue().map(Diagnosis::toldFrom).filter(now::isBefore);
+                    entry.getValue().map(next -> toldFrom(next, now)).filter(now::isBefore);
             if (from.isPresent()) {
                 entry.setValue(last.getOrDefault(entry.getKey(), Optional.empty()));
                 later = later.filter(from.get()::isAfter).or(() -> from);
             }
         }
         return later;
+    }
+
+    /**
+     * A lost site is {@code Unknown} whenever heartbeats of the other one are late. On a busy
+     * instance, each report of that would make the next heartbeats late.
+     */
+    private Instant toldFrom(Diagnosis next, Instant now) {
+        boolean wasDown =
+                last.getOrDefault(next.site(), Optional.empty())
+                        .filter(before -> before.verdict() == Verdict.SITE_DOWN)
+                        .isPresent();
+        if (wasDown && next.verdict() == Verdict.UNKNOWN) {
+            return doubted.computeIfAbsent(next.site(), _ -> now).plus(Diagnosis.TO_CONFIRM);
+        }
+        doubted.remove(next.site());
+        return next.toldFrom();
     }
 
     private void tell(Map<ClusterId, Optional<Diagnosis>> diagnoses, Instant now) {

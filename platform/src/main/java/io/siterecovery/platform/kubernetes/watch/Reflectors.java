@@ -28,7 +28,7 @@ public final class Reflectors {
     /** Shared by all clients of the process, like its processors and its memory. */
     private static final RelistLimiter RELISTS =
             new RelistLimiter(
-                    3 * Runtime.getRuntime().availableProcessors(), Duration.ofSeconds(2));
+                    3 * Runtime.getRuntime().availableProcessors(), Duration.ofSeconds(10));
 
     private final String cluster;
     private final ApiCalls calls;
