@@ -273,14 +273,17 @@ public final class TenantWork {
         } else if (begun) {
             place.occupy();
         }
-        if (statusesBy.filter(this::haveOthersStarted).isPresent()) {
+        if (statusesBy.filter(this::areStatusesDue).isPresent()) {
             statusesBy = Optional.empty();
             everythingChanged();
         }
     }
 
-    private boolean haveOthersStarted(Instant latest) {
-        return !executor.doOthersWaitToStart() || runtime.now().isAfter(latest);
+    /**
+     * They do not queue for a place, because the starts of another takeover would wait behind them.
+     */
+    private boolean areStatusesDue(Instant latest) {
+        return executor.hasSpareRoom() || runtime.now().isAfter(latest);
     }
 
     private void everythingChanged() {

@@ -50,6 +50,11 @@ public record VertxTenantExecutor(
     }
 
     @Override
+    public boolean hasSpareRoom() {
+        return limiter.hasSpareRoom();
+    }
+
+    @Override
     public void wake() {
         limiter.wake(context);
     }

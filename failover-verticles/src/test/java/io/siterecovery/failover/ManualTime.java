@@ -86,6 +86,11 @@ public final class ManualTime extends Clock implements TenantExecutor {
         return othersWaitToStart;
     }
 
+    @Override
+    public boolean hasSpareRoom() {
+        return !othersWaitToStart && !crowded;
+    }
+
     public void letOthersTakeAllPlaces() {
         crowded = true;
     }

@@ -90,6 +90,10 @@ public final class ActiveTenantLimiter {
         return startsWait;
     }
 
+    public synchronized boolean hasSpareRoom() {
+        return !startsWait && waiting.isEmpty() && isFree();
+    }
+
     public synchronized boolean isFull() {
         return active.size() >= places;
     }

@@ -35,6 +35,11 @@ public interface TenantExecutor {
         return false;
     }
 
+    /** Whether a place is free, and no deployment waits for a place or for its start. */
+    default boolean hasSpareRoom() {
+        return true;
+    }
+
     /** The deployment has work of its own. It takes a place even if none is free. */
     default void wake() {}
 

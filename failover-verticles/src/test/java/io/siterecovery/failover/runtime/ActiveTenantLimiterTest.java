@@ -90,6 +90,24 @@ class ActiveTenantLimiterTest {
     }
 
     @Test
+    void there_is_no_spare_room_while_others_wait_or_have_all_places() {
+        assertThat(room.hasSpareRoom()).isTrue();
+        room.startsWait(true);
+        assertThat(room.hasSpareRoom()).isFalse();
+        room.startsWait(false);
+
+        busy = true;
+        enter("a", false);
+        busy = false;
+        assertThat(room.hasSpareRoom()).isFalse();
+
+        room.wake("a");
+        assertThat(room.hasSpareRoom()).isTrue();
+        room.wake("b");
+        assertThat(room.hasSpareRoom()).isFalse();
+    }
+
+    @Test
     void a_tenant_that_stopped_waiting_is_not_admitted() {
         enter("a", false);
         enter("b", false);

@@ -215,8 +215,12 @@ class KubernetesFollowTest extends ClusterScene {
         await().atMost(TIMEOUT).until(() -> seen.contains("lost UNREACHABLE"));
         server.objects.remove("a");
         server.put("c", "1");
+        server.requests.clear();
         server.start();
         awaitSeen("a=1", "b=1", "listed", "lost UNREACHABLE", "b=1", "c=1", "-a", "listed");
+        assertThat(server.requests.getFirst().query())
+                .as("the server must answer before the watch takes a turn")
+                .isEqualTo("limit=1");
     }
 
     /**
