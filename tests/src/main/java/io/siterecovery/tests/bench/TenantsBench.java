@@ -63,6 +63,9 @@ final class TenantsBench implements Callable<Integer> {
 
     private static final Duration QUIET = Duration.ofSeconds(5);
 
+    /** First statuses follow the starts, and write nothing that would show their end. */
+    private static final Duration FOR_FIRST_STATUSES = Duration.ofMillis(60);
+
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     @Option(
@@ -239,7 +242,7 @@ final class TenantsBench implements Callable<Integer> {
                 younger.revive();
             }
             untilShared(older, younger, tenants);
-            untilQuiet(tenantFleet);
+            pause(FOR_FIRST_STATUSES.multipliedBy(tenants / 2));
             all.add(takeOver(tenantFleet, older, younger, round, tenants));
             System.out.println("takeover " + all.size() + ": " + all.getLast());
         }
@@ -315,6 +318,7 @@ final class TenantsBench implements Callable<Integer> {
         process.revive();
         until(process, tenants);
         Duration start = Duration.ofNanos(System.nanoTime() - begun);
+        pause(FOR_FIRST_STATUSES.multipliedBy(tenants));
         untilQuiet(tenantFleet);
         return start;
     }
