@@ -863,7 +863,7 @@ components:
           description: "In KubeVirt's words, why the VM does not start; absent if it does"
         lockedBy:
           type: "string"
-          description: "A snapshot or restore that runs: until it ends, KubeVirt refuses to start or stop the VM"
+          description: "A snapshot, restore or migration of volumes that runs: until it ends, KubeVirt does not stop the VM, or would not start it again"
     ObjectMeta:
       type: "object"
       description: "Identity and version of the observed object."
@@ -1756,7 +1756,7 @@ components:
   securitySchemes:
     reader:
       type: "scramSha512"
-      description: "The keys user and password of the Secret kafka-reader."
+      description: "The keys user and password of the Secret kafka-reader. If it has the key sasl.mechanism, that names the mechanism; with user.crt and user.key it is a client certificate."
   correlationIds:
     failover:
       description: "uid of the Failover that the event is part of"

@@ -48,8 +48,17 @@ class ReleasedWorldE2E {
 
     @Test
     void is_taken_over_as_it_is() throws IOException {
+        takesOver(RECORDED);
+    }
+
+    @Test
+    void is_taken_over_from_the_first_format_too() throws IOException {
+        takesOver(RECORDED.resolveSibling("world-format-1"));
+    }
+
+    private void takesOver(Path recorded) throws IOException {
         in.world.controlPlane().kill();
-        RecordedWorld.load(in, RECORDED, VMS);
+        RecordedWorld.load(in, recorded, VMS);
         Map<String, String> running = new LinkedHashMap<>();
         for (String vm : List.of("group-1-vm-1", "group-1-vm-2")) {
             running.put(vm, runs(in.dr, vm));
