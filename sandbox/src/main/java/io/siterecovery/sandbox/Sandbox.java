@@ -16,6 +16,7 @@ import picocli.CommandLine.HelpCommand;
             HardwareCommand.Power.class,
             HardwareCommand.Link.class,
             HardwareCommand.Api.class,
+            HardwareCommand.Kafka.class,
             HardwareCommand.Module.class,
             HardwareCommand.Operator.class,
             HardwareCommand.Writes.class,

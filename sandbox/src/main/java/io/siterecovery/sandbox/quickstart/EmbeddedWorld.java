@@ -21,16 +21,11 @@ public final class EmbeddedWorld implements AutoCloseable {
     private final CleanupStack cleanup;
     private final StateFolder state;
     private final World world;
-    private final int kafkaPort;
-    private EmbeddedKafka kafka;
-    private int kafkas;
 
     private EmbeddedWorld(CleanupStack cleanup, StateFolder state, World world) {
         this.cleanup = cleanup;
         this.state = state;
         this.world = world;
-        this.kafka = world.kafka();
-        this.kafkaPort = kafka.port();
     }
 
     /**
@@ -197,20 +192,20 @@ public final class EmbeddedWorld implements AutoCloseable {
      * @param vms in the namespace {@code ledger}
      */
     public DrbdOperator startDrbdOperator(String... vms) {
-        return world.addDrbdOperator(TenantLayout.ofDrbdOperator("operator", "ledger", vms), kafka);
+        return world.addDrbdOperator(TenantLayout.ofDrbdOperator("operator", "ledger", vms));
     }
 
     public EmbeddedKafka kafka() {
-        return kafka;
+        return world.kafka();
     }
 
     public void stopKafka() {
-        kafka.close();
+        world.broker().stop();
     }
 
     /** Starts Kafka on the same port, with the same data. */
     public void startKafka() {
-        kafka = cleanup.hold(EmbeddedKafka.start(state.subfolder("kafka"), kafkaPort));
+        world.broker().start();
     }
 
     /**
@@ -218,8 +213,7 @@ public final class EmbeddedWorld implements AutoCloseable {
      * disks.
      */
     public void startEmptyKafka() {
-        kafka = cleanup.hold(EmbeddedKafka.start(state.subfolder("kafka-" + ++kafkas), kafkaPort));
-        world.messaging().prepareAnew(kafka);
+        world.broker().startEmpty();
     }
 
     /** Switches off a workload cluster: its nodes, its agents and its API server. */

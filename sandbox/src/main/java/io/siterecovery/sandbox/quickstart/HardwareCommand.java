@@ -87,6 +87,29 @@ public abstract class HardwareCommand implements Callable<Integer> {
         }
     }
 
+    /** {@code bin/sandbox kafka}. */
+    @Command(
+            name = "kafka",
+            description =
+                    "Stops Kafka in a running quickstart, and starts it again. VMs and replication continue.")
+    public static final class Kafka extends HardwareCommand {
+        @Parameters(index = "0", paramLabel = "stop|start")
+        private String what = "";
+
+        @Option(
+                names = "--empty",
+                description =
+                        "with start: without topics, records and the deployments' users, as after a loss of Kafka's disks")
+        private boolean empty;
+
+        @Override
+        List<String> order() {
+            return empty
+                    ? order("kafka", what, List.of("start"), List.of("empty"))
+                    : order("kafka", what, List.of("stop", "start"), List.of());
+        }
+    }
+
     /** {@code bin/sandbox module}. */
     @Command(
             name = "module",

@@ -4,6 +4,7 @@ import io.siterecovery.sandbox.players.DrbdWorld;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -28,8 +29,14 @@ final class HardwareOrders {
 
     private final Hardware hardware;
     private final DrbdWorld drbd;
+    private final Optional<KafkaBroker> kafka;
 
     HardwareOrders(Hardware hardware) {
+        this(hardware, Optional.empty());
+    }
+
+    HardwareOrders(Hardware hardware, Optional<KafkaBroker> kafka) {
+        this.kafka = kafka;
         this.hardware = hardware;
         this.drbd = hardware.drbd();
     }
@@ -44,6 +51,9 @@ final class HardwareOrders {
             case "link heal" -> link(names, false);
             case "api stop" -> api(names, false);
             case "api start" -> api(names, true);
+            case "kafka stop" -> kafka(KafkaBroker::stop);
+            case "kafka start" ->
+                    kafka(names.isEmpty() ? KafkaBroker::start : KafkaBroker::startEmpty);
             case "module unload" -> module(names, this::unload);
             case "module load" -> module(names, this::load);
             case "writes count" -> writes();
@@ -53,6 +63,10 @@ final class HardwareOrders {
             case "operator free" -> space(names, false);
             default -> Answer.refused("there is no order %s", order);
         };
+    }
+
+    private Answer kafka(Function<KafkaBroker, Answer> action) {
+        return kafka.map(action).orElseGet(() -> Answer.refused("this world has no Kafka"));
     }
 
     // --- power ---

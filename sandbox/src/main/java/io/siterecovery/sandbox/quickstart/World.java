@@ -51,7 +51,7 @@ final class World {
     private final List<WorkloadPlayers> players = new ArrayList<>();
     private @Nullable Clusters clusters;
     private @Nullable SiteConnections ways;
-    private @Nullable EmbeddedKafka kafka;
+    private @Nullable KafkaBroker broker;
     private @Nullable Messaging messaging;
     private @Nullable DrbdWorld drbd;
     private @Nullable LinstorRest linstor;
@@ -124,7 +124,11 @@ final class World {
     }
 
     EmbeddedKafka kafka() {
-        return Objects.requireNonNull(kafka);
+        return broker().current();
+    }
+
+    KafkaBroker broker() {
+        return Objects.requireNonNull(broker);
     }
 
     Messaging messaging() {
@@ -148,10 +152,9 @@ final class World {
                                 .toCompletableFuture()
                                 .get(5, TimeUnit.SECONDS));
         try (ExecutorService beside = Executors.newVirtualThreadPerTaskExecutor()) {
-            CompletableFuture<EmbeddedKafka> kafkaStarts =
+            CompletableFuture<KafkaBroker> kafkaStarts =
                     CompletableFuture.supplyAsync(
-                            () -> cleanup.hold(EmbeddedKafka.start(state.subfolder("kafka"), 0)),
-                            beside);
+                            () -> cleanup.hold(new KafkaBroker(state)), beside);
             Clusters clusters = startClusters(vertx, home);
             this.clusters = clusters;
             SiteConnections ways =
@@ -159,10 +162,9 @@ final class World {
             this.ways = ways;
             Onboarding onboarding = new Onboarding(ways, apis);
             installDefinitions(clusters, onboarding);
-            EmbeddedKafka kafka = kafkaStarts.join();
-            this.kafka = kafka;
-            progress.say("Kafka listens on %s", kafka.bootstrap());
-            Messaging messaging = new Messaging(kafka);
+            broker = kafkaStarts.join();
+            progress.say("Kafka listens on %s", kafka().bootstrap());
+            Messaging messaging = broker().messaging();
             this.messaging = messaging;
             ProductProcesses processes =
                     new ProductProcesses(
@@ -196,7 +198,9 @@ final class World {
                 startDrbdOperator(clusters, drbd);
             }
             startAgents(home, drbd, messaging);
-            cleanup.hold(ControlChannel.open(state, new HardwareOrders(hardware)));
+            cleanup.hold(
+                    ControlChannel.open(
+                            state, new HardwareOrders(hardware, Optional.of(broker()))));
         }
     }
 
@@ -285,7 +289,7 @@ final class World {
     }
 
     /** Adds a deployment whose VMs are on ordinary disks. Later calls only add VMs to it. */
-    DrbdOperator addDrbdOperator(TenantLayout more, EmbeddedKafka present) {
+    DrbdOperator addDrbdOperator(TenantLayout more) {
         MachineSetup estate = new MachineSetup(api(Role.PRIMARY), api(Role.DR), drbd(), replicas);
         if (operator != null) {
             estate.place(more.machines());
@@ -296,7 +300,7 @@ final class World {
         startDrbdOperator(clusters(), drbd());
         Onboarding onboarding = new Onboarding(ways(), apis);
         for (Deployment deployment : more.deployments()) {
-            messaging().on(present).createTopics(deployment);
+            messaging().on(kafka()).createTopics(deployment);
             onboarding.onboard(deployment);
         }
         return operator();
