@@ -227,6 +227,12 @@ spec:
                     minimum: 0
                     maximum: 100
                     default: 10
+              drbdActions:
+                description: "Who runs the DRBD commands that a recovery needs. Agent: the node agents. Manual: an administrator, from the commands in the status. Absent: Manual."
+                type: string
+                enum:
+                - Agent
+                - Manual
             required:
             - primary
             - dr

@@ -655,6 +655,7 @@ components:
                 complete: true
                 acknowledgedOffset: 1008
                 stream: "Following"
+                actions: "Enabled"
     io.siterecovery.operation.step-taken.v1:
       name: "io.siterecovery.operation.step-taken.v1"
       summary: "One step of an operation on a group."
@@ -1361,6 +1362,8 @@ components:
         quorumWithoutPeer:
           type: "boolean"
           description: "Whether quorum may come from a forced promotion. true: in this stream quorum returned while no majority of the replicas was connected, and none has been since. false: a majority was seen, and no such return since. Absent: unknown"
+        lastAction:
+          $ref: "#/components/schemas/DrbdActionResult"
     Volume:
       type: "object"
       description: "A local volume."
@@ -1478,6 +1481,8 @@ components:
           type: "integer"
           description: "Recent speed of a resync, in bytes per second; absent outside one and while DRBD has no figure yet"
           minimum: 0
+        generation:
+          $ref: "#/components/schemas/Generation"
     Peer:
       type: "object"
       description: "A connection to a peer node."
@@ -1538,6 +1543,62 @@ components:
           type: "string"
           format: "date-time"
           description: "When inSync was last true, by the node's clock; absent while it is, and if this stream never saw it"
+    Generation:
+      type: "object"
+      description: "Identifies the data of a node's volume relative to one disconnected peer. The role bit of the UUIDs is cleared."
+      required:
+        - "currentUuid"
+        - "bitmapUuid"
+        - "writtenKib"
+      properties:
+        currentUuid:
+          type: "string"
+          description: "Changes at the first write after a peer is lost"
+        bitmapUuid:
+          type: "string"
+          description: "The generation last shared with the peer; zero if the node has not written since"
+        writtenKib:
+          type: "integer"
+          description: "DRBD's written counter, in KiB"
+          minimum: 0
+    DrbdActionResult:
+      type: "object"
+      description: "The outcome of the last request that the agent received for the resource."
+      required:
+        - "id"
+        - "action"
+        - "outcome"
+        - "message"
+        - "at"
+      properties:
+        id:
+          type: "string"
+          description: "Id of the request"
+        action:
+          type: "string"
+          description: "The requested action"
+          examples:
+            - "RegainQuorum"
+            - "ReleaseFrozenSource"
+            - "Demote"
+            - "Reconnect"
+            - "Connect"
+            - "DiscardDivergedData"
+        outcome:
+          type: "string"
+          description: "Refused: no command was run"
+          examples:
+            - "Running"
+            - "Succeeded"
+            - "Refused"
+            - "Failed"
+        message:
+          type: "string"
+          description: "What was done, or why not"
+        at:
+          type: "string"
+          format: "date-time"
+          description: "By the node's clock"
     io.siterecovery.drbd-agents.alive.v1:
       title: "io.siterecovery.drbd-agents.alive.v1"
       type: "object"
@@ -1593,6 +1654,13 @@ components:
         stream:
           type: "string"
           description: "State of the agent's stream: Starting, Following, NoKernelModule, Failing"
+        actions:
+          type: "string"
+          description: "Whether the agent can run DRBD actions; absent for an older agent"
+          examples:
+            - "Enabled"
+            - "Disabled"
+            - "NoAccess"
     io.siterecovery.operation.step-taken.v1:
       title: "io.siterecovery.operation.step-taken.v1"
       type: "object"

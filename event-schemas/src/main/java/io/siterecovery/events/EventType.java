@@ -13,6 +13,7 @@ import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.events.cluster.VolumeAttachmentFact;
 import io.siterecovery.events.drbd.AgentBeat;
+import io.siterecovery.events.drbd.DrbdActionRequest;
 import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.RoutedBeats;
 import io.siterecovery.events.drbd.RoutedDrbdState;
@@ -41,7 +42,8 @@ public enum EventType {
     ROUTED_BEATS("drbd-agents.alive", RoutedBeats.class),
     OPERATION_STEP("operation.step-taken", OperationStep.class),
     SITE_DIAGNOSED("site.diagnosed", SiteDiagnosed.class),
-    TEST_FAILOVER_ENDED("test-failover.ended", TestFailoverEnded.class);
+    TEST_FAILOVER_ENDED("test-failover.ended", TestFailoverEnded.class),
+    DRBD_ACTION("drbd-action.requested", DrbdActionRequest.class);
 
     private final String type;
     private final Class<? extends Record> data;

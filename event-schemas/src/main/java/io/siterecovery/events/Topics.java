@@ -37,6 +37,14 @@ public final class Topics {
         return "site-" + siteId + ".drbd";
     }
 
+    /**
+     * Topic of the requests to the agents of one physical cluster. Only the control plane writes
+     * it.
+     */
+    public static String siteActions(String siteId) {
+        return "site-" + siteId + ".actions";
+    }
+
     /** Consumer group of the instances that run this deployment alone. */
     public static String dedicatedInstances(String tenant) {
         return "site-recovery.dr-" + tenant;

@@ -10,8 +10,11 @@ import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.deser.ContextualDeserializer;
+import io.siterecovery.events.drbd.ActionOutcome;
+import io.siterecovery.events.drbd.ActionSupport;
 import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.DiskState;
+import io.siterecovery.events.drbd.DrbdAction;
 import io.siterecovery.events.drbd.ReplicationState;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.Word;
@@ -68,6 +71,15 @@ final class WordJson {
             }
             if (vocabulary == ReplicationState.class) {
                 return Word.parse(ReplicationState.class, raw);
+            }
+            if (vocabulary == DrbdAction.class) {
+                return Word.parse(DrbdAction.class, raw);
+            }
+            if (vocabulary == ActionOutcome.class) {
+                return Word.parse(ActionOutcome.class, raw);
+            }
+            if (vocabulary == ActionSupport.class) {
+                return Word.parse(ActionSupport.class, raw);
             }
             throw new IllegalArgumentException("not a vocabulary: " + vocabulary);
         }

@@ -126,7 +126,8 @@ class AsyncApiTest {
                 assertThat(messages.add(name) || name.equals("gone")).as(name).isTrue();
             }
         }
-        List<EventType> ofSites = List.of(EventType.DRBD_RESOURCE, EventType.AGENT_BEAT);
+        List<EventType> ofSites =
+                List.of(EventType.DRBD_RESOURCE, EventType.AGENT_BEAT, EventType.DRBD_ACTION);
         Set<String> expected = new TreeSet<>(Set.of("gone", "asReceived"));
         Arrays.stream(EventType.values())
                 .filter(type -> !ofSites.contains(type))

@@ -92,7 +92,45 @@ public record ProtectionZoneSpec(
         @Schema(
                         "Where LINSTOR's controller answers, for test failovers; absent: the"
                                 + " service linstor-controller of Piraeus on the quorum cluster.")
-                @Nullable LinstorService linstor) {
+                @Nullable LinstorService linstor,
+        @Schema(
+                        value =
+                                "Who runs the DRBD commands that a recovery needs. Agent: the node agents. Manual: an administrator, from the commands in the status. Absent: Manual.",
+                        words = {"Agent", "Manual"})
+                @Nullable String drbdActions) {
+
+    /** The {@code drbdActions} with which node agents run DRBD commands. */
+    public static final String AGENT = "Agent";
+
+    /** The {@code drbdActions} with which an administrator runs DRBD commands. */
+    public static final String MANUAL = "Manual";
+
+    public ProtectionZoneSpec(
+            Site primary,
+            Site dr,
+            @Nullable String storageModel,
+            @Nullable List<String> namespaces,
+            @Nullable String failureResponse,
+            @Nullable Integer automaticDelaySeconds,
+            @Nullable String taintPolicy,
+            @Nullable List<String> drbdTaints,
+            @Nullable List<StorageClassMapping> storageClassMappings,
+            @Nullable Map<String, Integer> timeouts,
+            @Nullable LinstorService linstor) {
+        this(
+                primary,
+                dr,
+                storageModel,
+                namespaces,
+                failureResponse,
+                automaticDelaySeconds,
+                taintPolicy,
+                drbdTaints,
+                storageClassMappings,
+                timeouts,
+                linstor,
+                null);
+    }
 
     public ProtectionZoneSpec(
             Site primary,
@@ -132,7 +170,29 @@ public record ProtectionZoneSpec(
                 drbdTaints,
                 storageClassMappings,
                 timeouts,
-                linstor);
+                linstor,
+                drbdActions);
+    }
+
+    public ProtectionZoneSpec withDrbdActions(@Nullable String mode) {
+        return new ProtectionZoneSpec(
+                primary,
+                dr,
+                storageModel,
+                namespaces,
+                failureResponse,
+                automaticDelaySeconds,
+                taintPolicy,
+                drbdTaints,
+                storageClassMappings,
+                timeouts,
+                linstor,
+                mode);
+    }
+
+    /** Whether the control plane may ask node agents to run DRBD commands. */
+    public boolean agentsRunDrbdActions() {
+        return AGENT.equals(drbdActions);
     }
 
     /**

@@ -45,7 +45,8 @@ public final class AgentProgress {
                         beat.sequence(),
                         beat.streamComplete() && everythingRead,
                         beat.acknowledgedOffset(),
-                        beat.stream());
+                        beat.stream(),
+                        beat.actions());
         changed =
                 lastBeat == null
                         || lastBeat.complete() != routed.complete()

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param stream state of the stream: {@code Starting}, {@code Following}, {@code NoKernelModule},
  *     {@code Failing}
  * @param unparsedLines number of unusable lines of drbdsetup since the agent started
+ * @param actions whether the agent can run DRBD actions; absent for an older agent
  */
 public record AgentBeat(
         String node,
@@ -28,7 +29,8 @@ public record AgentBeat(
         Map<String, String> versions,
         @Nullable Long acknowledgedOffset,
         @Nullable String stream,
-        @Nullable Long unparsedLines) {
+        @Nullable Long unparsedLines,
+        @Nullable Word<ActionSupport> actions) {
 
     /**
      * The {@code stream} of a node without DRBD in its kernel. Earlier reports of the node are
@@ -41,6 +43,29 @@ public record AgentBeat(
 
     public AgentBeat {
         versions = Map.copyOf(versions);
+    }
+
+    public AgentBeat(
+            String node,
+            String incarnation,
+            long sequence,
+            boolean streamComplete,
+            Instant observedAt,
+            Map<String, String> versions,
+            @Nullable Long acknowledgedOffset,
+            @Nullable String stream,
+            @Nullable Long unparsedLines) {
+        this(
+                node,
+                incarnation,
+                sequence,
+                streamComplete,
+                observedAt,
+                versions,
+                acknowledgedOffset,
+                stream,
+                unparsedLines,
+                null);
     }
 
     public AgentBeat(

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param quorumWithoutPeer whether quorum may come from a forced promotion. True: in this stream
  *     quorum returned while no majority of the replicas was connected, and none has been since.
  *     False: a majority was seen, and no such return since. Absent: unknown
+ * @param lastAction the outcome of the last request for this resource; absent if there was none
  */
 public record DrbdResourceState(
         String node,
@@ -32,12 +33,47 @@ public record DrbdResourceState(
         List<Volume> volumes,
         List<Peer> peers,
         @Nullable Options options,
-        @Nullable Boolean quorumWithoutPeer) {
+        @Nullable Boolean quorumWithoutPeer,
+        @Nullable DrbdActionResult lastAction) {
 
     public DrbdResourceState {
         suspended = List.copyOf(suspended);
         volumes = List.copyOf(volumes);
         peers = List.copyOf(peers);
+    }
+
+    /** A state without {@code lastAction}. */
+    public DrbdResourceState(
+            String node,
+            String resource,
+            String incarnation,
+            long sequence,
+            Instant observedAt,
+            Word<Role> role,
+            List<String> suspended,
+            @Nullable Boolean forceIoFailures,
+            @Nullable Boolean mayPromote,
+            @Nullable Integer promotionScore,
+            List<Volume> volumes,
+            List<Peer> peers,
+            @Nullable Options options,
+            @Nullable Boolean quorumWithoutPeer) {
+        this(
+                node,
+                resource,
+                incarnation,
+                sequence,
+                observedAt,
+                role,
+                suspended,
+                forceIoFailures,
+                mayPromote,
+                promotionScore,
+                volumes,
+                peers,
+                options,
+                quorumWithoutPeer,
+                null);
     }
 
     /** A state without options and without {@code quorumWithoutPeer}. */
@@ -87,7 +123,46 @@ public record DrbdResourceState(
                 volumes,
                 peers,
                 options,
-                quorumWithoutPeer);
+                quorumWithoutPeer,
+                lastAction);
+    }
+
+    public DrbdResourceState withLastAction(@Nullable DrbdActionResult result) {
+        return new DrbdResourceState(
+                node,
+                resource,
+                incarnation,
+                sequence,
+                observedAt,
+                role,
+                suspended,
+                forceIoFailures,
+                mayPromote,
+                promotionScore,
+                volumes,
+                peers,
+                options,
+                quorumWithoutPeer,
+                result);
+    }
+
+    public DrbdResourceState withPeers(List<Peer> others) {
+        return new DrbdResourceState(
+                node,
+                resource,
+                incarnation,
+                sequence,
+                observedAt,
+                role,
+                suspended,
+                forceIoFailures,
+                mayPromote,
+                promotionScore,
+                volumes,
+                others,
+                options,
+                quorumWithoutPeer,
+                lastAction);
     }
 
     /**
@@ -176,6 +251,8 @@ public record DrbdResourceState(
      * @param client whether the peer is intentionally diskless, as far as this node knows
      * @param resyncBytesPerSecond recent speed of a resync; absent outside one and while DRBD has
      *     no figure yet
+     * @param generation of the local volume relative to this peer; present only while both have a
+     *     disk and are not connected
      */
     public record PeerVolume(
             int volume,
@@ -187,10 +264,51 @@ public record DrbdResourceState(
             @Nullable Long pending,
             @Nullable Long unacked,
             @Nullable Boolean client,
-            @Nullable Long resyncBytesPerSecond) {
+            @Nullable Long resyncBytesPerSecond,
+            @Nullable Generation generation) {
 
         public PeerVolume {
             resyncSuspended = List.copyOf(resyncSuspended);
+        }
+
+        public PeerVolume withGeneration(@Nullable Generation other) {
+            return new PeerVolume(
+                    volume,
+                    replication,
+                    peerDisk,
+                    resyncSuspended,
+                    donePercent,
+                    outOfSyncBytes,
+                    pending,
+                    unacked,
+                    client,
+                    resyncBytesPerSecond,
+                    other);
+        }
+
+        public PeerVolume(
+                int volume,
+                Word<ReplicationState> replication,
+                Word<DiskState> peerDisk,
+                List<String> resyncSuspended,
+                @Nullable Double donePercent,
+                @Nullable Long outOfSyncBytes,
+                @Nullable Long pending,
+                @Nullable Long unacked,
+                @Nullable Boolean client,
+                @Nullable Long resyncBytesPerSecond) {
+            this(
+                    volume,
+                    replication,
+                    peerDisk,
+                    resyncSuspended,
+                    donePercent,
+                    outOfSyncBytes,
+                    pending,
+                    unacked,
+                    client,
+                    resyncBytesPerSecond,
+                    null);
         }
 
         public PeerVolume(

@@ -1,6 +1,6 @@
 package io.siterecovery.events.drbd;
 
-/** A state name of DRBD, spelled as DRBD prints it. */
+/** A value of a list that later releases may extend, such as a state name of DRBD. */
 public interface DrbdWord {
     String word();
 }

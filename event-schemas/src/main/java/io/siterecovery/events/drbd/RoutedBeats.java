@@ -23,6 +23,7 @@ public record RoutedBeats(String cluster, String siteId, Map<String, RoutedBeat>
      * @param acknowledgedOffset as in the original heartbeat, which was made after that record was
      *     appended
      * @param stream as in the original heartbeat
+     * @param actions as in the original heartbeat
      */
     public record RoutedBeat(
             long offset,
@@ -31,7 +32,27 @@ public record RoutedBeats(String cluster, String siteId, Map<String, RoutedBeat>
             long sequence,
             boolean complete,
             @Nullable Long acknowledgedOffset,
-            @Nullable String stream) {
+            @Nullable String stream,
+            @Nullable Word<ActionSupport> actions) {
+
+        public RoutedBeat(
+                long offset,
+                Instant appendedAt,
+                String incarnation,
+                long sequence,
+                boolean complete,
+                @Nullable Long acknowledgedOffset,
+                @Nullable String stream) {
+            this(
+                    offset,
+                    appendedAt,
+                    incarnation,
+                    sequence,
+                    complete,
+                    acknowledgedOffset,
+                    stream,
+                    null);
+        }
 
         public RoutedBeat(
                 long offset,

@@ -102,7 +102,8 @@ final class PeerNames {
                                                                         p.nodeId(), p.name())))
                                 .toList(),
                         state.options(),
-                        state.quorumWithoutPeer()));
+                        state.quorumWithoutPeer(),
+                        state.lastAction()));
     }
 
     private static Peer named(Peer peer, String name) {

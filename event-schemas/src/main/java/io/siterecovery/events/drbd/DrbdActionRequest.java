@@ -1,0 +1,78 @@
+package io.siterecovery.events.drbd;
+
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks the agent of one node to run one action on one resource. It never contains a command line.
+ * The agent checks DRBD's state again before it acts, and reports the outcome in {@link
+ * DrbdResourceState#lastAction}.
+ *
+ * @param id the agent runs an id at most once, so a request may be sent again
+ * @param node name of the Kubernetes node
+ * @param peer the other end of the connection, for the actions that change one
+ * @param incarnation of the agent's stream that the decision was based on
+ * @param namespace of the group and of the PVC that is bound to the resource
+ * @param operation uid of the Failover, or id of the approval
+ * @param epoch of the group's ownership
+ * @param confirmedBy the user who confirmed the action; absent if it needs no confirmation
+ */
+public record DrbdActionRequest(
+        String id,
+        Word<DrbdAction> action,
+        String node,
+        String resource,
+        @Nullable PeerRef peer,
+        String incarnation,
+        String deployment,
+        String namespace,
+        String group,
+        String operation,
+        long epoch,
+        Expected expected,
+        Instant issuedAt,
+        Instant expiresAt,
+        @Nullable String confirmedBy) {
+
+    /** The key of the Kafka record. Agents skip the records of other nodes by it. */
+    public String key() {
+        return node + "/" + resource;
+    }
+
+    /**
+     * A peer of the resource. The agent finds it by its id, because DRBD's name for a host may
+     * differ from the name of its Kubernetes node.
+     *
+     * @param name for messages only
+     * @param nodeId DRBD's {@code peer-node-id}
+     */
+    public record PeerRef(String name, int nodeId) {
+
+        public static PeerRef of(DrbdResourceState.Peer peer) {
+            return new PeerRef(peer.name(), peer.nodeId());
+        }
+    }
+
+    /**
+     * The state that the decision was based on.
+     *
+     * @param sourceNodes peers that must not be connected
+     * @param outdatedAllowed whether an Outdated disk may be promoted
+     * @param own this node's generation when the user approved discarding it
+     * @param peer the peer's generation relative to this node
+     */
+    public record Expected(
+            List<PeerRef> sourceNodes,
+            boolean outdatedAllowed,
+            @Nullable Generation own,
+            @Nullable Generation peer) {
+
+        /** For the actions whose checks need only the node's own state. */
+        public static final Expected NOTHING = new Expected(List.of(), false, null, null);
+
+        public Expected {
+            sourceNodes = List.copyOf(sourceNodes);
+        }
+    }
+}

@@ -1,0 +1,20 @@
+package io.siterecovery.events.drbd;
+
+/**
+ * Identifies the data of one volume relative to one disconnected peer. The UUIDs are 16 upper-case
+ * hexadecimal digits from {@code drbdsetup get-gi}, with the lowest bit (the role) cleared.
+ *
+ * @param currentUuid changes at the first write after a peer is lost, but not at later writes
+ * @param bitmapUuid the generation that this node last shared with the peer; zero if this node has
+ *     not written since
+ * @param writtenKib DRBD's {@code written} counter, which also counts rewrites of a block
+ */
+public record Generation(String currentUuid, String bitmapUuid, long writtenKib) {
+
+    /** Whether both nodes have written since the generation that they last shared. */
+    public boolean divergedFrom(Generation other) {
+        return bitmapUuid.chars().anyMatch(digit -> digit != '0')
+                && bitmapUuid.equals(other.bitmapUuid)
+                && !currentUuid.equals(other.currentUuid);
+    }
+}
