@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** {@code drbdadm connect} and {@code drbdadm disconnect} on one node. */
+/** {@code connect} and {@code disconnect} on one node. */
 final class ConnectionCommands {
 
     private static final String CONFIGURED =
@@ -42,9 +42,14 @@ final class ConnectionCommands {
             link.lost("StandAlone");
             link.path = false;
             link.standAlone = true;
+            link.discards = false;
+        }
+        if (!peers.isEmpty()) {
+            replica.setQuorum(QuorumCount.holds(replica));
         }
         replica.resource.event();
         replica.resource.connections.left(peers);
+        replica.resource.writes.completePending(replica);
         return Optional.empty();
     }
 

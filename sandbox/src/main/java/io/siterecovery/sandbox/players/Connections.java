@@ -1,10 +1,12 @@
 package io.siterecovery.sandbox.players;
 
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -33,7 +35,55 @@ final class Connections {
 
     // Loss of connections.
 
-    /** Interrupts all these connections at the same moment, like a cut cable or a dead node. */
+    /**
+     * Interrupts all these connections at the same moment, like a cut cable or a dead node. They
+     * stay Connected until DRBD's timeout.
+     */
+    void interrupt(Stream<PeerLink> links) {
+        Duration timeout = resource.kernel.behavior().peerTimeout();
+        if (timeout.isZero()) {
+            lose(links);
+            return;
+        }
+        Object outage = new Object();
+        List<PeerLink> silent = links.filter(PeerLink::live).toList();
+        silent.forEach(l -> l.outage = outage);
+        resource.kernel.later(
+                resource,
+                timeout,
+                () -> lose(silent.stream().filter(l -> outage.equals(l.outage))));
+    }
+
+    /** The network between two running replicas works again. */
+    void restore(PeerLink link) {
+        if (link.outage == null) {
+            connect(link);
+            return;
+        }
+        for (PeerLink side : List.of(link, link.back())) {
+            side.outage = null;
+            side.peerRole = side.peer.primary ? "Primary" : "Secondary";
+            resource.writes.deliverQueued(side);
+            if (side.replication.equals("SyncSource") || side.replication.equals("VerifyS")) {
+                resource.kernel.startWork(resource, side);
+            }
+        }
+        link.owner.tellPeers();
+        event();
+    }
+
+    /** Repeats the handshakes that were put off because of two Primaries. */
+    void retry() {
+        if (retriesConflicts()) {
+            resource.running().forEach(this::connectAll);
+        }
+    }
+
+    /** {@code rr-conflict retry-connect}, which Piraeus sets together with {@code suspend-io}. */
+    private boolean retriesConflicts() {
+        return resource.options.onNoQuorum() == ResourceDefinition.OnNoQuorum.SUSPEND_IO;
+    }
+
     void lose(Stream<PeerLink> links) {
         lose(links.toList(), "NetworkFailure");
     }
@@ -51,7 +101,6 @@ final class Connections {
             owners.add(link.owner);
         }
         for (PeerLink link : were) {
-            resource.newGenerationIfAlone(link.owner);
             link.path = false;
             event();
             resource.kernel.helper(link.owner, link.keys(), "disconnected");
@@ -60,6 +109,7 @@ final class Connections {
             link.connection = "Connecting";
             event();
         }
+        owners.forEach(resource.writes::completePending);
         owners.forEach(this::settle);
     }
 
@@ -76,7 +126,7 @@ final class Connections {
             link.peerDisk = "Outdated";
         }
         boolean wasQuorate = replica.quorum;
-        replica.quorum = QuorumCount.holds(replica);
+        replica.setQuorum(QuorumCount.holds(replica));
         boolean unsure = !why.equals(LEFT) && replica.primaryPeer().isEmpty() && !replica.primary;
         if (unsure && replica.upToDate()) {
             replica.disk = "Consistent";
@@ -101,7 +151,19 @@ final class Connections {
         event(link.owner, link.peer);
         Replica a = link.owner;
         Replica b = link.peer;
-        if (!resource.twoPrimaries && (sees(a, b) || sees(b, a))) {
+        if (link.protocol != back.protocol) {
+            standAlone(link);
+            standAlone(back);
+            return;
+        }
+        demoteIfOvertaken(link);
+        demoteIfOvertaken(back);
+        boolean conflict = !resource.twoPrimaries && (sees(a, b) || sees(b, a));
+        if (conflict && retriesConflicts() && !(a.diskful && b.diskful)) {
+            link.path = false;
+            back.path = false;
+            event();
+        } else if (conflict) {
             boolean quorumOff = resource.options.quorum() == ResourceDefinition.Quorum.OFF;
             splitBrain(link, back, a.primary && b.primary && quorumOff);
         } else if (!a.diskful || !b.diskful) {
@@ -116,25 +178,52 @@ final class Connections {
         return primary.primary && (other.primary || other.primaryPeer().isPresent());
     }
 
-    private void compare(PeerLink link, PeerLink back) {
-        for (PeerLink side : List.of(link, back)) {
-            if (side.discards) {
-                forget(side.owner, side.peer);
-                side.discards = false;
+    /** {@code on-suspended-primary-outdated force-secondary}. */
+    private void demoteIfOvertaken(PeerLink link) {
+        Replica own = link.owner;
+        boolean overtaken =
+                sees(own, link.peer)
+                        || (own.diskful && link.peer.diskful && isNewer(link.peer, own));
+        if (own.primary && own.suspendedForQuorum() && overtaken) {
+            var _ = resource.roles.demote(own, true);
+            if (own.diskful) {
+                outdate(own);
             }
+            event();
         }
+    }
+
+    private void compare(PeerLink link, PeerLink back) {
         boolean knowsIt = link.owner.generations.contains(link.peer.generation());
         boolean isKnown = link.peer.generations.contains(link.owner.generation());
-        if (!knowsIt && !isKnown) {
-            splitBrain(link, back, true);
-        } else if (knowsIt && isKnown) {
-            establish(link, back);
-        } else if (knowsIt ? link.peer.primary : link.owner.primary) {
-            // The outdated replica is in use.
-            splitBrain(link, back, true);
+        Optional<PeerLink> source;
+        if (knowsIt && isKnown) {
+            source = sourceAmongEquals(link, back);
+        } else if (link.discards != back.discards) {
+            // DRBD does not ask whether there is a split brain, or whose data is newer.
+            source = Optional.of(link.discards ? back : link);
+        } else if (knowsIt || isKnown) {
+            source = Optional.of(knowsIt ? link : back);
         } else {
-            synchronize(knowsIt ? link : back);
+            splitBrain(link, back, true);
+            return;
         }
+        if (source.filter(s -> s.peer.primary && s.peer.upToDate()).isPresent()) {
+            // The replica that would be overwritten is in use.
+            splitBrain(link, back, true);
+            return;
+        }
+        source.ifPresentOrElse(resource.resyncs::start, () -> establish(link, back));
+    }
+
+    /** Replicas of one generation differ after a crash, a broken resync or writes in flight. */
+    private static Optional<PeerLink> sourceAmongEquals(PeerLink link, PeerLink back) {
+        List<Predicate<PeerLink>> reasons =
+                List.of(
+                        l -> l.peer.inconsistentOnDisk && !l.owner.inconsistentOnDisk,
+                        l -> l.peer.crashedAsPrimary && l.owner.upToDate(),
+                        l -> l.outOfSyncKib() > 0 && l.owner.contentKib > l.peer.contentKib);
+        return reasons.stream().flatMap(reason -> Stream.of(link, back).filter(reason)).findFirst();
     }
 
     /**
@@ -152,18 +241,22 @@ final class Connections {
                 continue;
             }
             if (helpers) {
-                call(side, "initial-split-brain");
-                call(side, "split-brain");
+                side.callHelper("initial-split-brain");
+                side.callHelper("split-brain");
             }
-            side.lost("Disconnecting");
-            event();
-            side.path = false;
-            event();
-            resource.kernel.helper(side.owner, side.keys(), "disconnected");
-            side.connection = "StandAlone";
-            side.standAlone = true;
-            event();
+            standAlone(side);
         }
+    }
+
+    private void standAlone(PeerLink side) {
+        side.lost("Disconnecting");
+        event();
+        side.path = false;
+        event();
+        resource.kernel.helper(side.owner, side.keys(), "disconnected");
+        side.connection = "StandAlone";
+        side.standAlone = true;
+        event();
     }
 
     /**
@@ -171,6 +264,13 @@ final class Connections {
      */
     private void greet(PeerLink link, PeerLink back) {
         shakeHands(link, back, "Established", "Established");
+        for (Replica side : List.of(link.owner, link.peer)) {
+            boolean refused = side.links.stream().anyMatch(l -> l.standAlone);
+            if (side.upToDate() && !side.primary && !refused && isBehindAPrimary(side)) {
+                outdate(side);
+                side.tellPeers();
+            }
+        }
         event();
         settle(link.owner);
         settle(link.peer);
@@ -182,145 +282,46 @@ final class Connections {
         for (PeerLink side : List.of(link, back)) {
             side.devices.forEach(d -> d.outOfSyncKib = 0);
             if (fresh && !side.owner.disk.equals("Inconsistent")) {
-                markUpToDate(side.owner);
+                side.owner.markUpToDate();
             }
         }
-        tellPeers(link.owner);
-        tellPeers(link.peer);
+        link.owner.tellPeers();
+        link.peer.tellPeers();
         event();
         settle(link.owner);
         settle(link.peer);
     }
 
-    private void shakeHands(PeerLink link, PeerLink back, String here, String there) {
+    void shakeHands(PeerLink link, PeerLink back, String here, String there) {
         link.replication = here;
         back.replication = there;
         for (PeerLink side : List.of(link, back)) {
             side.connection = "Connected";
+            side.discards = false;
+            side.devices.forEach(d -> d.staleKib = 0);
             side.peerRole = side.peer.primary ? "Primary" : "Secondary";
         }
         for (PeerLink side : List.of(link, back)) {
-            side.owner.quorum = QuorumCount.holds(side.owner);
-            tellPeers(side.owner);
+            side.owner.setQuorum(QuorumCount.holds(side.owner));
+            side.owner.tellPeers();
         }
-    }
-
-    // Resync and verification.
-
-    /** Copies all data of a replica to its peers, whose data is invalid. */
-    void copyAll(Replica replica) {
-        for (PeerLink link : replica.links) {
-            link.devices.forEach(device -> device.outOfSyncKib = device.volume.sizeKib());
-            if (link.connected() && link.peer.diskful) {
-                synchronize(link);
-            }
-        }
-    }
-
-    private void synchronize(PeerLink source) {
-        PeerLink target = source.back();
-        for (int i = 0; i < source.devices.size(); i++) {
-            long most =
-                    Math.max(
-                            source.devices.get(i).outOfSyncKib, target.devices.get(i).outOfSyncKib);
-            source.devices.get(i).outOfSyncKib = most;
-            target.devices.get(i).outOfSyncKib = most;
-        }
-        if (source.outOfSyncKib() == 0) {
-            target.owner.generations = new ArrayList<>(source.owner.generations);
-            establish(source, target);
-            return;
-        }
-        shakeHands(source, target, "WFBitMapS", "WFBitMapT");
-        target.owner.disk = "Outdated";
-        target.owner.outdatedOnDisk = true;
-        // The source may have been unsure as well, until it met a replica with older data.
-        settle(source.owner);
-        tellPeers(source.owner);
-        tellPeers(target.owner);
-        event();
-        call(source, "before-resync-source");
-        call(target, "before-resync-target");
-        source.replication = "SyncSource";
-        target.replication = "SyncTarget";
-        target.owner.disk = "Inconsistent";
-        target.owner.inconsistentOnDisk = true;
-        for (int i = 0; i < source.devices.size(); i++) {
-            source.devices.get(i).workKib = source.devices.get(i).outOfSyncKib;
-            target.devices.get(i).workKib = source.devices.get(i).outOfSyncKib;
-        }
-        tellPeers(target.owner);
-        event();
-        resource.kernel.startWork(resource, source);
-    }
-
-    /** {@code drbdadm verify}: compares with each peer that has a disk, and changes nothing. */
-    void verify(Replica replica) {
-        List<PeerLink> links =
-                replica.connectedLinks()
-                        .filter(l -> l.peer.diskful && l.replication.equals("Established"))
-                        .toList();
-        for (PeerLink link : links) {
-            link.replication = "VerifyS";
-            link.back().replication = "VerifyT";
-            for (PeerLink side : List.of(link, link.back())) {
-                side.devices.forEach(d -> d.workKib = d.volume.sizeKib());
-            }
-            event();
-            resource.kernel.startWork(resource, link);
-        }
-    }
-
-    /** Ends a resync or a verification, unless it was interrupted before. */
-    void finish(PeerLink source) {
-        PeerLink target = source.back();
-        if (source.resyncing()) {
-            for (int i = 0; i < source.devices.size(); i++) {
-                long copied = source.devices.get(i).workKib;
-                source.devices.get(i).sentKib += copied;
-                target.devices.get(i).receivedKib += copied;
-                target.owner.devices.get(i).writtenKib += copied;
-                source.devices.get(i).outOfSyncKib = 0;
-                target.devices.get(i).outOfSyncKib = 0;
-            }
-            event(source.owner, target.owner);
-            call(target, "after-resync-target");
-            target.owner.inconsistentOnDisk = false;
-            target.owner.generations = new ArrayList<>(source.owner.generations);
-            markUpToDate(target.owner);
-            tellPeers(target.owner);
-        } else if (!source.verifying()) {
-            return;
-        }
-        for (PeerLink side : List.of(source, target)) {
-            side.replication = "Established";
-            side.devices.forEach(d -> d.workKib = 0);
-        }
-        event();
-    }
-
-    /** The data of the loser is invalid. It is copied from the point at which both last agreed. */
-    private static void forget(Replica loser, Replica winner) {
-        loser.generations = new ArrayList<>(List.of(winner.generations.getFirst()));
     }
 
     // The choice of the valid data.
 
     /** A Consistent replica becomes UpToDate or Outdated. */
-    private void settle(Replica replica) {
+    void settle(Replica replica) {
         if (!replica.up || !replica.disk.equals("Consistent")) {
             return;
         }
         boolean newerElsewhere =
-                replica.connectedLinks().anyMatch(l -> l.peer.diskful && isNewer(l.peer, replica));
+                replica.liveLinks().anyMatch(l -> l.peer.diskful && isNewer(l.peer, replica));
         if (newerElsewhere || isBehindAPrimary(replica)) {
             outdate(replica);
-        } else if (replica.quorum) {
-            markUpToDate(replica);
         } else {
-            return;
+            replica.markUpToDate();
         }
-        tellPeers(replica);
+        replica.tellPeers();
         event();
     }
 
@@ -331,7 +332,7 @@ final class Connections {
                 .forEach(
                         r -> {
                             outdate(r);
-                            tellPeers(r);
+                            r.tellPeers();
                             event();
                         });
     }
@@ -339,10 +340,7 @@ final class Connections {
     private static boolean isBehindAPrimary(Replica replica) {
         return replica.links.stream()
                 .filter(l -> !l.connected() && l.peer.primary)
-                .anyMatch(
-                        l ->
-                                replica.connectedLinks()
-                                        .anyMatch(c -> c.peer.linkTo(l.peer).connected()));
+                .anyMatch(l -> replica.liveLinks().anyMatch(c -> c.peer.linkTo(l.peer).live()));
     }
 
     private static void outdate(Replica replica) {
@@ -355,23 +353,6 @@ final class Connections {
 
     private static boolean isNewer(Replica a, Replica than) {
         return a.generation() != than.generation() && a.generations.contains(than.generation());
-    }
-
-    private static void markUpToDate(Replica replica) {
-        replica.disk = "UpToDate";
-        replica.outdatedOnDisk = false;
-    }
-
-    private static void tellPeers(Replica replica) {
-        replica.connectedLinks().forEach(l -> l.back().peerDisk = replica.disk);
-        replica.connectedLinks().forEach(l -> l.peerDisk = l.peer.disk);
-    }
-
-    /** A connection's helper, for each volume. */
-    private void call(PeerLink link, String helper) {
-        for (Volume volume : resource.volumes) {
-            resource.kernel.helper(link.owner, link.keys() + volume.suffix(), helper);
-        }
     }
 
     private void event(Replica... touched) {

@@ -1,5 +1,7 @@
 package io.siterecovery.sandbox.players;
 
+import static io.siterecovery.sandbox.players.GuestWrites.BLOCK_KIB;
+
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -9,8 +11,6 @@ import java.util.Map;
  * amounts are computed when they are read, and before each change.
  */
 final class DiskTraffic {
-
-    private static final int BLOCK_KIB = 4;
 
     /** The rate at which a guest writes while its volume is open. */
     private static final long WRITE_KIB_PER_SECOND = 64;
@@ -45,7 +45,7 @@ final class DiskTraffic {
                 long blocks = (now - since) / NANOS_PER_BLOCK;
                 writtenUntil.put(key, since + blocks * NANOS_PER_BLOCK);
                 if (blocks > 0) {
-                    resource.write(replica, blocks * BLOCK_KIB);
+                    resource.writes.write(replica, blocks * BLOCK_KIB);
                 }
             }
         }

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Counts the writes of each VM's guest, and those that each disk has. A guest that starts on a disk
@@ -21,6 +23,11 @@ public final class DiskWrites {
     private final Map<String, Long> written = new HashMap<>();
     private final Map<String, Long> content = new HashMap<>();
     private final List<String> lost = new ArrayList<>();
+    private final Supplier<List<String>> lostByDrbd;
+
+    DiskWrites(Supplier<List<String>> lostByDrbd) {
+        this.lostByDrbd = lostByDrbd;
+    }
 
     /**
      * A guest has its disks now.
@@ -73,9 +80,12 @@ public final class DiskWrites {
         return new TreeMap<>(written);
     }
 
-    /** Starts of guests on disks without all of their data; empty if no write was lost. */
+    /**
+     * Starts of guests on disks without all of their data, and writes that DRBD did not replicate
+     * or has overwritten; empty if no write was lost.
+     */
     public synchronized List<String> lost() {
-        return List.copyOf(lost);
+        return Stream.concat(lost.stream(), lostByDrbd.get().stream()).toList();
     }
 
     private void account(String vm) {

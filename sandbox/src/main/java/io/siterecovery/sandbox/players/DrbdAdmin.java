@@ -8,6 +8,8 @@ import java.util.function.Function;
 /** Carries out {@code drbdadm} and {@code drbdsetup} on each node. */
 public final class DrbdAdmin {
 
+    private static final String UNKNOWN_RESOURCE = "Failure: (158) Unknown resource";
+
     private final DrbdKernels kernels;
 
     DrbdAdmin(DrbdKernels kernels) {
@@ -15,22 +17,64 @@ public final class DrbdAdmin {
     }
 
     /**
-     * Carries out a {@code drbdadm} command on a node. Returns the kernel's refusal; empty if there
-     * is none.
+     * Carries out a command on a node, once the node has noticed the loss of its peers. Returns the
+     * kernel's refusal; empty if there is none.
      */
     Optional<String> administer(
             String node, String resource, Function<Replica, Optional<String>> command) {
         Optional<String> refusal;
         synchronized (kernels) {
-            Optional<Replica> replica = kernels.on(node, resource).filter(r -> r.up);
-            if (replica.isEmpty()) {
-                return Optional.of("'%s' not defined in your config.".formatted(resource));
+            while (inspect(node, resource, r -> Optional.of(r.awaitsTimeout())).orElse(false)) {
+                uninterrupted(() -> kernels.wait(kernels.behavior.peerTimeout().toMillis() + 1));
             }
-            kernels.accountWrites();
-            refusal = command.apply(replica.get());
+            refusal =
+                    inspect(node, resource, replica -> Optional.of(command.apply(replica)))
+                            .orElse(Optional.of(UNKNOWN_RESOURCE));
         }
         kernels.changed(resource);
         return refusal;
+    }
+
+    /** Empty if the resource is not up on the node. */
+    <T> Optional<T> inspect(String node, String resource, Function<Replica, Optional<T>> read) {
+        synchronized (kernels) {
+            kernels.accountWrites();
+            return kernels.on(node, resource).filter(r -> r.up).flatMap(read);
+        }
+    }
+
+    /** The node is Primary before the command returns, so a VM can open the device meanwhile. */
+    Optional<String> promote(String node, String resource, boolean force) {
+        Optional<String> refusal =
+                administer(node, resource, r -> r.resource.roles.promote(r, force));
+        if (refusal.isEmpty()) {
+            uninterrupted(() -> Thread.sleep(kernels.behavior.promotion()));
+        }
+        return refusal;
+    }
+
+    Optional<String> demote(String node, String resource, boolean force) {
+        return administer(
+                node,
+                resource,
+                r -> {
+                    Optional<String> refusal = r.resource.roles.demote(r, force);
+                    r.resource.connections.retry();
+                    return refusal;
+                });
+    }
+
+    private interface Wait {
+        void run() throws InterruptedException;
+    }
+
+    private static void uninterrupted(Wait wait) {
+        try {
+            wait.run();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted in a DRBD command", e);
+        }
     }
 
     /**
@@ -49,8 +93,8 @@ public final class DrbdAdmin {
      * good.
      */
     public void force(String node, String resource) {
-        administer(node, resource, r -> r.resource.promote(r, true)).ifPresent(DrbdAdmin::refused);
-        administer(node, resource, r -> r.resource.demote(r)).ifPresent(DrbdAdmin::refused);
+        promote(node, resource, true).ifPresent(DrbdAdmin::refused);
+        demote(node, resource, false).ifPresent(DrbdAdmin::refused);
     }
 
     private static void refused(String why) {
@@ -71,7 +115,7 @@ public final class DrbdAdmin {
         synchronized (kernels) {
             kernels.accountWrites();
             Replica replica = kernels.on(node, resource).orElseThrow();
-            replica.resource.connections.verify(replica);
+            replica.resource.resyncs.verify(replica);
         }
     }
 

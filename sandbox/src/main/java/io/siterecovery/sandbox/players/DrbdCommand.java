@@ -48,7 +48,7 @@ final class DrbdCommand {
         if (command.equals("show") && json) {
             return document(world, node, DrbdJson::show);
         }
-        return usage(arguments);
+        return DrbdsetupActions.run(world, node, arguments);
     }
 
     /** A command that a user types, with its options and resource. */
@@ -63,11 +63,8 @@ final class DrbdCommand {
         boolean discard = arguments.contains("--discard-my-data");
         Optional<String> refusal =
                 switch (arguments.getFirst()) {
-                    case "primary" ->
-                            world.admin()
-                                    .administer(node, resource, r -> r.resource.promote(r, force));
-                    case "secondary" ->
-                            world.admin().administer(node, resource, r -> r.resource.demote(r));
+                    case "primary" -> world.admin().promote(node, resource, force);
+                    case "secondary" -> world.admin().demote(node, resource, force);
                     case "down" ->
                             world.admin().administer(node, resource, r -> r.resource.stop(r));
                     case "connect" ->
@@ -93,15 +90,17 @@ final class DrbdCommand {
                     }
                     default -> Optional.of("");
                 };
-        if (refusal.isEmpty()) {
-            return new Output(0, List.of(), List.of());
-        }
-        return refusal.get().isEmpty()
-                ? unknown(arguments)
-                : new Output(
-                        exitCode(refusal.get()),
-                        List.of(),
-                        List.of("%s: %s".formatted(resource, refusal.get())));
+        return refusal.equals(Optional.of("")) ? unknown(arguments) : answer(resource, refusal);
+    }
+
+    static Output answer(String resource, Optional<String> refusal) {
+        return refusal.map(
+                        why ->
+                                new Output(
+                                        exitCode(why),
+                                        List.of(),
+                                        (resource + ": " + why).lines().toList()))
+                .orElse(new Output(0, List.of(), List.of()));
     }
 
     private static int exitCode(String refusal) {

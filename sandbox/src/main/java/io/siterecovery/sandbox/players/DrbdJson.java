@@ -31,7 +31,7 @@ final class DrbdJson {
           "suspended-no-data": false,
           "suspended-fencing": false,
           "suspended-quorum": %s,
-          "force-io-failures": false,
+          "force-io-failures": %s,
           "write-ordering": "%s",
           "devices": [
         %s ],
@@ -45,6 +45,7 @@ final class DrbdJson {
                         !r.suspended().equals("no"),
                         r.suspendedByUser,
                         r.suspended().contains("quorum"),
+                        r.failsIo,
                         r.diskful ? "flush" : "none",
                         joined(r.devices, d -> deviceStatus(r, d)),
                         joined(r.links, DrbdJson::connectionStatus));
@@ -145,7 +146,7 @@ final class DrbdJson {
                         !l.peer.diskful,
                         d.receivedKib,
                         d.sentKib,
-                        d.outOfSyncKib,
+                        d.reportedOutOfSyncKib(),
                         String.format(Locale.ROOT, "%.2f", d.percentInSync()));
     }
 
@@ -167,7 +168,7 @@ final class DrbdJson {
                 "quorum": "%s",
                 "on-no-quorum": "%s",
                 "quorum-minimum-redundancy": "off",
-                "on-suspended-primary-outdated": "disconnect"
+                "on-suspended-primary-outdated": "%s"
             },
             "_this_host": {
                 "node-id": %d,
@@ -183,6 +184,7 @@ final class DrbdJson {
                         r.resource.name,
                         majority ? "majority" : "off",
                         fails ? "io-error" : "suspend-io",
+                        suspends(r) ? "force-secondary" : "disconnect",
                         r.nodeId,
                         joined(r.resource.volumes, v -> volumeConfiguration(r, v)),
                         joined(r.links, DrbdJson::connectionConfiguration));
@@ -213,17 +215,32 @@ final class DrbdJson {
                         "after-sb-0pri": "disconnect",
                         "after-sb-1pri": "disconnect",
                         "after-sb-2pri": "disconnect",
-                        "rr-conflict": "disconnect",
+                        "rr-conflict": "%s",
                         "_name": "%s"
-                    }
+                    }%s
                 }"""
                 .formatted(
                         l.peer.nodeId,
                         l.local,
                         l.remote,
-                        l.owner.resource.options.protocol(),
+                        l.protocol,
                         l.owner.resource.twoPrimaries,
-                        l.peer.node);
+                        suspends(l.owner) ? "retry-connect" : "disconnect",
+                        l.peer.node,
+                        l.peer.votes
+                                ? ""
+                                : ",\n\"volumes\": [%s]"
+                                        .formatted(joined(l.devices, DrbdJson::withoutVote)));
+    }
+
+    /** drbdadm turns a node's {@code tiebreaker no} into this option on its peers. */
+    private static String withoutVote(PeerDevice d) {
+        return "{\"volume_nr\": %d, \"disk\": {\"peer-tiebreaker\": false}}"
+                .formatted(d.volume.number());
+    }
+
+    private static boolean suspends(Replica r) {
+        return r.resource.options.onNoQuorum() == ResourceDefinition.OnNoQuorum.SUSPEND_IO;
     }
 
     private static String array(List<Replica> replicas, Function<Replica, String> json) {

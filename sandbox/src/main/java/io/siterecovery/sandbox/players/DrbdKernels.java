@@ -31,6 +31,7 @@ final class DrbdKernels implements ReplicatedResource.Kernel {
                     Thread.ofPlatform().daemon().name("drbd-world").factory());
     private long generation;
     boolean oneMissesSplitBrain;
+    volatile DrbdBehavior behavior = DrbdBehavior.IDEAL;
 
     void stop() {
         timer.shutdownNow();
@@ -49,6 +50,10 @@ final class DrbdKernels implements ReplicatedResource.Kernel {
     }
 
     void changed(String resource) {
+        synchronized (this) {
+            // Commands wait for the timeouts of connections.
+            notifyAll();
+        }
         listeners.forEach(l -> l.resourceChanged(resource));
     }
 
@@ -72,18 +77,32 @@ final class DrbdKernels implements ReplicatedResource.Kernel {
     @Override
     public void startWork(ReplicatedResource resource, PeerLink source) {
         DiskTraffic.Work work = traffic.start(source);
-        var _ = timer.schedule(() -> finish(resource, work), work.millis(), TimeUnit.MILLISECONDS);
+        later(
+                resource,
+                Duration.ofMillis(work.millis()),
+                () -> {
+                    if (traffic.finish(work)) {
+                        resource.resyncs.finish(source);
+                    }
+                });
     }
 
-    private void finish(ReplicatedResource resource, DiskTraffic.Work work) {
-        synchronized (this) {
-            accountWrites();
-            if (!traffic.finish(work)) {
-                return;
-            }
-            resource.connections.finish(work.source());
-        }
-        changed(resource.name);
+    @Override
+    public void later(ReplicatedResource resource, Duration delay, Runnable change) {
+        Runnable locked =
+                () -> {
+                    synchronized (this) {
+                        accountWrites();
+                        change.run();
+                    }
+                    changed(resource.name);
+                };
+        var _ = timer.schedule(locked, delay.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public DrbdBehavior behavior() {
+        return behavior;
     }
 
     @Override

@@ -30,6 +30,11 @@ final class DrbdNodes {
             return powered && loaded;
         }
 
+        void powerOff() {
+            endStreams();
+            powered = false;
+        }
+
         void endStreams() {
             streams.forEach(EventStream::end);
             streams.clear();

@@ -1,5 +1,6 @@
 package io.siterecovery.sandbox.players;
 
+import io.siterecovery.sandbox.players.ResourceDefinition.Client;
 import io.siterecovery.sandbox.players.ResourceDefinition.Options;
 import java.util.List;
 import java.util.Optional;
@@ -33,6 +34,11 @@ public final class DrbdResources {
                     new ReplicatedResource(definition, nextMinor, kernels, kernels.nodes::reaches);
             definition.diskful().forEach(node -> place(added, node, true));
             definition.diskless().forEach(node -> place(added, node, false));
+            for (Client client : definition.clients()) {
+                Replica replica = place(added, client.node(), false);
+                replica.client = true;
+                replica.votes = client.tieBreaker();
+            }
             added.link(FIRST_PORT + created++);
             nextMinor += added.volumes.size();
             kernels.resources.put(added.name, added);
@@ -43,10 +49,11 @@ public final class DrbdResources {
         }
     }
 
-    private void place(ReplicatedResource resource, String node, boolean diskful) {
+    private Replica place(ReplicatedResource resource, String node, boolean diskful) {
         int id = resource.replicas.size();
-        resource.replicas.add(
-                new Replica(resource, node, id, kernels.nodes.get(node).address, diskful));
+        var replica = new Replica(resource, node, id, kernels.nodes.get(node).address, diskful);
+        resource.replicas.add(replica);
+        return replica;
     }
 
     public void delete(String resource) {
@@ -74,6 +81,32 @@ public final class DrbdResources {
     public boolean exists(String resource) {
         synchronized (kernels) {
             return kernels.resources.containsKey(resource);
+        }
+    }
+
+    /** Acknowledged writes that a guest did not find on the disk, or that a resync overwrote. */
+    public long lostBytes(String resource) {
+        synchronized (kernels) {
+            ReplicatedResource found = kernels.resources.get(resource);
+            return found == null ? 0 : found.writes.lostKib() * 1024;
+        }
+    }
+
+    /** One line for each resource that has lost acknowledged writes. */
+    List<String> losses() {
+        return names().stream()
+                .filter(name -> lostBytes(name) > 0)
+                .map(
+                        name ->
+                                "%s lost %d KiB of acknowledged writes"
+                                        .formatted(name, lostBytes(name) / 1024))
+                .toList();
+    }
+
+    /** Whether the resource has a diskless replica on the node for its VM to run on. */
+    boolean hasClient(String node, String resource) {
+        synchronized (kernels) {
+            return kernels.on(node, resource).filter(r -> r.client).isPresent();
         }
     }
 
@@ -113,8 +146,7 @@ public final class DrbdResources {
     /** Copies all data of a node to the other ones, as the first sync of a new resource does. */
     void copyAll(String node, String resource) {
         synchronized (kernels) {
-            kernels.on(node, resource)
-                    .ifPresent(source -> source.resource.connections.copyAll(source));
+            kernels.on(node, resource).ifPresent(source -> source.resource.resyncs.copyAll(source));
         }
     }
 
@@ -122,7 +154,7 @@ public final class DrbdResources {
      * Bytes that a node's peers lack. If the node is not connected to a peer, the whole disk
      * counts.
      */
-    long outOfSyncBytes(String node, String resource) {
+    public long outOfSyncBytes(String node, String resource) {
         synchronized (kernels) {
             kernels.accountWrites();
             return kernels.on(node, resource).stream()

@@ -21,7 +21,7 @@ public final class DrbdWorld implements AutoCloseable {
     private final DrbdKernels kernels = new DrbdKernels();
     private final DrbdResources resources = new DrbdResources(kernels);
     private final DrbdAdmin admin = new DrbdAdmin(kernels);
-    private final DiskWrites writes = new DiskWrites();
+    private final DiskWrites writes = new DiskWrites(resources::losses);
     private final ControlServer control;
     private volatile boolean shareable = true;
 
@@ -75,25 +75,24 @@ public final class DrbdWorld implements AutoCloseable {
     }
 
     public void powerOff(String node) {
+        powerOff(List.of(node));
+    }
+
+    /** Switches off all these nodes at the same moment. */
+    public void powerOff(Collection<String> nodes) {
+        List<String> dying;
         synchronized (kernels) {
-            Node kernel = kernels.nodes.get(node);
-            if (!kernel.powered) {
-                return;
-            }
+            dying = nodes.stream().filter(node -> kernels.nodes.get(node).powered).toList();
             kernels.accountWrites();
-            kernel.endStreams();
-            kernel.powered = false;
+            dying.stream().map(kernels.nodes::get).forEach(Node::powerOff);
             for (ReplicatedResource resource : kernels.resources.values()) {
-                resource.on(node)
-                        .ifPresent(
-                                replica -> {
-                                    boolean wasOpen = replica.open();
-                                    resource.powerOff(replica);
-                                    kernels.uses.note(replica, wasOpen);
-                                });
+                List<Replica> dead = dying.stream().flatMap(n -> resource.on(n).stream()).toList();
+                List<Replica> open = dead.stream().filter(Replica::open).toList();
+                resource.powerOff(dead);
+                open.forEach(replica -> kernels.uses.note(replica, true));
             }
         }
-        kernels.listeners.forEach(l -> l.powerChanged(node));
+        dying.forEach(node -> kernels.listeners.forEach(l -> l.powerChanged(node)));
     }
 
     public void powerOn(String node) {
@@ -162,7 +161,7 @@ public final class DrbdWorld implements AutoCloseable {
         }
     }
 
-    /** Cuts the network between two nodes. Both notice it at once. */
+    /** Cuts the network between two nodes. */
     public void cutLink(String nodeA, String nodeB) {
         cutLinks(List.of(nodeA), List.of(nodeB));
     }
@@ -181,7 +180,7 @@ public final class DrbdWorld implements AutoCloseable {
             kernels.accountWrites();
             Set<Set<String>> fresh = kernels.nodes.cut(here, there);
             for (ReplicatedResource resource : kernels.resources.values()) {
-                resource.connections.lose(
+                resource.connections.interrupt(
                         resource.running()
                                 .flatMap(r -> r.links.stream())
                                 .filter(l -> fresh.contains(Set.of(l.owner.node, l.peer.node))));
@@ -194,18 +193,25 @@ public final class DrbdWorld implements AutoCloseable {
      * @return how many were cut
      */
     public int healLinks(Collection<String> here, Collection<String> there) {
+        Set<Set<String>> healed;
         synchronized (kernels) {
             kernels.accountWrites();
-            Set<Set<String>> healed = kernels.nodes.heal(here, there);
+            healed = kernels.nodes.heal(here, there);
             for (ReplicatedResource resource : kernels.resources.values()) {
                 resource.running()
                         .flatMap(r -> r.links.stream())
                         .filter(l -> l.peer.up)
                         .filter(l -> healed.contains(Set.of(l.owner.node, l.peer.node)))
-                        .forEach(resource.connections::connect);
+                        .forEach(resource.connections::restore);
             }
-            return healed.size();
         }
+        resources.names().forEach(kernels::changed);
+        return healed.size();
+    }
+
+    /** Sets DRBD's delays and defects. A new world has none. */
+    public void behave(DrbdBehavior behavior) {
+        kernels.behavior = behavior;
     }
 
     /**
@@ -267,7 +273,7 @@ public final class DrbdWorld implements AutoCloseable {
             }
             kernels.accountWrites();
             boolean before = replica.get().open();
-            refusal = replica.get().resource.open(replica.get(), volume);
+            refusal = replica.get().resource.roles.open(replica.get(), volume);
             kernels.uses.note(replica.get(), before);
         }
         return refusal;
@@ -285,7 +291,7 @@ public final class DrbdWorld implements AutoCloseable {
             }
             kernels.accountWrites();
             ReplicatedResource of = replica.get().resource;
-            of.close(replica.get(), volume);
+            of.roles.close(replica.get(), volume);
             kernels.uses.note(replica.get(), true);
         }
         kernels.changed(resource);
@@ -358,6 +364,11 @@ public final class DrbdWorld implements AutoCloseable {
         synchronized (kernels) {
             return kernels.on(node, resource).filter(Replica::writing).isPresent();
         }
+    }
+
+    /** Whether a guest on this node waits in the kernel for its I/O, so that it cannot end. */
+    public boolean isFrozen(String node, String resource) {
+        return admin.inspect(node, resource, r -> Optional.of(r.frozen())).orElse(false);
     }
 
     /** The moments at which a resource was open on two nodes at once. There must be none. */

@@ -23,7 +23,7 @@ final class NodePicker {
         this.machines = Set.copyOf(machines);
     }
 
-    /** The least used node that takes the VMI and holds the data of each DRBD resource. */
+    /** A node that takes the VMI and can use each DRBD resource: a client, else the least used. */
     Optional<String> pick(GenericKubernetesResource vmi, List<String> resources) {
         return view.nodes.all().stream()
                 .filter(n -> machines.contains(n.getMetadata().getName()))
@@ -32,8 +32,17 @@ final class NodePicker {
                 .filter(n -> tolerated(n, KubeVirt.tolerations(vmi)))
                 .map(n -> n.getMetadata().getName())
                 .filter(drbd::isPowered)
-                .filter(n -> resources.stream().allMatch(r -> drbd.hasDisk(n, r)))
-                .min(Comparator.comparingLong(this::load).thenComparing(n -> n));
+                .filter(n -> resources.stream().allMatch(r -> drbd.hasDisk(n, r) || isClient(n, r)))
+                .min(
+                        Comparator.comparing(
+                                        (String n) ->
+                                                resources.stream().noneMatch(r -> isClient(n, r)))
+                                .thenComparingLong(this::load)
+                                .thenComparing(n -> n));
+    }
+
+    private boolean isClient(String node, String resource) {
+        return drbd.resources().hasClient(node, resource);
     }
 
     private long load(String node) {

@@ -11,6 +11,13 @@ final class PeerDevice {
     private final PeerLink link;
     final Volume volume;
     long outOfSyncKib;
+
+    /** Reported as out of sync, although the data is the same. A new handshake clears it. */
+    long staleKib;
+
+    /** Acknowledged under protocol A, and sent into a link that delivers nothing. */
+    long inFlightKib;
+
     long receivedKib;
     long sentKib;
 
@@ -22,8 +29,18 @@ final class PeerDevice {
         this.volume = volume;
     }
 
+    void disconnected() {
+        workKib = 0;
+        outOfSyncKib = Math.min(volume.sizeKib(), outOfSyncKib + inFlightKib);
+        inFlightKib = 0;
+    }
+
+    long reportedOutOfSyncKib() {
+        return Math.max(outOfSyncKib, staleKib);
+    }
+
     double percentInSync() {
-        return 100.0 * (volume.sizeKib() - outOfSyncKib) / volume.sizeKib();
+        return 100.0 * (volume.sizeKib() - reportedOutOfSyncKib()) / volume.sizeKib();
     }
 
     EventObject event() {
@@ -42,7 +59,7 @@ final class PeerDevice {
         }
         fields.add(Field.statistic("received", receivedKib));
         fields.add(Field.statistic("sent", sentKib));
-        fields.add(Field.statistic("out-of-sync", outOfSyncKib));
+        fields.add(Field.statistic("out-of-sync", reportedOutOfSyncKib()));
         fields.add(Field.statistic("pending", 0));
         fields.add(Field.statistic("unacked", 0));
         if (works) {

@@ -1,8 +1,10 @@
 package io.siterecovery.sandbox.players;
 
 import io.siterecovery.sandbox.players.EventObject.Field;
+import io.siterecovery.sandbox.players.ResourceDefinition.Protocol;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A replica's view of one peer: the connection, the path and the peer's disk. */
 final class PeerLink {
@@ -25,9 +27,16 @@ final class PeerLink {
     /** {@code --discard-my-data}: the owner's own writes are invalid. */
     boolean discards;
 
+    /** As configured on the owner. A handshake fails if the peer has another one. */
+    Protocol protocol;
+
+    /** Set while the peer is unreachable and DRBD has not noticed it; identifies the outage. */
+    @Nullable Object outage;
+
     PeerLink(Replica owner, Replica peer, int port) {
         this.owner = owner;
         this.peer = peer;
+        this.protocol = owner.resource.options.protocol();
         this.local = owner.address + ":" + port;
         this.remote = peer.address + ":" + port;
         this.devices = owner.resource.volumes.stream().map(v -> new PeerDevice(this, v)).toList();
@@ -39,6 +48,16 @@ final class PeerLink {
 
     boolean connected() {
         return connection.equals("Connected");
+    }
+
+    /** Whether it is connected, and packets arrive. */
+    boolean live() {
+        return connected() && outage == null;
+    }
+
+    /** Protocol C waits for the peer's acknowledgement, until the connection times out. */
+    boolean blocksWrites() {
+        return outage != null && peer.diskful && (protocol == Protocol.C || !owner.diskful);
     }
 
     boolean verifying() {
@@ -59,12 +78,23 @@ final class PeerLink {
         return replication.equals("Established") || verifying();
     }
 
+    /** A peer that was marked Outdated while it was away stays so until it connects. */
     void lost(String why) {
+        if (connected()) {
+            peerDisk = "DUnknown";
+        }
+        outage = null;
         connection = why;
         peerRole = "Unknown";
         replication = "Off";
-        peerDisk = "DUnknown";
-        devices.forEach(d -> d.workKib = 0);
+        devices.forEach(PeerDevice::disconnected);
+    }
+
+    /** Calls a connection's helper for each volume. */
+    void callHelper(String helper) {
+        for (Volume volume : owner.resource.volumes) {
+            owner.resource.kernel.helper(owner, keys() + volume.suffix(), helper);
+        }
     }
 
     long outOfSyncKib() {
@@ -106,7 +136,7 @@ final class PeerLink {
 
     /** Notes the amount that the running resync has copied. */
     void resynced(long kib) {
-        if (!replication.equals("SyncSource")) {
+        if (!replication.equals("SyncSource") || !live()) {
             return;
         }
         long left = kib;
@@ -125,8 +155,8 @@ final class PeerLink {
      * Protocol A acknowledges a write before the peer has it, so some writes are always in flight.
      */
     long inFlightSectors() {
-        boolean async = owner.resource.options.protocol() == ResourceDefinition.Protocol.A;
-        return async && connected() && peer.diskful && owner.writing() ? 64 : 0;
+        boolean busy = protocol == Protocol.A && connected() && peer.diskful && owner.writing();
+        return (busy ? 64 : 0) + 2 * devices.stream().mapToLong(d -> d.inFlightKib).sum();
     }
 
     static String yes(boolean value) {

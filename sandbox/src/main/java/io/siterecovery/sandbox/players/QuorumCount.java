@@ -1,6 +1,7 @@
 package io.siterecovery.sandbox.players;
 
 import io.siterecovery.sandbox.players.ResourceDefinition.Quorum;
+import java.util.stream.Stream;
 
 /**
  * Decides whether a replica has quorum, as DRBD does. Replicas with a disk vote. One without a disk
@@ -27,13 +28,21 @@ final class QuorumCount {
         if (present > voters / 2) {
             return true;
         }
-        long ties = resource.replicas.size() - voters;
+        long ties = resource.replicas.stream().filter(r -> !r.diskful && r.votes).count();
         return present * 2 == voters && replica.quorum && present(replica, false) > ties / 2;
+    }
+
+    /** The kernel's explanation of a missing quorum. */
+    static String votes(Replica replica) {
+        long voters = replica.resource.replicas.stream().filter(r -> r.diskful).count();
+        return "%d of %d nodes visible, need %d for quorum"
+                .formatted(present(replica, true), voters, voters / 2 + 1);
     }
 
     /** Of those with a disk, or without one, how many this replica sees, itself included. */
     private static long present(Replica replica, boolean diskful) {
-        return (replica.diskful == diskful ? 1 : 0)
-                + replica.connectedLinks().filter(l -> l.peer.diskful == diskful).count();
+        return Stream.concat(Stream.of(replica), replica.connectedLinks().map(l -> l.peer))
+                .filter(r -> r.diskful == diskful && r.votes)
+                .count();
     }
 }

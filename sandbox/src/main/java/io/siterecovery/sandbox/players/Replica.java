@@ -31,8 +31,24 @@ final class Replica {
     /** Configured in this node's kernel; false before bring-up and while the node is off. */
     boolean up;
 
+    /** False for a diskless node with {@code tiebreaker no}. */
+    boolean votes = true;
+
+    /** A diskless node that was added to run the VM. */
+    boolean client;
+
     boolean primary;
+
+    /** Such a Primary stays Primary when its devices are closed. */
+    boolean promotedByCommand;
+
+    /** {@code force-io-failures}: it was demoted while a device was open. */
+    boolean failsIo;
+
     boolean quorum = true;
+
+    /** It had quorum since its start, and has none now. Only that suspends I/O. */
+    boolean lostQuorum;
 
     /** {@code drbdadm suspend-io}. */
     boolean suspendedByUser;
@@ -47,6 +63,15 @@ final class Replica {
     boolean outdatedOnDisk;
 
     boolean inconsistentOnDisk;
+
+    /** It lost power as Primary, and has not been resynced since. */
+    boolean crashedAsPrimary;
+
+    /** It started the current generation, and has been Primary since. */
+    boolean startedGeneration;
+
+    /** How much of all acknowledged writes the disk has. */
+    long contentKib;
 
     Replica(ReplicatedResource resource, String node, int nodeId, String address, boolean diskful) {
         this.resource = resource;
@@ -80,7 +105,58 @@ final class Replica {
 
     /** Whether writes of a guest on this node are acknowledged. */
     boolean writing() {
-        return up && primary && quorum && !suspendedByUser && open() && reachesUpToDateData();
+        return up
+                && primary
+                && quorum
+                && !suspendedByUser
+                && open()
+                && reachesUpToDateData()
+                && links.stream().noneMatch(PeerLink::blocksWrites);
+    }
+
+    /** Whether a guest on this node hangs in the kernel, where not even SIGKILL ends it. */
+    boolean frozen() {
+        return up && primary && open() && (suspendedForQuorum() || awaitsTimeout());
+    }
+
+    /** State changes need an answer from each connected peer, so they wait for its timeout. */
+    boolean awaitsTimeout() {
+        return links.stream().anyMatch(l -> l.connected() && !l.live());
+    }
+
+    boolean suspendedForQuorum() {
+        return lostQuorum && resource.options.onNoQuorum() == OnNoQuorum.SUSPEND_IO;
+    }
+
+    void setQuorum(boolean now) {
+        lostQuorum = !now && (quorum || lostQuorum);
+        quorum = now;
+    }
+
+    void resetRole() {
+        primary = false;
+        promotedByCommand = false;
+        startedGeneration = false;
+        failsIo = false;
+        suspendedByUser = false;
+    }
+
+    void store(int volume, long kib) {
+        if (diskful) {
+            devices.get(volume).writtenKib += kib;
+            contentKib += kib;
+        }
+    }
+
+    void markUpToDate() {
+        disk = "UpToDate";
+        outdatedOnDisk = false;
+    }
+
+    /** Exchanges the states of the disks with the peers that can be reached. */
+    void tellPeers() {
+        liveLinks().forEach(l -> l.back().peerDisk = disk);
+        liveLinks().forEach(l -> l.peerDisk = l.peer.disk);
     }
 
     Optional<PeerLink> primaryPeer() {
@@ -89,6 +165,10 @@ final class Replica {
 
     Stream<PeerLink> connectedLinks() {
         return links.stream().filter(PeerLink::connected);
+    }
+
+    Stream<PeerLink> liveLinks() {
+        return links.stream().filter(PeerLink::live);
     }
 
     boolean reachesUpToDateData() {
@@ -102,11 +182,8 @@ final class Replica {
 
     /** As drbdsetup prints it: writes are blocked. */
     String suspended() {
-        boolean waits = resource.options.onNoQuorum() == OnNoQuorum.SUSPEND_IO;
         String reasons =
-                Stream.of(
-                                suspendedByUser ? "user" : "",
-                                waits && primary && !quorum ? "quorum" : "")
+                Stream.of(suspendedByUser ? "user" : "", suspendedForQuorum() ? "quorum" : "")
                         .filter(reason -> !reason.isEmpty())
                         .collect(Collectors.joining(","));
         return reasons.isEmpty() ? "no" : reasons;
@@ -115,7 +192,7 @@ final class Replica {
     /** As drbdsetup computes it; drbd-facts.md 1.2. */
     long promotionScore() {
         long replicas = upToDateReplicas();
-        if (!quorum || replicas == 0) {
+        if (!quorum || failsIo || replicas == 0) {
             return 0;
         }
         return (COUNTS_AS_LOCAL.contains(disk) ? 10_000 : 0)
@@ -143,7 +220,7 @@ final class Replica {
                         List.of(
                                 Field.of("role", primary ? "Primary" : "Secondary"),
                                 Field.of("suspended", suspended()),
-                                Field.of("force-io-failures", "no"),
+                                Field.of("force-io-failures", yes(failsIo)),
                                 Field.statistic("write-ordering", diskful ? "flush" : "none"),
                                 Field.grouped("may_promote", yes(mayPromote()), Field.ALWAYS),
                                 Field.grouped(
@@ -161,7 +238,7 @@ final class Replica {
         String group = "device";
         boolean attached = !disk.equals("Diskless") && !disk.equals("Detaching");
         boolean sized = attached || (!diskful && reachesUpToDateData());
-        boolean blocked = device.open && !suspended().equals("no");
+        boolean blocked = !suspended().equals("no");
         return new EventObject(
                 "device",
                 resource.name,
@@ -183,7 +260,7 @@ final class Replica {
                         Field.statistic("written", device.writtenKib),
                         Field.statistic("al-writes", 0),
                         Field.statistic("bm-writes", 0),
-                        Field.statistic("upper-pending", blocked ? 1 : 0),
+                        Field.statistic("upper-pending", blocked && device.open && primary ? 1 : 0),
                         Field.statistic("lower-pending", 0),
                         Field.statistic("al-suspended", "no"),
                         Field.grouped("blocked", blocked ? "upper" : "no", Field.BLOCKED)));

@@ -1,6 +1,8 @@
 package io.siterecovery.sandbox.players;
 
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -8,9 +10,8 @@ import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
 /**
- * A DRBD resource on all its nodes: its roles, and the effects of opens and writes on its disks.
- * {@link Connections} has its connections. Each {@link Kernel#event} is one kernel event. Callers
- * hold the lock of {@link DrbdKernels}.
+ * A DRBD resource on all its nodes, and how they bring it up and down. Each {@link Kernel#event} is
+ * one kernel event. Callers hold the lock of {@link DrbdKernels}.
  */
 final class ReplicatedResource {
 
@@ -23,8 +24,13 @@ final class ReplicatedResource {
 
         void helper(Replica replica, String keys, String helper);
 
-        /** Calls {@link Connections#finish} when all that differs has been copied or compared. */
+        /** Calls {@link Resyncs#finish} when all that differs has been copied or compared. */
         void startWork(ReplicatedResource resource, PeerLink source);
+
+        /** Runs a change of the resource after a delay, with the lock. */
+        void later(ReplicatedResource resource, Duration delay, Runnable change);
+
+        DrbdBehavior behavior();
 
         long newGeneration();
 
@@ -42,6 +48,9 @@ final class ReplicatedResource {
     final ResourceDefinition.Options options;
     final List<Replica> replicas = new ArrayList<>();
     final Connections connections;
+    final RoleChanges roles = new RoleChanges(this);
+    final Resyncs resyncs = new Resyncs(this);
+    final GuestWrites writes = new GuestWrites(this);
     final Kernel kernel;
 
     /** {@code allow-two-primaries}. */
@@ -90,6 +99,8 @@ final class ReplicatedResource {
     }
 
     void bringUp(Replica replica) {
+        // Peers that still wait for the old connection get a reset from the new kernel.
+        connections.lose(linksTo(List.of(replica)).filter(PeerLink::connected));
         attach(replica);
         connections.connectAll(replica);
     }
@@ -97,9 +108,11 @@ final class ReplicatedResource {
     private void attach(Replica replica) {
         replica.up = true;
         replica.disk = "Diskless";
+        replica.lostQuorum = false;
         replica.quorum = options.quorum() == ResourceDefinition.Quorum.OFF;
         // After a new start the replica connects, also if it was disconnected before.
         replica.links.forEach(l -> l.standAlone = false);
+        replica.links.forEach(l -> l.discards = false);
         replica.links.forEach(l -> l.lost("StandAlone"));
         event();
         if (replica.diskful) {
@@ -108,7 +121,7 @@ final class ReplicatedResource {
             replica.disk =
                     replica.inconsistentOnDisk
                             ? "Inconsistent"
-                            : replica.outdatedOnDisk ? "Outdated" : "Consistent";
+                            : replica.outdatedOnDisk ? "Outdated" : "UpToDate";
             replica.quorum = QuorumCount.holds(replica);
             event();
         }
@@ -118,23 +131,28 @@ final class ReplicatedResource {
         }
     }
 
-    /** The node lost power: its kernel is gone, its disk keeps what it knew. */
-    void powerOff(Replica replica) {
-        replica.up = false;
-        replica.devices.forEach(d -> d.open = false);
-        replica.primary = false;
-        replica.suspendedByUser = false;
-        replica.disk = "Diskless";
-        replica.links.forEach(l -> l.lost("StandAlone"));
-        replica.links.forEach(l -> l.path = false);
-        connections.lose(
-                running().flatMap(r -> r.links.stream()).filter(l -> l.peer.equals(replica)));
+    /** These nodes lost power at the same moment: their disks keep what they knew. */
+    void powerOff(Collection<Replica> dead) {
+        for (Replica replica : dead) {
+            replica.crashedAsPrimary |= replica.primary && replica.diskful;
+            replica.up = false;
+            replica.resetRole();
+            replica.devices.forEach(Device::reset);
+            replica.disk = "Diskless";
+            replica.links.forEach(l -> l.lost("StandAlone"));
+            replica.links.forEach(l -> l.path = false);
+        }
+        connections.interrupt(linksTo(dead));
+    }
+
+    private Stream<PeerLink> linksTo(Collection<Replica> peers) {
+        return running().flatMap(r -> r.links.stream()).filter(l -> peers.contains(l.peer));
     }
 
     /** {@code drbdadm down}. */
     Optional<String> stop(Replica replica) {
         if (replica.open()) {
-            return Optional.of("State change failed: (-12) Device is held open by someone");
+            return Optional.of(RoleChanges.heldOpen(replica));
         }
         goDown(replica);
         return Optional.empty();
@@ -146,9 +164,10 @@ final class ReplicatedResource {
      */
     void goDown(Replica replica) {
         replica.outdatedOnDisk |= replica.diskful && replica.primaryPeer().isPresent();
-        List<PeerLink> peers = replica.connectedLinks().map(PeerLink::back).toList();
+        List<PeerLink> peers = replica.liveLinks().map(PeerLink::back).toList();
         withdraw(List.of(replica));
         replica.up = false;
+        replica.resetRole();
         event();
         connections.left(peers);
     }
@@ -175,192 +194,9 @@ final class ReplicatedResource {
         }
     }
 
-    // --- open and close ---
-
-    /** Empty when the device is now open and the resource Primary, else the kernel's words. */
-    Optional<String> open(Replica replica, int number) {
-        Optional<Device> found = replica.device(number);
-        if (found.isEmpty() || !replica.up) {
-            return Optional.of("open: No such device or address (DRBD does not run here)");
-        }
-        Device device = found.get();
-        if (device.open) {
-            return Optional.empty();
-        }
-        if (!replica.primary) {
-            Optional<String> refusal = refusal(replica, false);
-            if (refusal.isPresent()) {
-                return refusal.map(
-                        why -> "open(/dev/drbd%d): %s".formatted(device.volume.minor(), why));
-            }
-        }
-        device.open = true;
-        event();
-        device.readKib += 4;
-        if (!replica.primary) {
-            becomePrimary(replica);
-        }
-        return Optional.empty();
-    }
-
-    private void becomePrimary(Replica replica) {
-        replica.primary = true;
-        replica.connectedLinks().forEach(l -> l.back().peerRole = "Primary");
-        newGenerationIfAlone(replica);
-        event(replica);
-        connections.outdateThoseBehind(replica);
-    }
-
-    /**
-     * Why the kernel does not make this replica Primary.
-     *
-     * @param force passes over quorum and age, not over another Primary
-     */
-    private Optional<String> refusal(Replica replica, boolean force) {
-        if (!twoPrimaries && replica.primaryPeer().isPresent()) {
-            return Optional.of(
-                    "Wrong medium type: State change failed: (-1) Multiple primaries not allowed by"
-                            + " config");
-        }
-        Optional<Replica> witness =
-                replica.connectedLinks()
-                        .map(l -> l.peer)
-                        .filter(
-                                p ->
-                                        p.primaryPeer()
-                                                .filter(l -> !l.peer.equals(replica))
-                                                .isPresent())
-                        .findFirst();
-        if (!twoPrimaries && witness.isPresent()) {
-            return Optional.of(
-                    "Input/output error: State change failed: (-10) State change was refused by peer"
-                            + " node; Declined by peer %s (id: %d)"
-                                    .formatted(witness.get().node, witness.get().nodeId));
-        }
-        if (force) {
-            return Optional.empty();
-        }
-        if (!replica.quorum) {
-            return Optional.of("Input/output error: State change failed: (-25) No quorum");
-        }
-        return replica.reachesUpToDateData()
-                ? Optional.empty()
-                : Optional.of(
-                        "Input/output error: State change failed: (-2) Need access to UpToDate"
-                                + " data");
-    }
-
-    void close(Replica replica, int number) {
-        Optional<Device> device = replica.device(number).filter(d -> d.open);
-        if (device.isEmpty()) {
-            return;
-        }
-        boolean last = replica.devices.stream().filter(d -> d.open).count() == 1;
-        if (last) {
-            becomeSecondary(replica);
-        }
-        device.get().open = false;
-        event(replica);
-    }
-
-    /** Records the writes of a guest. Peers that are not connected lack the same amount. */
-    void write(Replica writer, long kib) {
-        for (int i = 0; i < volumes.size(); i++) {
-            if (writer.devices.get(i).open) {
-                write(writer, i, kib);
-            }
-        }
-    }
-
-    private void write(Replica writer, int volume, long kib) {
-        writer.devices.get(volume).writtenKib += kib;
-        for (PeerLink link : writer.links) {
-            if (link.peer.diskful && link.connected()) {
-                link.devices.get(volume).sentKib += kib;
-                link.back().devices.get(volume).receivedKib += kib;
-                link.peer.devices.get(volume).writtenKib += kib;
-            } else if (link.peer.diskful) {
-                missed(writer, link.peer, volume, kib);
-            }
-        }
-    }
-
-    /** Notes on the replicas with the data how much an absent one lacks. */
-    private void missed(Replica writer, Replica absent, int volume, long kib) {
-        List<PeerDevice> bitmaps =
-                Stream.concat(Stream.of(writer), writer.connectedLinks().map(l -> l.peer))
-                        .filter(r -> r.diskful)
-                        .map(r -> r.linkTo(absent))
-                        .filter(l -> !l.connected())
-                        .map(l -> l.devices.get(volume))
-                        .toList();
-        long most = bitmaps.stream().mapToLong(d -> d.outOfSyncKib).max().orElse(0);
-        long all = Math.min(volumes.get(volume).sizeKib(), most + kib);
-        bitmaps.forEach(d -> d.outOfSyncKib = all);
-    }
-
-    // --- by hand ---
-
-    /**
-     * {@code drbdadm primary}.
-     *
-     * @param force declares the data here good, and overrides quorum, which is shown as there until
-     *     a connection changes (measured)
-     */
-    Optional<String> promote(Replica replica, boolean force) {
-        Optional<String> refusal = refusal(replica, force);
-        if (refusal.isEmpty() && !replica.primary) {
-            if (force && !(replica.quorum && replica.upToDate())) {
-                replica.quorum = true;
-                replica.disk = replica.diskful ? "UpToDate" : replica.disk;
-                replica.outdatedOnDisk = false;
-                replica.generations.add(kernel.newGeneration());
-            }
-            becomePrimary(replica);
-        }
-        return refusal.map(words -> words.substring(words.indexOf("State change failed")));
-    }
-
-    /** {@code drbdadm secondary}. */
-    Optional<String> demote(Replica replica) {
-        if (replica.open()) {
-            return Optional.of("State change failed: (-12) Device is held open by someone");
-        }
-        becomeSecondary(replica);
-        return Optional.empty();
-    }
-
-    private void becomeSecondary(Replica replica) {
-        replica.primary = false;
-        replica.connectedLinks().forEach(l -> l.back().peerRole = "Secondary");
-        event();
-    }
-
     void suspend(Replica replica, boolean suspended) {
         replica.suspendedByUser = suspended;
         event();
-    }
-
-    /** Data written while a peer is away gets a generation that the peer does not know. */
-    void newGenerationIfAlone(Replica writer) {
-        boolean alone =
-                writer.links.stream().filter(l -> l.peer.diskful).anyMatch(l -> !l.connected());
-        if (!alone || !writer.writing()) {
-            return;
-        }
-        List<Replica> current =
-                Stream.concat(
-                                Stream.of(writer),
-                                writer.connectedLinks()
-                                        .filter(PeerLink::replicates)
-                                        .map(l -> l.peer))
-                        .filter(r -> r.diskful && r.upToDate())
-                        .toList();
-        if (!current.isEmpty()) {
-            List<Long> history = new ArrayList<>(current.getFirst().generations);
-            history.add(kernel.newGeneration());
-            current.forEach(r -> r.generations = new ArrayList<>(history));
-        }
     }
 
     Stream<Replica> running() {

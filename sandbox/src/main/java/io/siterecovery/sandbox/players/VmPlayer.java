@@ -95,17 +95,13 @@ final class VmPlayer implements WorkQueue.Work {
         Optional<GenericKubernetesResource> wanted = view.vms.get(vm.namespace(), vm.name());
         Optional<GenericKubernetesResource> running = view.vmis.get(vm.namespace(), vm.name());
         if (running.isEmpty()) {
-            waiting.remove(vm);
-            attacher.closeAll(vm);
-            return clearUp(vm) && startIfWanted(vm, wanted);
+            return staysFrozen(vm) || (clearUp(vm) && startIfWanted(vm, wanted));
         }
         GenericKubernetesResource vmi = running.get();
         if (!KubeVirt.isDeleting(vmi)
                 && KubeVirt.isFinal(vmi)
                 && wanted.filter(KubeVirt::keepsEnded).isPresent()) {
-            waiting.remove(vm);
-            attacher.closeAll(vm);
-            return clearUp(vm);
+            return staysFrozen(vm) || clearUp(vm);
         }
         if (KubeVirt.isDeleting(vmi) || KubeVirt.isFinal(vmi)) {
             return stop(vm, vmi);
@@ -248,7 +244,7 @@ final class VmPlayer implements WorkQueue.Work {
         status.put("interfaces", VmInstances.interfaces(vmi));
         boolean done = ClusterApi.await(instances.setStatus(key, vmi, status));
         if (done) {
-            due.remove(vmi.getMetadata().getUid());
+            due.remove(vmi.getMetadata().getUid() + "/boot");
         }
         return done;
     }
@@ -319,10 +315,9 @@ final class VmPlayer implements WorkQueue.Work {
             return true;
         }
         Duration grace = shutsDown ? delays.vmStop() : Duration.ZERO;
-        if (!isDue(key, vmi, grace)) {
+        if (!isDue(key, vmi, grace) || staysFrozen(key)) {
             return true;
         }
-        attacher.closeAll(key);
         if (!KubeVirt.isDeleting(vmi)) {
             return delete(key, vmi);
         }
@@ -347,9 +342,19 @@ final class VmPlayer implements WorkQueue.Work {
             return false;
         }
         view.vmis.deleted(vmi);
-        due.remove(vmi.getMetadata().getUid());
+        due.keySet().removeIf(step -> step.startsWith(vmi.getMetadata().getUid()));
         later.lookAgain(key, Duration.ZERO);
         return clearUp(key);
+    }
+
+    /** Ends the guest if DRBD lets it. Otherwise the next change of a resource repeats this. */
+    private boolean staysFrozen(VmKey key) {
+        waiting.add(key);
+        boolean ended = attacher.closeAll(key);
+        if (ended) {
+            waiting.remove(key);
+        }
+        return !ended;
     }
 
     /** Pod first, then attachments; false when something is left. */
@@ -369,7 +374,6 @@ final class VmPlayer implements WorkQueue.Work {
         String stepId = id + "/" + step;
         long at = due.computeIfAbsent(stepId, _ -> now + delay.toNanos());
         if (at - now <= 0) {
-            due.remove(stepId);
             return true;
         }
         later.lookAgain(key, Duration.ofNanos(at - now));

@@ -149,14 +149,23 @@ final class VolumeAttacher {
         return open;
     }
 
-    /** The guest is off: nothing of this VM can write in this cluster any more. */
-    void closeAll(VmKey vm) {
+    /**
+     * Ends the guest, so that nothing of this VM can write in this cluster any more.
+     *
+     * @return false if the guest cannot end, because DRBD blocks its I/O
+     */
+    boolean closeAll(VmKey vm) {
+        if (opened.getOrDefault(vm, Set.of()).stream()
+                .anyMatch(device -> drbd.isFrozen(device.node(), device.volume().resource()))) {
+            return false;
+        }
         drbd.writes().closed(vm.toString(), this);
         Set<Opened> mine = opened.remove(vm);
         if (mine != null) {
             mine.stream().filter(device -> otherUser(device).isEmpty()).forEach(this::close);
         }
         view.attachmentsOf(vm).stream().filter(a -> otherUser(a).isEmpty()).forEach(this::close);
+        return true;
     }
 
     /** Closes and deletes; false when an attachment is still there that can go. */

@@ -75,7 +75,7 @@ final class Hardware {
      */
     private void powerOff(Collection<String> nodes) {
         stopAgents(nodes);
-        nodes.forEach(drbd::powerOff);
+        drbd.powerOff(nodes);
     }
 
     // --- agents ---
