@@ -4,7 +4,7 @@ package io.siterecovery.events.drbd;
 public enum ActionOutcome implements DrbdWord {
     /** The checks passed, and the commands have not finished. */
     RUNNING("Running"),
-    /** All commands succeeded, or DRBD already had the requested state. */
+    /** All commands succeeded. */
     SUCCEEDED("Succeeded"),
     /** A check failed. No command was run. */
     REFUSED("Refused"),
