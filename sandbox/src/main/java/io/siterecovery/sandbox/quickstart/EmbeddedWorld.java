@@ -78,6 +78,17 @@ public final class EmbeddedWorld implements AutoCloseable {
     }
 
     /**
+     * A world as the quickstart onboards it, with only the deployment {@code prod}.
+     *
+     * @param vms by name, in the namespace {@code production}
+     */
+    public static EmbeddedWorld withLayouts(
+            Path folder, Path home, Duration vmStop, Duration vmBoot, Map<String, DiskLayout> vms) {
+        QuickstartOptions options = documented(folder, vmStop, vmBoot);
+        return start(home, options, Replicas.DEFAULT, TenantLayout.onboarded(vms));
+    }
+
+    /**
      * A world without a quorum cluster: the control plane uses the API server of the DR cluster.
      * Its deployment {@code operator} has no VMs yet.
      */
@@ -179,6 +190,15 @@ public final class EmbeddedWorld implements AutoCloseable {
 
     public DrbdWorld drbd() {
         return world.drbd();
+    }
+
+    /** Adds a running VM at the primary site, in a namespace of one of the deployments. */
+    public void addVm(String namespace, String name, DiskLayout layout) {
+        new MachineSetup(world.api(Role.PRIMARY), world.api(Role.DR), drbd(), Replicas.DEFAULT)
+                .place(
+                        List.of(
+                                new Machine(namespace, name, Machine.REPLICATED, true)
+                                        .with(layout)));
     }
 
     public LinstorRest linstor() {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,14 +104,19 @@ final class Hardware {
     /** Disconnects a site from the network. Its VMs continue. */
     synchronized void isolate(Role site) {
         embedded().server(site).stop();
-        cutReplication();
+        drbd.cutLinks(site.nodes(), outside(site));
         stopAgents(site.nodes());
     }
 
     synchronized void reach(Role site) {
-        healReplication();
+        drbd.healLinks(site.nodes(), outside(site));
         site.nodes().forEach(this::startAgent);
         embedded().server(site).resume();
+    }
+
+    private static List<String> outside(Role site) {
+        Role other = site == Role.PRIMARY ? Role.DR : Role.PRIMARY;
+        return Stream.concat(other.nodes().stream(), Stream.of(Replicas.THIRD_SITE_NODE)).toList();
     }
 
     void cutReplication() {

@@ -2,19 +2,34 @@ package io.siterecovery.sandbox.quickstart;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A virtual machine of the quickstart's world; its disk is the claim {@code <name>-disk}.
  *
  * @param runStrategy power is given by {@code spec.runStrategy}, else by {@code spec.running}
+ * @param layout of a replicated disk; empty for the world's default
  */
-record Machine(String namespace, String name, String storageClass, boolean runStrategy) {
+record Machine(
+        String namespace,
+        String name,
+        String storageClass,
+        boolean runStrategy,
+        Optional<DiskLayout> layout) {
 
     static final String REPLICATED = "linstor-geo";
     static final String LOCAL = "linstor-local";
 
     /** Ordinary disks, without LINSTOR or DRBD. */
     static final String PLAIN = "ocs-storagecluster-ceph-rbd";
+
+    Machine(String namespace, String name, String storageClass, boolean runStrategy) {
+        this(namespace, name, storageClass, runStrategy, Optional.empty());
+    }
+
+    Machine with(DiskLayout own) {
+        return new Machine(namespace, name, storageClass, runStrategy, Optional.of(own));
+    }
 
     /** The machines that the product documents speak of, all on the primary. */
     static List<Machine> documented() {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.sandbox.players.DrbdWorld;
+import io.siterecovery.sandbox.players.ResourceDefinition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -89,19 +90,20 @@ record MachineSetup(SiteApi primary, SiteApi dr, DrbdWorld drbd, Replicas replic
     }
 
     private void replicate(Machine machine, int number, String resource) {
-        List<String> nodes = new ArrayList<>();
-        nodes.add(nodeOf(Role.PRIMARY, number));
-        if (machine.isReplicated()) {
-            for (int replica = 0; replica < replicas.atDr(); replica++) {
-                nodes.add(nodeOf(Role.DR, number + replica));
-            }
+        if (drbd.resources().exists(resource)) {
+            return;
         }
-        if (!drbd.resources().exists(resource)) {
-            drbd.resources().create(replicas.define(resource, nodes, number));
+        ResourceDefinition definition =
+                machine.isReplicated()
+                        ? machine.layout().orElse(DiskLayout.of(replicas)).define(resource, number)
+                        : Replicas.defineLocal(resource, number);
+        if (definition.diskless().contains(Replicas.THIRD_SITE_NODE)) {
+            drbd.addNode("third", Replicas.THIRD_SITE_NODE);
         }
-    }
-
-    private static String nodeOf(Role role, int number) {
-        return role.nodes().get(number % role.nodes().size());
+        if (definition.diskless().contains(Replicas.UNREACHABLE_NODE)) {
+            drbd.addNode("third", Replicas.UNREACHABLE_NODE);
+            drbd.powerOff(Replicas.UNREACHABLE_NODE);
+        }
+        drbd.resources().create(definition);
     }
 }

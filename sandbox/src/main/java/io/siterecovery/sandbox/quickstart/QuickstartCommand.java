@@ -1,7 +1,10 @@
 package io.siterecovery.sandbox.quickstart;
 
+import io.siterecovery.sandbox.players.DrbdBehavior;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -69,6 +72,26 @@ public final class QuickstartCommand implements Callable<Integer> {
     private double vmBootSeconds;
 
     @Option(
+            names = "--layout",
+            paramLabel = "[NS/VM=]LAYOUT",
+            description =
+                    "how DRBD replicates the disk of one VM, or of all; repeatable. One of auto,"
+                            + " no-quorum, two-at-dr, tiebreaker-dr, tiebreaker-primary,"
+                            + " tiebreaker-third, tiebreaker-unreachable, diskless-vm,"
+                            + " diskless-vm-no-vote, optionally followed by +protocol-a and"
+                            + " +suspend-io (default: auto, a tie-breaker at either site)")
+    private List<String> layouts = new ArrayList<>();
+
+    @Option(
+            names = "--drbd-timeout-seconds",
+            paramLabel = "S",
+            defaultValue = "10",
+            description =
+                    "how long DRBD takes to notice a cut link or a dead peer (default:"
+                            + " ${DEFAULT-VALUE})")
+    private double drbdTimeoutSeconds;
+
+    @Option(
             names = "--state",
             paramLabel = "DIR",
             description =
@@ -100,12 +123,16 @@ public final class QuickstartCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         QuickstartOptions options = options();
+        TenantLayout tenants = tenants(options);
+        DrbdBehavior drbd =
+                DrbdBehavior.RECORDED.withPeerTimeout(
+                        seconds("--drbd-timeout-seconds", drbdTimeoutSeconds));
         ProgressPrinter progress = new ProgressPrinter(System.out);
         CleanupStack cleanup = new CleanupStack();
         Thread atEnd = new Thread(cleanup::close, "stop");
         Runtime.getRuntime().addShutdownHook(atEnd);
         try {
-            boolean completed = run(options, storage.equals(OPERATOR), progress, cleanup);
+            boolean completed = run(options, tenants, drbd, progress, cleanup);
             if (!options.exit()) {
                 progress.line("Ctrl-C stops everything.");
                 new CountDownLatch(1).await();
@@ -124,9 +151,10 @@ public final class QuickstartCommand implements Callable<Integer> {
         }
     }
 
-    private static boolean run(
+    private boolean run(
             QuickstartOptions options,
-            boolean operator,
+            TenantLayout tenants,
+            DrbdBehavior drbd,
             ProgressPrinter progress,
             CleanupStack cleanup) {
         StateFolder state = cleanup.hold(StateFolder.take(options.state()));
@@ -135,18 +163,10 @@ public final class QuickstartCommand implements Callable<Integer> {
         try {
             World world =
                     World.start(
-                            options,
-                            Replicas.DEFAULT,
-                            operator
-                                    ? TenantLayout.ofDrbdOperator(
-                                            "deployment", "production", "web-server", "database")
-                                    : TenantLayout.onboarded(options),
-                            state,
-                            cleanup,
-                            progress,
-                            home());
+                            options, Replicas.DEFAULT, tenants, state, cleanup, progress, home());
+            world.drbd().behave(drbd);
             WebPage page = world.processes().startWebPage();
-            if (operator) {
+            if (storage.equals(OPERATOR)) {
                 return new ProtectionDemonstration(world, page, options, state, cleanup, progress)
                         .run();
             }
@@ -161,6 +181,23 @@ public final class QuickstartCommand implements Callable<Integer> {
             throw new QuickstartFailure(
                     "%s (more in %s)".formatted(e, state.resolve("sandbox.log")), e);
         }
+    }
+
+    private TenantLayout tenants(QuickstartOptions options) {
+        if (storage.equals(OPERATOR)) {
+            require(layouts.isEmpty(), "--layout needs --storage linstor");
+            return TenantLayout.ofDrbdOperator(
+                    "deployment", "production", "web-server", "database");
+        }
+        TenantLayout tenants = TenantLayout.onboarded(options);
+        for (String layout : layouts) {
+            try {
+                tenants = tenants.withLayout(layout);
+            } catch (IllegalArgumentException e) {
+                require(false, "--layout: " + e.getMessage());
+            }
+        }
+        return tenants;
     }
 
     private QuickstartOptions options() {

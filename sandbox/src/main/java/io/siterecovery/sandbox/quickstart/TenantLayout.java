@@ -2,6 +2,8 @@ package io.siterecovery.sandbox.quickstart;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * The deployments that share the two sites, and their machines.
@@ -21,6 +23,41 @@ record TenantLayout(
     /** The same deployments, ordered from the tenant-manager. */
     static TenantLayout onboarded(QuickstartOptions options) {
         return new TenantLayout(Deployment.ALL, Plan.machines(options), false, true);
+    }
+
+    /** The deployment {@code prod} with only these VMs, in the namespace {@code production}. */
+    static TenantLayout onboarded(Map<String, DiskLayout> vms) {
+        List<Machine> machines = new ArrayList<>();
+        vms.forEach(
+                (name, layout) ->
+                        machines.add(
+                                new Machine("production", name, Machine.REPLICATED, true)
+                                        .with(layout)));
+        return new TenantLayout(List.of(Deployment.PROD), List.copyOf(machines), false, true);
+    }
+
+    /**
+     * Applies a {@code --layout} option.
+     *
+     * @param option {@code [NAMESPACE/VM=]LAYOUT}; without a VM it applies to all
+     * @throws IllegalArgumentException if the VM or the layout is unknown
+     */
+    TenantLayout withLayout(String option) {
+        int equals = option.indexOf('=');
+        DiskLayout layout = DiskLayout.parse(option.substring(equals + 1));
+        String vm = option.substring(0, Math.max(0, equals));
+        Predicate<Machine> selected =
+                m -> m.isReplicated() && (equals < 0 || vm.equals(m.namespace() + "/" + m.name()));
+        if (machines.stream().noneMatch(selected)) {
+            throw new IllegalArgumentException(
+                    "there is no VM \"%s\" with a replicated disk. Name one such as production/web-vm-1"
+                            .formatted(vm));
+        }
+        return new TenantLayout(
+                deployments,
+                machines.stream().map(m -> selected.test(m) ? m.with(layout) : m).toList(),
+                relayed,
+                onboarded);
     }
 
     /** A deployment with VMs on ordinary disks, which the DRBD Operator can replicate. */
