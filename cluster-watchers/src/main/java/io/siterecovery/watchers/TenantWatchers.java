@@ -12,6 +12,7 @@ import io.siterecovery.events.cluster.ReachabilityFact;
 import io.siterecovery.events.cluster.VirtualMachineDefinition;
 import io.siterecovery.events.cluster.VirtualMachineDefinition.Need;
 import io.siterecovery.events.cluster.VirtualMachineFact;
+import io.siterecovery.events.drbd.RoutedBeats;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesCluster;
 import io.siterecovery.platform.TenantContext;
@@ -33,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,10 +114,15 @@ final class TenantWatchers implements TenantPart, ClusterWatch.Listener {
                 .compose(
                         done -> {
                             removeOtherClusters();
+                            List<KubernetesCluster> replaced = replaced(before);
+                            replaced.forEach(site -> before.remove(site.name()));
                             watch(tenant.primary(), onPrimary.result(), before);
                             watch(tenant.dr(), onDr.result(), before);
                             watch(tenant.quorum(), null, before);
-                            return facts.settled();
+                            // Only now that the facts are marked as incomplete: their removal would
+                            // otherwise read as deletions.
+                            replaced.forEach(this::removePredecessor);
+                            return Future.all(facts.settled(), routed.settled());
                         })
                 .compose(
                         done -> {
@@ -206,6 +213,36 @@ final class TenantWatchers implements TenantPart, ClusterWatch.Listener {
                 routed.remove(key, "/");
             }
         }
+    }
+
+    /** The sites whose facts came from another physical cluster than the present one. */
+    private List<KubernetesCluster> replaced(Map<String, ReachabilityFact> before) {
+        return Stream.of(tenant.primary(), tenant.dr())
+                .filter(
+                        site -> {
+                            ReachabilityFact last = before.get(site.name());
+                            return last != null
+                                    && !last.siteId().isEmpty()
+                                    && site.siteId()
+                                            .filter(id -> !id.equals(last.siteId()))
+                                            .isPresent();
+                        })
+                .toList();
+    }
+
+    /**
+     * Removes the facts and DRBD states of the cluster that had a site's name before. Objects and
+     * nodes of the new cluster may have the same names, with unrelated versions.
+     */
+    private void removePredecessor(KubernetesCluster site) {
+        String name = site.name();
+        String source = "/clusters/" + name;
+        for (String key : facts.keys(name + "/")) {
+            facts.remove(key, source);
+            owners.put(key, null);
+        }
+        routed.keys(name + "/").forEach(key -> routed.remove(key, source));
+        routed.put(name, new RoutedBeats(name, site.siteId().orElseThrow(), Map.of()), source);
     }
 
     private static String clusterOf(String key) {

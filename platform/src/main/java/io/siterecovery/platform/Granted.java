@@ -3,6 +3,7 @@ package io.siterecovery.platform;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.ReplacedSites;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *     deployment
  * @param groups maximum number of groups; empty: no limit. The same holds for the other limits
  * @param platformSite whether one of its clusters may be the one that the platform itself runs on
+ * @param replaced the clusters that it has retired
  */
 public record Granted(
         List<AddressRules.Cidr> allowed,
@@ -25,10 +27,15 @@ public record Granted(
         OptionalInt virtualMachines,
         OptionalInt failoversAtOnce,
         OptionalInt eventBytesPerSecond,
-        boolean platformSite) {
+        boolean platformSite,
+        ReplacedSites replaced) {
 
     public static final Set<String> ANNOTATIONS =
-            Set.of(ApiGroups.ALLOWED_CIDRS, ApiGroups.LIMITS, ApiGroups.PLATFORM_SITE);
+            Set.of(
+                    ApiGroups.ALLOWED_CIDRS,
+                    ApiGroups.LIMITS,
+                    ApiGroups.PLATFORM_SITE,
+                    ApiGroups.REPLACED_SITES);
 
     public static final Granted WITHOUT_LIMITS =
             new Granted(
@@ -47,6 +54,23 @@ public record Granted(
         this(allowed, groups, virtualMachines, failoversAtOnce, eventBytesPerSecond, false);
     }
 
+    public Granted(
+            List<AddressRules.Cidr> allowed,
+            OptionalInt groups,
+            OptionalInt virtualMachines,
+            OptionalInt failoversAtOnce,
+            OptionalInt eventBytesPerSecond,
+            boolean platformSite) {
+        this(
+                allowed,
+                groups,
+                virtualMachines,
+                failoversAtOnce,
+                eventBytesPerSecond,
+                platformSite,
+                ReplacedSites.NONE);
+    }
+
     /**
      * Reads the grants of a deployment.
      *
@@ -62,7 +86,8 @@ public record Granted(
                 number(limits, "virtualMachines"),
                 number(limits, "failoversAtOnce"),
                 number(limits, "eventBytesPerSecond"),
-                "true".equals(values.get(ApiGroups.PLATFORM_SITE)));
+                "true".equals(values.get(ApiGroups.PLATFORM_SITE)),
+                ReplacedSites.read(values.get(ApiGroups.REPLACED_SITES)));
     }
 
     /** Whether the number of groups or VMs is limited. */

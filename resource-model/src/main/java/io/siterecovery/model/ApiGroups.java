@@ -77,6 +77,12 @@ public final class ApiGroups {
     /** On a copy, or an object made from an alias: uid of the original. */
     public static final String COPY_OF = PREFIX + "copy-of";
 
+    /** On the copy of a ProtectionGroup: id of the physical cluster that has the original. */
+    public static final String COPIED_FROM = PREFIX + "copied-from";
+
+    /** On a namespace {@code dr-<d>}: the deployment's {@link ReplacedSites} as JSON. */
+    public static final String REPLACED_SITES = PREFIX + "replaced-sites";
+
     /** Users set it to true on a definition at the other site to let its source overwrite it. */
     public static final String ADOPT = PREFIX + "adopt";
 

@@ -45,10 +45,24 @@ public final class GroupObjects {
                                 Map.of(
                                         ApiGroups.COPY_OF,
                                         e.copyOf(),
+                                        ApiGroups.COPIED_FROM,
+                                        e.origin(),
                                         ApiGroups.COPIED_SPEC,
                                         SpecReconciliation.note(e.spec())),
                                 Map.of("spec", ResourceJson.write(e.spec()))))
                 .onSuccess(answer -> groupIs(e.cluster(), group, answer));
+    }
+
+    public Future<?> recordOrigin(GroupId group, GroupEffect.RecordOrigin e) {
+        ObjectNode patch = JsonNodeFactory.instance.objectNode();
+        ObjectNode metadata = patch.putObject("metadata");
+        metadata.put("resourceVersion", e.resourceVersion());
+        ObjectNode annotations = metadata.putObject("annotations");
+        annotations.put(ApiGroups.COPIED_FROM, e.origin().orElse(null));
+        if (e.origin().isEmpty()) {
+            annotations.putNull(ApiGroups.COPY_OF).putNull(ApiGroups.COPIED_SPEC);
+        }
+        return mergeGroup(e.cluster(), group, patch);
     }
 
     public Future<?> deleteCopy(GroupId group, GroupEffect.DeleteCopy e) {
@@ -105,10 +119,14 @@ public final class GroupObjects {
         metadata.put("resourceVersion", e.seen().meta().resourceVersion());
         ObjectNode annotations = metadata.putObject("annotations").putNull(ApiGroups.ADOPT);
         e.notes().forEach(annotations::put);
+        return mergeGroup(e.cluster(), group, patch);
+    }
+
+    private Future<?> mergeGroup(ClusterId cluster, GroupId group, ObjectNode patch) {
         return ResponseFacts.learn(
                 view,
-                key(e.cluster(), group),
-                ports.cluster(e.cluster().name())
+                key(cluster, group),
+                ports.cluster(cluster.name())
                         .mergePatch(
                                 ResourceKind.PROTECTION_GROUP,
                                 group.namespace(),

@@ -271,6 +271,11 @@ public final class ProtectionGroups implements Capability {
                     case GroupEffect.UpdateCopy c -> "update the copy on " + c.cluster();
                     case GroupEffect.Settle s ->
                             "settle on " + s.cluster() + " what people changed: " + s.notes();
+                    case GroupEffect.RecordOrigin c ->
+                            (c.origin().isEmpty()
+                                            ? "make the copy the original on "
+                                            : "record the origin of the copy on ")
+                                    + c.cluster();
                     case GroupEffect.DeleteCopy c -> "delete the copy on " + c.cluster();
                     case WriteStatus _ -> "write status";
                 };

@@ -39,6 +39,7 @@ final class GroupRegister {
     private final Tenant tenant;
     private final List<ClusterId> sites;
     private final Deployment deployment;
+    private final CopyOrigins origins;
     private final ParsedResourceCache readings = new ParsedResourceCache();
 
     /** The definitions that were read at this version of the view. Each look needs them often. */
@@ -53,6 +54,7 @@ final class GroupRegister {
         this.tenant = tenant;
         this.sites = sites;
         this.deployment = deployment;
+        this.origins = new CopyOrigins(view, tenant.namespace(), sites);
     }
 
     void rest() {
@@ -172,6 +174,7 @@ final class GroupRegister {
     Optional<Copy> siteCopy(ClusterId site, GroupId group) {
         return object(site, group)
                 .flatMap(this::copy)
+                .map(copy -> origins.asObserved(site, group, copy))
                 .filter(copy -> copy.madeByUs() || !deployment.leaving(group.namespace()))
                 .filter(
                         copy ->
@@ -304,6 +307,16 @@ final class GroupRegister {
                                 .flatMap(site -> object(site, group).stream())
                                 .anyMatch(fact -> isMisfit(group, fact))
                         || (hubFault(group.name()).isPresent() && !isWrittenAtSite(group)));
+    }
+
+    /** Whether the definition was on a quorum cluster that this one has replaced. */
+    boolean awaitsRestore(GroupId group) {
+        return !deployment.leaving(group.namespace())
+                && copies(group, sites).anyMatch(origins::outlivedQuorum);
+    }
+
+    String origin(Definition definition) {
+        return origins.of(definition.at());
     }
 
     private boolean isWrittenAtSite(GroupId group) {

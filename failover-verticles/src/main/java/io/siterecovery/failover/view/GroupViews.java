@@ -393,7 +393,13 @@ public final class GroupViews {
         List<String> named = register.members(group, written);
         ExcessMembers surplus = held ? newcomers.surplus(group, named) : ExcessMembers.NONE;
         Optional<Definition> definition =
-                written.map(d -> new Definition(d.at(), d.meta(), surplus.without(d.spec())));
+                written.map(
+                        d ->
+                                new Definition(
+                                        d.at(),
+                                        d.meta(),
+                                        surplus.without(d.spec()),
+                                        register.origin(d)));
         List<String> present = surplus.without(named);
         List<Site> sites = sites().stream().map(c -> site(c, group, present)).toList();
         Replication replication = new Replications(view).of(sites, ownership);
@@ -406,7 +412,9 @@ public final class GroupViews {
                 instanceId,
                 group,
                 // While an object is invalid, its last valid definition applies in full.
-                hubComplete() && (written.isPresent() || !register.isMisfit(group)),
+                hubComplete()
+                        && (written.isPresent()
+                                || !(register.isMisfit(group) || register.awaitsRestore(group))),
                 definition,
                 ownership,
                 operation,

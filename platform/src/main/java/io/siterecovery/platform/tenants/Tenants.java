@@ -275,12 +275,13 @@ public final class Tenants {
                     zonesHere.size() + " ProtectionZones exist, but none is named " + deployment);
         }
         ProtectionZoneSpec requested = KubernetesJson.part(zone, "spec", ProtectionZoneSpec.class);
+        Granted granted = Granted.read(own.granted());
         Tenant tenant =
                 new Tenant(
                         deployment,
                         namespace,
-                        allocator.granted(namespace, requested),
-                        Granted.read(own.granted()));
+                        granted.replaced().applyTo(allocator.granted(namespace, requested)),
+                        granted);
         tenant.fault()
                 .ifPresent(
                         fault -> {

@@ -259,6 +259,7 @@ final class GroupMutants {
             case GroupEffect.MakeCopy c -> "copy" + c.cluster() + c.copyOf();
             case GroupEffect.UpdateCopy c -> "update" + c.cluster() + c.resourceVersion();
             case GroupEffect.Settle s -> "settle" + s.cluster() + s.seen().meta().resourceVersion();
+            case GroupEffect.RecordOrigin c -> "origin" + c.cluster() + c.resourceVersion();
             case GroupEffect.DeleteCopy c -> "delete" + c.cluster() + c.uid();
             case GroupEffect.WriteStatus s -> s.toString();
         };

@@ -2,6 +2,7 @@ package io.siterecovery.failover.core.group;
 
 import io.siterecovery.failover.core.group.GroupEffect.DeleteCopy;
 import io.siterecovery.failover.core.group.GroupEffect.MakeCopy;
+import io.siterecovery.failover.core.group.GroupEffect.RecordOrigin;
 import io.siterecovery.failover.core.group.GroupEffect.UpdateCopy;
 import io.siterecovery.failover.core.group.GroupObservation.Copy;
 import io.siterecovery.failover.core.group.GroupObservation.Definition;
@@ -11,6 +12,7 @@ import io.siterecovery.failover.core.ownership.OwnershipSeen;
 import io.siterecovery.model.ProtectionGroupSpec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Creates, updates and deletes the copies of a group's object on the workload clusters where the
@@ -26,6 +28,11 @@ final class GroupCopies {
     }
 
     List<GroupEffect> actions(GroupReport report) {
+        // Nothing is copied from an inherited copy until it is stored as the original.
+        Optional<RecordOrigin> promotion = CopyOrigin.promotion(seen);
+        if (promotion.isPresent()) {
+            return List.of(promotion.get());
+        }
         seen.definition().ifPresentOrElse(d -> keep(d, report), this::remove);
         return actions;
     }
@@ -51,7 +58,8 @@ final class GroupCopies {
                                                     site.cluster(),
                                                     wanted.withDesiredState(
                                                             firstState(site, definition)),
-                                                    definition.meta().uid())));
+                                                    definition.meta().uid(),
+                                                    definition.origin())));
         }
     }
 
@@ -84,6 +92,8 @@ final class GroupCopies {
                 SpecReconciliation.of(seen).filter(SpecReconciliation::isUnnoted).isPresent();
         if (copy.madeByUs() && (unnoted || !copy.spec().equals(next))) {
             actions.add(new UpdateCopy(site.cluster(), copy.meta().resourceVersion(), next));
+        } else if (copy.madeByUs()) {
+            CopyOrigin.correction(seen, site, copy).ifPresent(actions::add);
         }
     }
 

@@ -29,6 +29,7 @@ public sealed interface GroupEffect {
             case MakeCopy e -> Optional.of(e.cluster());
             case UpdateCopy e -> Optional.of(e.cluster());
             case Settle e -> Optional.of(e.cluster());
+            case RecordOrigin e -> Optional.of(e.cluster());
             case DeleteCopy e -> Optional.of(e.cluster());
             case WriteStatus e -> e.cluster();
         };
@@ -137,8 +138,9 @@ public sealed interface GroupEffect {
      * Creates the group's object on a cluster.
      *
      * @param copyOf uid of the original
+     * @param origin the {@link CopyOrigin}; empty if it is not known
      */
-    record MakeCopy(ClusterId cluster, ProtectionGroupSpec spec, String copyOf)
+    record MakeCopy(ClusterId cluster, ProtectionGroupSpec spec, String copyOf, String origin)
             implements GroupEffect {}
 
     /** Changes the spec of the group's object on a cluster. */
@@ -150,6 +152,14 @@ public sealed interface GroupEffect {
      * original and its copy agree.
      */
     record Settle(ClusterId cluster, Copy seen, ProtectionGroupSpec spec, Map<String, String> notes)
+            implements GroupEffect {}
+
+    /**
+     * Records which cluster has the original of a copy.
+     *
+     * @param origin empty: the object becomes the original
+     */
+    record RecordOrigin(ClusterId cluster, String resourceVersion, Optional<String> origin)
             implements GroupEffect {}
 
     record DeleteCopy(ClusterId cluster, String uid) implements GroupEffect {}

@@ -67,8 +67,14 @@ public record GroupObservation(
      * The user's definition of the group, which decides what happens to it.
      *
      * @param at cluster on which the definition was created; empty for {@code dr-<d>}
+     * @param origin that cluster as a {@link CopyOrigin}; empty if it is not known
      */
-    public record Definition(Optional<ClusterId> at, ObjectMeta meta, ProtectionGroupSpec spec) {
+    public record Definition(
+            Optional<ClusterId> at, ObjectMeta meta, ProtectionGroupSpec spec, String origin) {
+
+        public Definition(Optional<ClusterId> at, ObjectMeta meta, ProtectionGroupSpec spec) {
+            this(at, meta, spec, "");
+        }
 
         public boolean paused() {
             return Boolean.TRUE.equals(spec.paused());

@@ -20,6 +20,11 @@ final class Heartbeats {
     /** Stores heartbeats. Returns whether one of them acknowledges a later offset. */
     boolean put(RoutedBeats heard) {
         RoutedBeats before = beats.put(heard.cluster(), heard);
+        if (before != null && !before.siteId().equals(heard.siteId())) {
+            // Another cluster has the role. Its nodes may have the old names, but not the old
+            // topic.
+            seenThrough.keySet().removeIf(place -> place.startsWith(heard.cluster() + "/"));
+        }
         boolean advanced = false;
         for (var entry : heard.beats().entrySet()) {
             Long acknowledged = entry.getValue().acknowledgedOffset();

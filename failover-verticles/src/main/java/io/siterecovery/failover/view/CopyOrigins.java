@@ -1,0 +1,53 @@
+package io.siterecovery.failover.view;
+
+import io.siterecovery.events.cluster.FactKey;
+import io.siterecovery.events.cluster.ReachabilityFact;
+import io.siterecovery.failover.core.group.CopyOrigin;
+import io.siterecovery.failover.core.group.GroupObservation.Copy;
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.model.ResourceKind;
+import java.util.List;
+import java.util.Optional;
+
+/** Compares the {@link CopyOrigin} of copies with the clusters that the deployment has now. */
+record CopyOrigins(TenantView view, String hubNamespace, List<ClusterId> sites) {
+
+    /**
+     * The origin that copies of a definition record.
+     *
+     * @param site empty for a definition in {@code dr-<d>}
+     */
+    String of(Optional<ClusterId> site) {
+        return site.map(at -> siteId(at.name()))
+                .orElseGet(() -> CopyOrigin.ofQuorum(siteId(FactKey.QUORUM)));
+    }
+
+    /**
+     * A site's object of a group. A copy that outlived its original's site counts as the original.
+     */
+    Copy asObserved(ClusterId site, GroupId group, Copy object) {
+        String other = (sites.getFirst().equals(site) ? sites.getLast() : sites.getFirst()).name();
+        boolean inherited =
+                object.madeByUs()
+                        && CopyOrigin.outlivedSite(object, siteId(other))
+                        && lacks(other, group.namespace(), group.name())
+                        && lacks(FactKey.QUORUM, hubNamespace, group.name());
+        return inherited ? CopyOrigin.asOriginal(object) : object;
+    }
+
+    boolean outlivedQuorum(Copy copy) {
+        return CopyOrigin.outlivedQuorum(copy, siteId(FactKey.QUORUM));
+    }
+
+    private boolean lacks(String cluster, String namespace, String group) {
+        return view.reachability(cluster).filter(ReachabilityFact::complete).isPresent()
+                && !view.shelf(cluster, ResourceKind.PROTECTION_GROUP, namespace)
+                        .containsKey(group);
+    }
+
+    private String siteId(String cluster) {
+        return view.reachability(cluster).map(ReachabilityFact::siteId).orElse("");
+    }
+}
