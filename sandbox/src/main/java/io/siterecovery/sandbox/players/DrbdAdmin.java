@@ -101,6 +101,22 @@ public final class DrbdAdmin {
         throw new IllegalStateException(why);
     }
 
+    /** Lets all nodes notice their lost peers now, without waiting for DRBD's timeout. */
+    public void expireTimeouts() {
+        List<String> names;
+        synchronized (kernels) {
+            kernels.accountWrites();
+            for (ReplicatedResource resource : kernels.resources.values()) {
+                resource.connections.lose(
+                        resource.running()
+                                .flatMap(r -> r.links.stream())
+                                .filter(l -> l.outage != null));
+            }
+            names = List.copyOf(kernels.resources.keySet());
+        }
+        names.forEach(kernels::changed);
+    }
+
     /** {@code drbdadm suspend-io}, or {@code resume-io}. */
     public void suspend(String node, String resource, boolean suspended) {
         synchronized (kernels) {

@@ -92,6 +92,14 @@ public final class DrbdResources {
         }
     }
 
+    /** Whether a node has ever become Primary only because of {@code --force}. */
+    public boolean wasForced(String resource) {
+        synchronized (kernels) {
+            ReplicatedResource found = kernels.resources.get(resource);
+            return found != null && found.forced;
+        }
+    }
+
     /** One line for each resource that has lost acknowledged writes. */
     List<String> losses() {
         return names().stream()

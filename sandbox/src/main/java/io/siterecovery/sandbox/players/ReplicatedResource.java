@@ -56,6 +56,9 @@ final class ReplicatedResource {
     /** {@code allow-two-primaries}. */
     boolean twoPrimaries;
 
+    /** Whether a promotion has ever overridden quorum or the state of a disk. */
+    boolean forced;
+
     ReplicatedResource(
             ResourceDefinition definition,
             int firstMinor,

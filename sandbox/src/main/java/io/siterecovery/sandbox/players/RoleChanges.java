@@ -100,6 +100,7 @@ final class RoleChanges {
     }
 
     private void override(Replica replica) {
+        resource.forced = true;
         replica.links.stream().filter(l -> !l.connected()).forEach(l -> l.peerDisk = "Outdated");
         replica.setQuorum(true);
         if (replica.diskful && !replica.upToDate()) {

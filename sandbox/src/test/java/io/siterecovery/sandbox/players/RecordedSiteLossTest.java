@@ -255,8 +255,7 @@ class RecordedSiteLossTest {
             sites.world.powerOff(PRIMARY_SITE);
             assertThat(sites.field(DR, "connection " + HOME + " role")).isEqualTo("Primary");
             assertThat(sites.world.open(DR, sites.resource)).isPresent();
-            // The new kernel ends the old connection.
-            sites.world.powerOn(HOME);
+            sites.world.admin().expireTimeouts();
             sites.open(DR);
             assertThat(sites.world.writes().lost()).hasSize(1);
         }
