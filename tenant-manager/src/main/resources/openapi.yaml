@@ -135,6 +135,23 @@ paths:
         '200': {description: The changed deployment., content: {application/json: {schema: {$ref: '#/components/schemas/Deployment'}}}}
         '429': {$ref: '#/components/responses/TooOften'}
         default: {$ref: '#/components/responses/Problem'}
+  /deployments/{deployment}/sites:replace:
+    parameters:
+      - {$ref: '#/components/parameters/Deployment'}
+    post:
+      operationId: replaceSite
+      summary: Gives the role of a site that is lost for good to a new cluster. The old cluster can never rejoin.
+      description: >-
+        VMs keep running at the other site. The request needs the right to create deployments, and can be repeated. It is refused
+        with 409, /problems/in-use, while the old cluster is reachable, a failover is in progress, or VMs were not recovered. It is
+        refused with 422 if the new cluster fails the preflight, is the other site, or was retired.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/SiteReplacement'}}}
+      responses:
+        '200': {description: The changed deployment., content: {application/json: {schema: {$ref: '#/components/schemas/Deployment'}}}}
+        '429': {$ref: '#/components/responses/TooOften'}
+        default: {$ref: '#/components/responses/Problem'}
   /deployments/{deployment}:cordon:
     parameters:
       - {$ref: '#/components/parameters/Deployment'}
@@ -289,6 +306,19 @@ components:
             All deployments on a cluster share the credential of its agents (primary-agents, dr-agents), so only platform
             administrators may rotate it.
         kubeconfig: {$ref: '#/components/schemas/Kubeconfig'}
+    SiteReplacement:
+      type: object
+      additionalProperties: false
+      required: [site, kubeconfig]
+      properties:
+        site: {$ref: '#/components/schemas/ClusterName'}
+        kubeconfig: {$ref: '#/components/schemas/Kubeconfig'}
+        abandon:
+          type: array
+          maxItems: 1024
+          items: {type: string, maxLength: 317, pattern: '^[a-z0-9-]+/[a-z0-9.-]+$'}
+          description: Groups, as namespace/name, with VMs that cannot be recovered. These VMs stay stopped, and nothing is deleted.
+        dryRun: {type: boolean, description: Only checks the request.}
     Cordon:
       type: object
       additionalProperties: false

@@ -29,12 +29,14 @@ final class DeploymentCommand implements CommandSyntax.Command {
                 .subcommand("list", new Lister())
                 .subcommand("get", new Get())
                 .subcommand("preflight", new Preflight())
+                .subcommand("replace-site", new ReplaceSiteCommand())
                 .subcommand("delete", new Delete());
     }
 
     @Override
     public Integer call() {
-        throw new UsageError("say what to do: create, list, get, preflight or delete");
+        throw new UsageError(
+                "say what to do: create, list, get, preflight, replace-site or delete");
     }
 
     /** A cluster as it is typed: {@code <name>=<kubeconfig>}. */

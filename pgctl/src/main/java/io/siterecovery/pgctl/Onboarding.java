@@ -31,6 +31,14 @@ final class Onboarding {
     private @Nullable ApiServer api;
 
     void declare(CommandSyntax syntax) {
+        declareApi(syntax);
+        clusters.declare(syntax);
+    }
+
+    /**
+     * Declares only the API's own options, for a command with a {@code --kubeconfig} of its own.
+     */
+    void declareApi(CommandSyntax syntax) {
         syntax.text(
                         "--server",
                         "URL",
@@ -48,7 +56,6 @@ final class Onboarding {
                         "PEM file with the certificate authority of the onboarding API.",
                         Path.class,
                         value -> authorities = value);
-        clusters.declare(syntax);
     }
 
     static String of(String deployment) {

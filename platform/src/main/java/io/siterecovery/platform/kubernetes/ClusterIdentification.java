@@ -90,7 +90,11 @@ final class ClusterIdentification {
                         throw new KubernetesFailure(
                                 Reason.WRONG_CLUSTER,
                                 0,
-                                "expected cluster " + expected + "… but found " + found.siteId());
+                                "expected cluster "
+                                        + expected
+                                        + "… but found "
+                                        + found.siteId()
+                                        + "; if a new cluster replaces a lost one, run pgctl deployment replace-site");
                     }
                     setSite(found.siteId());
                     identity = found;

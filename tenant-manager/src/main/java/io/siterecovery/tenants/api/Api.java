@@ -44,6 +44,7 @@ public final class Api {
     private final DeploymentsApi deployments;
     private final DeploymentCreation creation;
     private final CredentialRotation rotation;
+    private final SiteReplacementApi sites;
     private final EventStreams streams;
     private final RunningInstances instances;
     private final Callers callers;
@@ -58,6 +59,7 @@ public final class Api {
             DeploymentsApi deployments,
             DeploymentCreation creation,
             CredentialRotation rotation,
+            SiteReplacementApi sites,
             EventStreams streams,
             RunningInstances instances,
             Callers callers,
@@ -65,6 +67,7 @@ public final class Api {
         this.deployments = deployments;
         this.creation = creation;
         this.rotation = rotation;
+        this.sites = sites;
         this.streams = streams;
         this.instances = instances;
         this.callers = callers;
@@ -151,6 +154,7 @@ public final class Api {
                 "cordonDeployment",
                 200,
                 on(Access.CORDON, (c, r) -> deployments.cordon(r.name(), r.body())));
+        answer(builder, "replaceSite", 200, on(Access.VIEW, this::replaceSite));
         route(builder, "followEvents").addHandler(this::follow);
         route(builder, "followResources").addHandler(this::followResources);
 
@@ -192,8 +196,14 @@ public final class Api {
     }
 
     private ObjectNode create(Caller caller, Request request) {
-        deployments.requireCreate(caller);
+        deployments.requireCreate(caller, "create deployments");
         return creation.create(request.body(), request.header("Idempotency-Key"));
+    }
+
+    /** A replacement brings a new cluster to the platform, so it needs the right of a creation. */
+    private ObjectNode replaceSite(Caller caller, Request request) {
+        deployments.requireCreate(caller, "replace sites");
+        return sites.replace(request.name(), request.body());
     }
 
     private void follow(RoutingContext context) {

@@ -120,10 +120,9 @@ final class DeploymentsApi {
                 : Topics.POOLED_INSTANCES;
     }
 
-    void requireCreate(Caller caller) {
+    void requireCreate(Caller caller, String action) {
         if (!callers.may(caller, Access.CREATE, Optional.empty())) {
-            throw new Problem(
-                    Kind.FORBIDDEN, "only platform administrators may create deployments");
+            throw new Problem(Kind.FORBIDDEN, "only platform administrators may " + action);
         }
     }
 

@@ -23,6 +23,7 @@ import io.siterecovery.tenants.adapter.RunningInstances;
 import io.siterecovery.tenants.core.NeededRight;
 import io.siterecovery.tenants.reconciler.ClusterChecks;
 import io.siterecovery.tenants.reconciler.DeploymentReconciler;
+import io.siterecovery.tenants.reconciler.SiteReplacements;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.ThreadingModel;
@@ -175,6 +176,10 @@ public final class TenantManager extends VerticleBase {
                                         new DeploymentsApi(known, reconciler, hub, checks, callers),
                                         new DeploymentCreation(known, reconciler, hub, checks),
                                         new CredentialRotation(known, reconciler, checks, callers),
+                                        new SiteReplacementApi(
+                                                known,
+                                                new SiteReplacements(
+                                                        hub, checks, reconciler.deployments())),
                                         new EventStreams(vertx, configuration.kafka()),
                                         instances,
                                         callers,

@@ -143,7 +143,7 @@ public final class Preflight {
                         Check.CLUSTER,
                         "the kubeconfig leads to site-"
                                 + site
-                                + ", not to the cluster in the ProtectionZone");
+                                + ", not to the cluster in the ProtectionZone. If a new cluster replaces a lost one, run pgctl deployment replace-site");
     }
 
     /**

@@ -159,7 +159,7 @@ public record ClusterChecks(
         return seen.getOrDefault(deployment, Map.of());
     }
 
-    private InspectionResult of(String name, SecretText kubeconfig, GrantedTerms terms) {
+    InspectionResult of(String name, SecretText kubeconfig, GrantedTerms terms) {
         AddressRules rules;
         try {
             rules = rules(terms);

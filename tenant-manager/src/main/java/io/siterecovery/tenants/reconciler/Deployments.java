@@ -148,7 +148,10 @@ public final class Deployments {
 
     /** Id of one of a deployment's physical clusters, if its zone names it. */
     public static Optional<String> siteOf(JsonNode zone, Role role) {
-        String uid = zone.path("spec").path(role.word()).path("clusterId").asText("");
+        return siteOf(zone.path("spec").path(role.word()).path("clusterId").asText(""));
+    }
+
+    static Optional<String> siteOf(String uid) {
         return uid.length() < SITE_ID_LENGTH
                 ? Optional.empty()
                 : Optional.of(uid.substring(0, SITE_ID_LENGTH));

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,6 +79,26 @@ final class Kubeconfigs {
      */
     void replace(String deployment, Role role, SecretText kubeconfig) {
         write(deployment, role, Map.of(KUBECONFIG, kubeconfig, LAST_GOOD, kubeconfig));
+    }
+
+    /**
+     * Stores the kubeconfig of a cluster that does not have the role yet. Until it has, the control
+     * plane falls back to the last good one.
+     */
+    void stage(String deployment, Role role, SecretText kubeconfig) {
+        SecretText lastGood = stored(deployment, role).stream().findFirst().orElse(kubeconfig);
+        write(deployment, role, Map.of(KUBECONFIG, kubeconfig, LAST_GOOD, lastGood));
+    }
+
+    /** The kubeconfigs that the control plane may use for a site, the last good one first. */
+    List<SecretText> stored(String deployment, Role role) {
+        Map<String, SecretText> secret =
+                quorum.secret(Manifests.namespaceOf(deployment), role.kubeconfigSecret())
+                        .orElse(Map.of());
+        return Stream.of(LAST_GOOD, KUBECONFIG)
+                .flatMap(key -> Stream.ofNullable(secret.get(key)))
+                .distinct()
+                .toList();
     }
 
     /** Records that both kubeconfigs have passed the preflight. */

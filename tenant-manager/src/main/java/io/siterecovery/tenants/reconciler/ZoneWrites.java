@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ProtectionZoneStatus;
+import io.siterecovery.model.ReplacedSites;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.JsonPatch;
@@ -72,6 +73,20 @@ record ZoneWrites(Quorum quorum, Clock clock) {
         if (!patch.isEmpty()) {
             merge(zone, patch);
         }
+    }
+
+    /** Corrects a zone that names a retired cluster. Returns whether it did. */
+    boolean pinSites(JsonNode zone, ReplacedSites replaced) {
+        ObjectNode patch = KubernetesJson.mapper().createObjectNode();
+        for (Role role : Role.values()) {
+            String site = "/spec/" + role.word();
+            replaced.override(role.word(), zone.at(site + "/clusterId").asText(""))
+                    .ifPresent(id -> patch.withObject(site).put("clusterId", id));
+        }
+        if (!patch.isEmpty()) {
+            merge(zone, patch);
+        }
+        return !patch.isEmpty();
     }
 
     void report(JsonNode zone, String phase, List<Observed> observed) {

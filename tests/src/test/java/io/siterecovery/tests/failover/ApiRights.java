@@ -61,6 +61,12 @@ record ApiRights(OnboardingApi api, Map<String, String> tokens, String orderOfPr
                         "{\"credential\": \"kafka-reader\"}",
                         Set.of(200, 409),
                         ADMINS),
+                new Row(
+                        "replaceSite",
+                        "",
+                        "{\"site\": \"cluster1\", \"kubeconfig\": \"none\"}",
+                        Set.of(422),
+                        PLATFORM),
                 new Row("removeDeployment", "", "", Set.of(202), PLATFORM));
     }
 

@@ -1,0 +1,224 @@
+package io.siterecovery.tenants.core;
+
+import static io.siterecovery.model.ReplacedSites.isSameCluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.model.ReplacedSites;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Decides whether a new cluster may take the role of a site.
+ *
+ * <p>Safety: the control plane never fences a retired cluster again. So that cluster must show no
+ * sign of life, and no group may depend on it unless the user has abandoned that group by name.
+ *
+ * @param zone the deployment's ProtectionZone
+ * @param candidate clusterId of the new cluster
+ * @param reachable clusterIds that the site's stored kubeconfigs lead to now
+ * @param reportingNodes nodes of the site's present cluster whose agents send heartbeats
+ * @param ownerships the deployment's GroupOwnerships
+ * @param abandoned groups, as {@code <namespace>/<name>}, whose VMs need not be recovered
+ */
+public record SiteReplacement(
+        JsonNode zone,
+        Role role,
+        ReplacedSites replaced,
+        String candidate,
+        Set<String> reachable,
+        List<String> reportingNodes,
+        List<JsonNode> ownerships,
+        Set<String> abandoned) {
+
+    /** The list is an annotation, whose size is limited. */
+    static final int MAX_RETIRED = 100;
+
+    private static final int MAX_NAMED = 10;
+
+    public sealed interface Decision {
+
+        record Replace(ReplacedSites next) implements Decision {}
+
+        /** The candidate has the role since an earlier request. */
+        record AlreadyReplaced() implements Decision {}
+
+        /** The candidate can never have the role. */
+        record Unsuitable(String message) implements Decision {}
+
+        /** The present cluster cannot be retired yet. */
+        record InUse(String message) implements Decision {}
+    }
+
+    /** The clusterId of the cluster that has a role now; empty if it was never observed. */
+    public static String clusterId(JsonNode zone, Role role, ReplacedSites replaced) {
+        String inZone = zone.path("spec").path(role.word()).path("clusterId").asText("");
+        return replaced.override(role.word(), inZone).orElse(inZone);
+    }
+
+    public Decision decide() {
+        if (replaced.wasReplaced(role.word())
+                && isSameCluster(candidate, replaced.clusterId(role.word()))
+                && isSameCluster(candidate, present())) {
+            return new Decision.AlreadyReplaced();
+        }
+        return unsuitable()
+                .<Decision>map(Decision.Unsuitable::new)
+                .or(
+                        () ->
+                                signOfLife()
+                                        .or(this::operations)
+                                        .or(this::unrecovered)
+                                        .map(Decision.InUse::new))
+                .orElseGet(
+                        () ->
+                                new Decision.Replace(
+                                        replaced.with(
+                                                new ReplacedSites.Retired(
+                                                        role.word(),
+                                                        isPredecessorKnown() ? present() : ""),
+                                                candidate,
+                                                survivor())));
+    }
+
+    private Optional<String> unsuitable() {
+        if (survivor().isEmpty()) {
+            return Optional.of(
+                    ("%s has never been reachable, so the new cluster cannot be told apart from it."
+                                    + " Find out why: pgctl deployment preflight %s")
+                            .formatted(name(other()), deployment()));
+        }
+        if (isSameCluster(candidate, survivor())) {
+            return Optional.of(
+                    ("the kubeconfig leads to %s, the other site of this deployment."
+                                    + " Use a kubeconfig of the new cluster")
+                            .formatted(name(other())));
+        }
+        if (replaced.isRetired(candidate)) {
+            return Optional.of(
+                    "the kubeconfig leads to a cluster that this deployment has retired. Its VMs and"
+                            + " disks are outdated, so it cannot rejoin. Reinstall it, or use another cluster");
+        }
+        if (!isPredecessorKnown()
+                && reachable.stream().anyMatch(id -> isSameCluster(id, candidate))) {
+            return Optional.of(
+                    ("the kubeconfig leads to the cluster that is %s now, so there is nothing to"
+                                    + " replace. Use a kubeconfig of the new cluster")
+                            .formatted(name(role)));
+        }
+        return replaced.retired().size() < MAX_RETIRED
+                ? Optional.empty()
+                : Optional.of(
+                        "a deployment can retire at most %d clusters. Create a new deployment"
+                                .formatted(MAX_RETIRED));
+    }
+
+    private Optional<String> signOfLife() {
+        return evidenceOfLife()
+                .map(
+                        evidence ->
+                                ("%s is still reachable: %s. Only a site that is lost for good can be replaced."
+                                                + " Fail its groups over to %s, shut it down, and try again")
+                                        .formatted(name(role), evidence, name(other())));
+    }
+
+    private Optional<String> evidenceOfLife() {
+        if (reachable.stream()
+                .anyMatch(
+                        id ->
+                                isPredecessorKnown()
+                                        ? isSameCluster(id, present())
+                                        : !replaced.isRetired(id))) {
+            return Optional.of("its API server responds");
+        }
+        if (isPredecessorKnown() && !reportingNodes.isEmpty()) {
+            return Optional.of("node agents are reporting from " + some(reportingNodes));
+        }
+        return zone.at("/status/sites")
+                .valueStream()
+                .filter(site -> site.path("name").asText().equals(name(role)))
+                .filter(site -> site.path("verdict").asText().equals("ApiOnlyDown"))
+                .findAny()
+                .map(_ -> "DRBD is connected to VMs that run there");
+    }
+
+    private Optional<String> operations() {
+        List<String> busy =
+                ownerships.stream()
+                        .map(ownership -> ownership.path("spec"))
+                        .filter(
+                                spec ->
+                                        spec.hasNonNull("operation")
+                                                || spec.path("holder").has("moving"))
+                        .map(SiteReplacement::group)
+                        .toList();
+        return Optional.of(busy)
+                .filter(groups -> !groups.isEmpty())
+                .map(
+                        groups ->
+                                "a failover is in progress for %s. Wait until it ends, or cancel it: pgctl list failovers -A"
+                                        .formatted(some(groups)));
+    }
+
+    private Optional<String> unrecovered() {
+        Set<String> groups = new TreeSet<>();
+        List<String> findings = new ArrayList<>();
+        for (JsonNode ownership : ownerships) {
+            JsonNode spec = ownership.path("spec");
+            List<String> vms =
+                    spec.path("leftBehind").valueStream().map(JsonNode::asText).sorted().toList();
+            boolean active = spec.at("/holder/at").asText().equals(name(role));
+            if ((active || !vms.isEmpty()) && !abandoned.contains(group(spec))) {
+                groups.add(group(spec));
+                findings.add(
+                        group(spec) + (active ? " (still active there)" : " (" + some(vms) + ")"));
+            }
+        }
+        return groups.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        ("%1$s has VMs that were not recovered: %2$s. If a group's VMs cannot be recovered,"
+                                        + " add --abandon %3$s: they stay stopped, and nothing is deleted."
+                                        + " Otherwise recover them first: pgctl failover --all --from %1$s --emergency")
+                                .formatted(name(role), some(findings), groups.iterator().next()));
+    }
+
+    /** False if the ProtectionZone names no cluster, or was edited to name the new one. */
+    private boolean isPredecessorKnown() {
+        return !present().isEmpty() && !isSameCluster(present(), candidate);
+    }
+
+    private String present() {
+        return clusterId(zone, role, replaced);
+    }
+
+    private String survivor() {
+        return clusterId(zone, other(), replaced);
+    }
+
+    private Role other() {
+        return role == Role.PRIMARY ? Role.DR : Role.PRIMARY;
+    }
+
+    private String name(Role of) {
+        return zone.path("spec").path(of.word()).path("name").asText();
+    }
+
+    private String deployment() {
+        return zone.at("/metadata/namespace").asText().replaceFirst("^dr-", "");
+    }
+
+    private static String group(JsonNode ownershipSpec) {
+        return ownershipSpec.path("namespace").asText()
+                + "/"
+                + ownershipSpec.path("group").asText();
+    }
+
+    private static String some(List<String> all) {
+        return all.stream().limit(MAX_NAMED).collect(Collectors.joining(", "))
+                + (all.size() > MAX_NAMED ? " and " + (all.size() - MAX_NAMED) + " more" : "");
+    }
+}

@@ -1,0 +1,168 @@
+package io.siterecovery.tenants.reconciler;
+
+import static io.vertx.core.Future.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.ReplacedSites;
+import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.SecretText;
+import io.siterecovery.platform.KubernetesJson;
+import io.siterecovery.tenants.adapter.Quorum;
+import io.siterecovery.tenants.core.GrantedTerms;
+import io.siterecovery.tenants.core.InspectionResult;
+import io.siterecovery.tenants.core.InspectionResult.Agent;
+import io.siterecovery.tenants.core.InspectionResult.Answered;
+import io.siterecovery.tenants.core.Manifests;
+import io.siterecovery.tenants.core.Preflight;
+import io.siterecovery.tenants.core.Preflight.Finding;
+import io.siterecovery.tenants.core.Role;
+import io.siterecovery.tenants.core.SiteReplacement;
+import io.siterecovery.tenants.core.SiteReplacement.Decision;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives the role of a lost site to a new cluster. One write decides it: the {@link ReplacedSites}
+ * on the Namespace. Before it, the control plane rejects the new kubeconfig; after it, the
+ * reconciler completes the rest. So an interruption at any point is harmless.
+ */
+public record SiteReplacements(Quorum quorum, ClusterChecks checks, Deployments deployments) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SiteReplacements.class);
+
+    /** Agents send a heartbeat every second. */
+    private static final Duration REPORTING_WITHIN = Duration.ofSeconds(10);
+
+    /**
+     * @param abandoned groups, as {@code <namespace>/<name>}, whose VMs need not be recovered
+     */
+    public record Request(
+            String deployment,
+            Role role,
+            SecretText kubeconfig,
+            Set<String> abandoned,
+            boolean dryRun) {}
+
+    /** Checks the request, and carries it out unless it is refused or a dry run. */
+    public Decision replace(Request request, JsonNode zone) {
+        // Not from the watch, which may lag behind an earlier request.
+        JsonNode namespace =
+                quorum.get(ResourceKind.NAMESPACE, "", Manifests.namespaceOf(request.deployment()))
+                        .orElseThrow();
+        Decision decision = decide(request, zone, namespace);
+        if (request.dryRun()) {
+            return decision;
+        }
+        switch (decision) {
+            case Decision.Replace(ReplacedSites next) -> {
+                new Kubeconfigs(quorum)
+                        .stage(request.deployment(), request.role(), request.kubeconfig());
+                commit(namespace, next);
+                LOG.atInfo()
+                        .addKeyValue("tenant", request.deployment())
+                        .addKeyValue("role", request.role().word())
+                        .addKeyValue("retired", next.retired().getLast().clusterId())
+                        .addKeyValue("clusterId", next.clusterId(request.role().word()))
+                        .addKeyValue("abandoned", request.abandoned())
+                        .log("site replaced");
+                complete(request, zone, next);
+            }
+            case Decision.AlreadyReplaced _ -> complete(request, zone, replacedIn(namespace));
+            case Decision.Unsuitable _, Decision.InUse _ -> {}
+        }
+        return decision;
+    }
+
+    static ReplacedSites replacedIn(JsonNode namespace) {
+        return ReplacedSites.read(
+                namespace.at("/metadata/annotations").path(ApiGroups.REPLACED_SITES).asText(null));
+    }
+
+    private Decision decide(Request request, JsonNode zone, JsonNode namespace) {
+        Role role = request.role();
+        GrantedTerms terms = DeploymentReconciler.termsOf(namespace);
+        String site = zone.path("spec").path(role.word()).path("name").asText();
+        InspectionResult cluster = checks.of(site, request.kubeconfig(), terms);
+        List<Finding> findings =
+                Preflight.judge(
+                                cluster,
+                                null,
+                                zone.at("/spec/storageModel").asText("linstor"),
+                                checks.clock().instant())
+                        .stream()
+                        // The agents get their credential only after the replacement.
+                        .filter(finding -> finding.check() != Preflight.Check.AGENTS)
+                        .toList();
+        if (!(cluster instanceof Answered candidate) || !Preflight.passed(findings)) {
+            return new Decision.Unsuitable(
+                    "the new cluster failed the preflight: " + Preflight.summary(findings));
+        }
+        ReplacedSites replaced = replacedIn(namespace);
+        Decision decision =
+                new SiteReplacement(
+                                zone,
+                                role,
+                                replaced,
+                                candidate.uid(),
+                                reachable(request, site, terms),
+                                reportingNodes(SiteReplacement.clusterId(zone, role, replaced)),
+                                ownerships(request.deployment()),
+                                request.abandoned())
+                        .decide();
+        if (!(decision instanceof Decision.Replace)) {
+            return decision;
+        }
+        ObjectNode next = zone.deepCopy();
+        next.withObject("/spec/" + role.word()).put("clusterId", candidate.uid());
+        return deployments.refusal(next).<Decision>map(Decision.Unsuitable::new).orElse(decision);
+    }
+
+    private Set<String> reachable(Request request, String site, GrantedTerms terms) {
+        return new Kubeconfigs(quorum)
+                .stored(request.deployment(), request.role()).stream()
+                        .flatMap(kubeconfig -> checks.uid(site, kubeconfig, terms).stream())
+                        .collect(Collectors.toSet());
+    }
+
+    private List<String> reportingNodes(String clusterId) {
+        Instant since = checks.clock().instant().minus(REPORTING_WITHIN);
+        return Deployments.siteOf(clusterId).stream()
+                .flatMap(site -> checks.agents().at(site).stream())
+                .filter(agent -> agent.lastBeat().isAfter(since))
+                .map(Agent::node)
+                .toList();
+    }
+
+    private List<JsonNode> ownerships(String deployment) {
+        return await(
+                        quorum.cluster()
+                                .list(
+                                        ResourceKind.GROUP_OWNERSHIP,
+                                        Manifests.namespaceOf(deployment),
+                                        (String) null))
+                .stream()
+                .map(KubernetesJson::tree)
+                .toList();
+    }
+
+    /** Fails if the Namespace has changed, so that only one of two concurrent requests wins. */
+    private void commit(JsonNode namespace, ReplacedSites next) {
+        ObjectNode patch = KubernetesJson.mapper().createObjectNode();
+        ObjectNode metadata = patch.putObject("metadata");
+        metadata.set("resourceVersion", namespace.at("/metadata/resourceVersion"));
+        metadata.putObject("annotations").put(ApiGroups.REPLACED_SITES, next.annotation());
+        quorum.merge(ResourceKind.NAMESPACE, "", namespace.at("/metadata/name").asText(), patch);
+    }
+
+    private void complete(Request request, JsonNode zone, ReplacedSites replaced) {
+        new Kubeconfigs(quorum).replace(request.deployment(), request.role(), request.kubeconfig());
+        new ZoneWrites(quorum, checks.clock()).pinSites(zone, replaced);
+    }
+}
