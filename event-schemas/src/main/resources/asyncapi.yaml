@@ -1257,6 +1257,9 @@ components:
         detail:
           type: "string"
           description: "The error of the last failed call; empty while reachable"
+        credentialRejected:
+          type: "boolean"
+          description: "True if the API server is not reachable only because it rejects the control plane's credential; otherwise absent"
     io.siterecovery.drbd-resource.routed.v1:
       title: "io.siterecovery.drbd-resource.routed.v1"
       type: "object"

@@ -17,6 +17,7 @@ tests:
       - {series: 'site_recovery_failovers_total{tenant="prod",type="planned",result="Completed"}', values: '0x10 1x50'}
       - {series: 'site_recovery_failovers_total{tenant="prod",type="dry-run",result="Failed"}', values: '0x10 1x50'}
       - {series: 'site_recovery_credential_age_seconds{tenant="prod",site="dr"}', values: '86400x60'}
+      - {series: 'site_recovery_credential_rejected{tenant="prod",site="dr"}', values: '0x60'}
       - {series: 'site_recovery_queue_depth{tenant="prod",topic="t"}', values: '900x60'}
     alert_rule_test:
       - {eval_time: 30m, alertname: SiteRecoveryControlPlaneMissing}
@@ -70,6 +71,7 @@ tests:
       - {series: 'site_recovery_groups_replication{tenant="prod",health="Degraded"}', values: '0x10 3x50'}
       - {series: 'site_recovery_data_at_risk_seconds{tenant="prod"}', values: '0x10 0+60x50'}
       - {series: 'site_recovery_credential_age_seconds{tenant="prod",site="dr"}', values: '30000000x60'}
+      - {series: 'site_recovery_credential_rejected{tenant="prod",site="dr"}', values: '0x30 1x30'}
       - {series: 'site_recovery_queue_depth{tenant="prod",topic="t"}', values: '0x10 1000x50'}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{tenant="prod",alertstate="firing"})
@@ -79,4 +81,5 @@ tests:
           - {labels: '{alertname="SiteRecoveryReplicationDegraded"}', value: 1}
           - {labels: '{alertname="SiteRecoveryDataAtRisk"}', value: 1}
           - {labels: '{alertname="SiteRecoveryCredentialOld"}', value: 1}
+          - {labels: '{alertname="SiteRecoveryCredentialRejected"}', value: 1}
           - {labels: '{alertname="SiteRecoveryEventsWait"}', value: 1}

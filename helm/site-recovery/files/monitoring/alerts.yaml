@@ -55,6 +55,14 @@ groups:
           summary: "{{ $value }} protection groups of {{ $labels.tenant }} have no recent proof that they can fail over."
           description: "kubectl describe protectiongroup: the condition Tested says when a test failover last succeeded, and why none did since."
           runbook: docs/runbook.md#no-recent-proof
+      - alert: SiteRecoveryCredentialRejected
+        expr: max by (tenant, site) (site_recovery_credential_rejected) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The {{ $labels.site }} site of {{ $labels.tenant }} rejects the control plane's credential, so no group can fail over to it."
+          description: "Run: pgctl deployment replace-credential {{ $labels.tenant }} --site {{ $labels.site }}"
+          runbook: docs/runbook.md#a-credential-is-rejected
       - alert: SiteRecoveryCredentialOld
         expr: max by (tenant, site) (site_recovery_credential_age_seconds) > 330 * 86400
         labels: {severity: warning}

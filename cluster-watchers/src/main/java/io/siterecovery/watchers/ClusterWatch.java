@@ -432,11 +432,11 @@ final class ClusterWatch {
                     .log("watch interrupted");
             switch (failure.reason()) {
                 case NOT_FOUND -> notServed();
-                case UNREACHABLE, OTHER -> {
+                case UNREACHABLE, FORBIDDEN, OTHER -> {
                     progressed(kind, State.LOST);
                     monitor.suspect();
                 }
-                case CONFLICT, ALREADY_EXISTS, FORBIDDEN, INVALID, EXPIRED, WRONG_CLUSTER ->
+                case CONFLICT, ALREADY_EXISTS, INVALID, EXPIRED, WRONG_CLUSTER ->
                         progressed(kind, State.LOST);
             }
         }

@@ -1,6 +1,8 @@
 package io.siterecovery.watchers;
 
+import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.ReachabilityFact;
+import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesCluster;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.TenantContext;
@@ -8,6 +10,7 @@ import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +25,10 @@ final class ReachabilityMonitor {
     private static final Duration INTERVAL = Duration.ofSeconds(10);
     private static final Duration INTERVAL_AFTER_FAILURE = Duration.ofSeconds(1);
     private static final Duration DEADLINE = Duration.ofMillis(1_500);
+
+    /** Any account may read {@code /version}, so every third probe also checks a permission. */
+    private static final int PROBES_PER_PERMISSION_CHECK = 3;
+
     private static final String NOT_PROBED = "not probed yet";
 
     private final TenantContext tenant;
@@ -33,6 +40,8 @@ final class ReachabilityMonitor {
     private boolean complete;
     private String failure = NOT_PROBED;
     private String missing = "";
+    private boolean rejected;
+    private long probes;
     private boolean probing;
     private volatile boolean doubt;
     private long timer = -1;
@@ -56,6 +65,7 @@ final class ReachabilityMonitor {
         this.whenIdentified = whenIdentified;
         this.since = before == null ? tenant.clock().instant() : before.since();
         this.reachable = before == null ? Optional.empty() : Optional.of(before.reachable());
+        this.rejected = before != null && Boolean.TRUE.equals(before.credentialRejected());
     }
 
     /** Withdraws the completeness that an earlier run published, then starts to probe. */
@@ -112,6 +122,7 @@ final class ReachabilityMonitor {
         probing = true;
         (doubt ? cluster.probe(DEADLINE) : cluster.probeWithOthers(DEADLINE))
                 .compose(alive -> identify())
+                .compose(identified -> checkPermission())
                 .onComplete(
                         result -> {
                             probing = false;
@@ -119,9 +130,7 @@ final class ReachabilityMonitor {
                                 return;
                             }
                             doubt = result.failed();
-                            update(
-                                    result.succeeded(),
-                                    result.failed() ? message(result.cause()) : "");
+                            update(Optional.ofNullable(result.cause()));
                             timer =
                                     tenant.vertx()
                                             .setTimer(
@@ -148,8 +157,31 @@ final class ReachabilityMonitor {
                                         : Future.succeededFuture());
     }
 
-    private void update(boolean answers, String error) {
-        if (reachable.isEmpty() || reachable.get() != answers) {
+    /**
+     * Every deployment lists Nodes. Open watches would not notice a revoked permission for minutes.
+     */
+    private Future<Void> checkPermission() {
+        boolean due = doubt || rejected || ++probes % PROBES_PER_PERMISSION_CHECK == 0;
+        if (!due || cluster.name().equals(FactKey.QUORUM)) {
+            return Future.succeededFuture();
+        }
+        return cluster.tryToList(ResourceKind.NODE)
+                .timeout(DEADLINE.toMillis(), TimeUnit.MILLISECONDS)
+                .recover(
+                        e ->
+                                CredentialRejection.of(e).isPresent()
+                                        ? Future.failedFuture(e)
+                                        : Future.succeededFuture());
+    }
+
+    private void update(Optional<Throwable> thrown) {
+        boolean answers = thrown.isEmpty();
+        Optional<String> rejection = thrown.flatMap(CredentialRejection::of);
+        String error = rejection.or(() -> thrown.map(ReachabilityMonitor::message)).orElse("");
+        // A server that rejected us was alive, so its silence begins only afterwards.
+        if (reachable.isEmpty()
+                || reachable.get() != answers
+                || rejected != rejection.isPresent()) {
             since = tenant.clock().instant();
             LOG.atInfo()
                     .addKeyValue("tenant", tenant.tenant().name())
@@ -159,6 +191,7 @@ final class ReachabilityMonitor {
                     .log("reachability of a cluster changed");
         }
         reachable = Optional.of(answers);
+        rejected = rejection.isPresent();
         failure = error;
         if (!fact().equals(published)) {
             publish();
@@ -178,7 +211,8 @@ final class ReachabilityMonitor {
                 complete,
                 since,
                 cluster.siteId().orElse(""),
-                failure.isEmpty() ? missing : failure);
+                failure.isEmpty() ? missing : failure,
+                rejected ? true : null);
     }
 
     private static String message(Throwable failure) {

@@ -31,6 +31,7 @@ import io.siterecovery.failover.testfailovers.TestFailovers;
 import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.failover.zones.FenceRepair;
 import io.siterecovery.failover.zones.Zones;
 import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.ReceivedEvent;
@@ -144,6 +145,7 @@ public final class TenantWork {
                 List.of(
                         failovers,
                         new Zones(services),
+                        new FenceRepair(services),
                         groups,
                         definitions,
                         new Departures(services),
@@ -231,7 +233,7 @@ public final class TenantWork {
     private void fullPass() {
         if (begun) {
             fullPassLater();
-            sites().forEach(policies::check);
+            sites().forEach(policies::repair);
             if (executor.isCrowded() && !place.enter()) {
                 // Everything is looked at when the deployment gets its place.
                 return;

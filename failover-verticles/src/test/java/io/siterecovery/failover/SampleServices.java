@@ -40,9 +40,11 @@ public final class SampleServices {
                         answering(
                                 EventWriter.class,
                                 (method, _) ->
-                                        method.equals("publish")
-                                                ? Future.succeededFuture(0L)
-                                                : null),
+                                        switch (method) {
+                                            case "publish" -> Future.succeededFuture(0L);
+                                            case "outage" -> Optional.empty();
+                                            default -> null;
+                                        }),
                         time);
         TenantRuntime runtime = new TenantRuntime(ports, time, new Random(1));
         runtime.begin(Map.of());

@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -249,7 +250,9 @@ class TenantWorkTest {
                         cluster(FactKey.QUORUM),
                         cluster("east"),
                         cluster("west"),
-                        answering(EventWriter.class, (_, _) -> 0L),
+                        answering(
+                                EventWriter.class,
+                                (method, _) -> method.equals("outage") ? Optional.empty() : 0L),
                         time);
         return new TenantWork(ports, time, counted, new Random(1));
     }

@@ -3,6 +3,7 @@ package io.siterecovery.platform;
 import io.siterecovery.events.EventHeaders;
 import io.vertx.core.Future;
 import java.time.Instant;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Writes records to Kafka in the order of the calls. An outage of the brokers delays them. */
@@ -45,6 +46,11 @@ public interface EventWriter {
 
     /** Discards records that wait for a rate limit, because their tenant has stopped. */
     default void drop() {}
+
+    /** The current or a very recent outage of the brokers. Ask repeatedly: each call may probe. */
+    default Optional<KafkaOutage> outage() {
+        return Optional.empty();
+    }
 
     /** The next record that is appended to the topic (partition 0) has at least this offset. */
     Future<Long> endOffset(String topic);

@@ -78,6 +78,12 @@ public enum Metric {
             "time since the Secret with the kubeconfig in use was last changed",
             Label.TENANT,
             Label.SITE),
+    CREDENTIAL_REJECTED(
+            "site_recovery_credential_rejected",
+            Kind.GAUGE,
+            "1 while the site's API server rejects the kubeconfig in use, otherwise 0",
+            Label.TENANT,
+            Label.SITE),
     KAFKA_CREDENTIAL_AGE(
             "site_recovery_kafka_credential_age_seconds",
             Kind.GAUGE,

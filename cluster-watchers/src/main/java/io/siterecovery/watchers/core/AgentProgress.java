@@ -37,6 +37,8 @@ public final class AgentProgress {
         if (!live) {
             highest = Math.max(highest, beat.sequence());
         }
+        // An offset that is not below the heartbeat's own is from before Kafka lost the topic.
+        Long acknowledged = beat.acknowledgedOffset();
         RoutedBeat routed =
                 new RoutedBeat(
                         offset,
@@ -44,7 +46,7 @@ public final class AgentProgress {
                         beat.incarnation(),
                         beat.sequence(),
                         beat.streamComplete() && everythingRead,
-                        beat.acknowledgedOffset(),
+                        acknowledged != null && acknowledged < offset ? acknowledged : null,
                         beat.stream(),
                         beat.actions());
         changed =

@@ -1,6 +1,7 @@
 package io.siterecovery.events.cluster;
 
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Whether a cluster's API server answers, and whether the watchers have listed all its objects
@@ -8,7 +9,21 @@ import java.time.Instant;
  *
  * @param since when {@code reachable} took its present value
  * @param detail the error of the last failed call; empty while reachable
+ * @param credentialRejected true if the API server is not reachable only because it rejects the
+ *     control plane's credential; otherwise absent
  */
 public record ReachabilityFact(
-        boolean reachable, boolean complete, Instant since, String siteId, String detail)
-        implements ClusterFact {}
+        boolean reachable,
+        boolean complete,
+        Instant since,
+        String siteId,
+        String detail,
+        @Nullable Boolean credentialRejected)
+        implements ClusterFact {
+
+    /** A fact without {@code credentialRejected}. */
+    public ReachabilityFact(
+            boolean reachable, boolean complete, Instant since, String siteId, String detail) {
+        this(reachable, complete, since, siteId, detail, null);
+    }
+}

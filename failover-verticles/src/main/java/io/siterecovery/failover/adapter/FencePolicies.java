@@ -81,7 +81,17 @@ public final class FencePolicies {
         return Optional.ofNullable(installed.get(cluster));
     }
 
-    /** Checks that the policy and its binding exist. A policy without a binding refuses nothing. */
+    /** Installs again whatever was deleted or changed since the last installation. */
+    public Future<Void> repair(KubernetesApi cluster) {
+        return installedFor(new ClusterId(cluster.name()))
+                .map(places -> install(cluster, places))
+                .orElseGet(Future::succeededFuture);
+    }
+
+    /**
+     * Checks that the policy and its binding exist. A policy without a binding refuses nothing, so
+     * a missing binding is created again, for the next failover.
+     */
     public Future<Boolean> check(KubernetesApi cluster) {
         String version = served.getOrDefault(new ClusterId(cluster.name()), VERSIONS.getFirst());
         Future<Boolean> policy =
@@ -102,6 +112,9 @@ public final class FencePolicies {
                                         .addKeyValue("cluster", cluster.name())
                                         .addKeyValue("policy", policyName)
                                         .log("the fence's admission policy is gone");
+                            }
+                            if (policy.result() && !binding.result()) {
+                                repair(cluster);
                             }
                         });
     }

@@ -7,6 +7,7 @@ import io.siterecovery.failover.core.failover.FailoverOrder;
 import io.siterecovery.failover.core.failover.FailoverPlan;
 import io.siterecovery.failover.core.failover.FailoverState;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
+import io.siterecovery.failover.core.failover.OutageRefusals;
 import io.siterecovery.failover.core.failover.Preflight;
 import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.failover.core.taint.AffectedGroups;
@@ -26,6 +27,7 @@ final class OrderJudge {
     private final FailoverObserver observer;
     private final GroupViews views;
     private final TenantView view;
+    private final String deployment;
     private final TaintRemoval taintRemoval;
 
     OrderJudge(DeploymentServices services, FailoverObserver observer, TaintRemoval taintRemoval) {
@@ -33,11 +35,19 @@ final class OrderJudge {
         this.observer = observer;
         this.views = services.views();
         this.view = services.view();
+        this.deployment = services.tenant().name();
         this.taintRemoval = taintRemoval;
     }
 
     FailoverState judge(Pending pending, Stored stored, Preflight.Seen seen) {
-        return closedEarly(stored, seen).orElseGet(() -> anew(pending, stored, seen));
+        return closedEarly(stored, seen)
+                .orElseGet(
+                        () ->
+                                OutageRefusals.explain(
+                                        anew(pending, stored, seen),
+                                        stored.order(),
+                                        seen,
+                                        deployment));
     }
 
     private Optional<FailoverState> closedEarly(Stored stored, Preflight.Seen seen) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
+import io.siterecovery.events.cluster.ReachabilityFact;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.Meters;
 import io.siterecovery.platform.Metric;
@@ -41,6 +42,7 @@ public final class TenantMetrics {
     private final InstanceMetrics totals;
     private final Instant begun;
     private final Map<Key, GroupMetrics> groups = new ConcurrentHashMap<>();
+    private final Set<String> rejecting = ConcurrentHashMap.newKeySet();
     private final Set<String> counted = new LinkedHashSet<>();
     private final AtomicLong version = new AtomicLong(1);
     private volatile GroupCounts sums = GroupCounts.NONE;
@@ -72,13 +74,26 @@ public final class TenantMetrics {
         meters.gauge(Metric.PROOF_AGE, Map.of(), this::proofAge);
         meters.gauge(Metric.DATA_AT_RISK_BYTES, Map.of(), () -> sums().bytes());
         meters.gauge(Metric.DATA_AT_RISK_SECONDS, Map.of(), this::secondsAtRisk);
+        Map.of("primary", tenant.primary(), "dr", tenant.dr())
+                .forEach(
+                        (role, cluster) ->
+                                meters.gauge(
+                                        Metric.CREDENTIAL_REJECTED,
+                                        Map.of(Label.SITE, role),
+                                        () -> rejecting.contains(cluster) ? 1 : 0));
         totals.begins(this);
     }
 
     /** A record of {@code dr-<d>.clusters}. */
     public void fact(ReceivedEvent event) {
         FactKey key = FactKey.parse(event.key());
-        if (key.kind().equals(GROUP) && !key.cluster().equals(FactKey.QUORUM)) {
+        if (event.data() instanceof ReachabilityFact site) {
+            if (Boolean.TRUE.equals(site.credentialRejected())) {
+                rejecting.add(key.cluster());
+            } else {
+                rejecting.remove(key.cluster());
+            }
+        } else if (key.kind().equals(GROUP) && !key.cluster().equals(FactKey.QUORUM)) {
             group(key, (ClusterFact) event.data());
         } else if (key.kind().equals(FAILOVER)
                 && key.cluster().equals(FactKey.QUORUM)

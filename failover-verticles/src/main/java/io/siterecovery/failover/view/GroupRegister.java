@@ -238,7 +238,29 @@ final class GroupRegister {
                 : Stream.concat(
                                 lastValidAtHub(group).stream(),
                                 sites.stream().flatMap(site -> lastValid(site, group).stream()))
-                        .findFirst();
+                        .findFirst()
+                        .or(() -> unseenOriginal(group));
+    }
+
+    /** After Kafka has lost its data, only the copy tells what an unreachable site has defined. */
+    private Optional<Definition> unseenOriginal(GroupId group) {
+        return sites.stream()
+                .filter(site -> object(site, group).isEmpty())
+                .filter(
+                        site ->
+                                view.reachability(site.name())
+                                        .filter(r -> !r.reachable() && !r.complete())
+                                        .isPresent())
+                .flatMap(
+                        site ->
+                                copies(group, sites)
+                                        .map(
+                                                c ->
+                                                        new Definition(
+                                                                Optional.of(site),
+                                                                c.meta(),
+                                                                c.spec())))
+                .findFirst();
     }
 
     private Optional<Definition> lastValidAtHub(GroupId group) {

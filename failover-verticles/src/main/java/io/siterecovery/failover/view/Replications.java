@@ -2,11 +2,15 @@ package io.siterecovery.failover.view;
 
 import io.siterecovery.events.cluster.PersistentVolumeClaimFact;
 import io.siterecovery.events.cluster.PersistentVolumeFact;
+import io.siterecovery.events.cluster.ReachabilityFact;
 import io.siterecovery.events.drbd.AgentBeat;
 import io.siterecovery.events.drbd.ConnectionState;
+import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
+import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.RoutedBeats.RoutedBeat;
 import io.siterecovery.events.drbd.RoutedDrbdState;
+import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.core.group.GroupObservation.Site;
 import io.siterecovery.failover.core.group.Member;
 import io.siterecovery.failover.core.group.Member.Disk;
@@ -20,10 +24,13 @@ import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.core.proof.VolumeHandle;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ResourceKind;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -46,7 +53,8 @@ final class Replications {
                 sites.stream()
                         .filter(s -> holder.map(s.cluster()::equals).orElse(true))
                         .findFirst();
-        List<GroupVolume> volumes = from.map(site -> volumes(site, sites)).orElse(List.of());
+        List<GroupVolume> volumes =
+                from.map(site -> volumes(knowingVolumes(site, sites), sites)).orElse(List.of());
         List<NodeReport> reports =
                 volumes.stream()
                         .flatMap(v -> v.resource().stream())
@@ -54,8 +62,64 @@ final class Replications {
                         .flatMap(r -> view.drbd(r).stream())
                         .map(this::report)
                         .toList();
-        return new Replication(
-                volumes, reports, removed(sites, reports), unreportedPeers(sites, reports));
+        List<NodeReport> all = new ArrayList<>(reports);
+        sites.stream()
+                .filter(this::isForgotten)
+                .forEach(site -> all.addAll(placeholders(site.cluster(), sites, reports)));
+        return new Replication(volumes, all, removed(sites, all), unreportedPeers(sites, all));
+    }
+
+    /** Whether the Nodes of a site are not known: it was lost, and so was Kafka's data. */
+    private boolean isForgotten(Site site) {
+        return !site.known() && view.shelf(site.cluster().name(), ResourceKind.NODE, "").isEmpty();
+    }
+
+    /**
+     * An empty report of a silent agent for each peer that is not known to be elsewhere. Without
+     * it, a proof would take these hosts for absent, and overlook a connection to one of them.
+     */
+    private List<NodeReport> placeholders(
+            ClusterId site, List<Site> sites, List<NodeReport> reports) {
+        Map<String, NodeReport> found = new TreeMap<>();
+        for (NodeReport report : reports) {
+            String resource = report.state().resource();
+            report.state().peers().stream()
+                    .map(Peer::name)
+                    .filter(
+                            name ->
+                                    sites.stream()
+                                            .map(Site::cluster)
+                                            .noneMatch(
+                                                    other ->
+                                                            !other.equals(site)
+                                                                    && exists(other.name(), name)))
+                    .filter(name -> reports.stream().noneMatch(r -> r.node().equals(name)))
+                    .forEach(
+                            name ->
+                                    found.put(
+                                            resource + "/" + name,
+                                            placeholder(site, name, resource)));
+        }
+        return List.copyOf(found.values());
+    }
+
+    private NodeReport placeholder(ClusterId site, String node, String resource) {
+        DrbdResourceState nothing =
+                new DrbdResourceState(
+                        node,
+                        resource,
+                        "",
+                        0,
+                        Instant.EPOCH,
+                        Word.parse(Role.class, "Unknown"),
+                        List.of(),
+                        null,
+                        null,
+                        null,
+                        List.of(),
+                        List.of());
+        String siteId = view.reachability(site.name()).map(ReachabilityFact::siteId).orElse("");
+        return new NodeReport(site, siteId, node, nothing, new Beat.Silent(), -1);
     }
 
     /**
@@ -105,6 +169,15 @@ final class Replications {
     private boolean exists(String cluster, String node) {
         return view.shelf(cluster, ResourceKind.NODE, "").containsKey(node)
                 || view.beat(cluster, node).isPresent();
+    }
+
+    /** The active site, or the other one if no volume of the active site is known any more. */
+    private Site knowingVolumes(Site active, List<Site> sites) {
+        boolean forgotten =
+                !active.known()
+                        && view.shelf(active.cluster().name(), ResourceKind.PERSISTENT_VOLUME, "")
+                                .isEmpty();
+        return sites.stream().filter(site -> forgotten && site.known()).findFirst().orElse(active);
     }
 
     private static List<GroupVolume> volumes(Site holder, List<Site> sites) {

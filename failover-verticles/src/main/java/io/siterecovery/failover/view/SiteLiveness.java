@@ -1,12 +1,14 @@
 package io.siterecovery.failover.view;
 
 import io.siterecovery.events.cluster.ReachabilityFact;
+import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.RoutedBeats;
 import io.siterecovery.events.drbd.RoutedBeats.RoutedBeat;
 import io.siterecovery.events.drbd.RoutedDrbdState;
 import io.siterecovery.failover.core.diagnosis.Diagnosis;
+import io.siterecovery.failover.core.diagnosis.Outage;
 import io.siterecovery.failover.core.diagnosis.WitnessReports;
 import io.siterecovery.failover.core.diagnosis.WitnessReports.Api;
 import io.siterecovery.failover.core.diagnosis.WitnessReports.Links;
@@ -124,11 +126,21 @@ public final class SiteLiveness {
                                         new Api(r.reachable(), r.since(), unread(r)),
                                         lastBeat(site),
                                         links(site, other(site), now),
-                                        withoutDrbd(site, now)));
+                                        withoutDrbd(site, now),
+                                        rejection(site, r).or(view::kafkaOutage)));
+    }
+
+    private static Optional<Outage> rejection(ClusterId site, ReachabilityFact fact) {
+        return Boolean.TRUE.equals(fact.credentialRejected())
+                ? Optional.of(new Outage.Credential(site, fact.detail()))
+                : Optional.empty();
     }
 
     /** Why the objects of a site that answers are not all known; empty if they are. */
     private static String unread(ReachabilityFact site) {
+        if (Boolean.TRUE.equals(site.credentialRejected())) {
+            return site.detail();
+        }
         return !site.reachable() || site.complete()
                 ? ""
                 : site.detail().isEmpty() ? "they are being listed" : site.detail();
@@ -200,10 +212,11 @@ public final class SiteLiveness {
 
     private Map<Run, Told> summed(ClusterId site, ClusterId other) {
         Set<String> nodes = view.nodes(site.name());
+        Set<String> others = view.nodes(other.name());
         Map<Run, Told> byRun = new HashMap<>();
         for (RoutedDrbdState said : view.drbdOf(other.name())) {
             for (Peer peer : said.state().peers()) {
-                if (nodes.contains(peer.name())) {
+                if (nodes.isEmpty() ? mayBeOfSite(peer, others) : nodes.contains(peer.name())) {
                     Told told =
                             view.cutSince(said, peer)
                                     .map(since -> new Told(false, false, Optional.of(since)))
@@ -218,6 +231,22 @@ public final class SiteLiveness {
             }
         }
         return byRun;
+    }
+
+    /**
+     * After Kafka has lost its data, the nodes of a lost site are known only as peers. A connected
+     * diskless Secondary may be a tie-breaker at a third site, and is no sign of life.
+     */
+    private static boolean mayBeOfSite(Peer peer, Set<String> nodesOfOtherSite) {
+        boolean tieBreaker =
+                !peer.role().is(Role.PRIMARY)
+                        && !peer.volumes().isEmpty()
+                        && peer.volumes().stream()
+                                .allMatch(
+                                        v ->
+                                                Boolean.TRUE.equals(v.client())
+                                                        || v.peerDisk().is(DiskState.DISKLESS));
+        return !tieBreaker && !nodesOfOtherSite.contains(peer.name());
     }
 
     private record Summary(long version, Map<Run, Told> byRun) {}

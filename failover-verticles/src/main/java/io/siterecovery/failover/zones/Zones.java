@@ -13,6 +13,7 @@ import io.siterecovery.failover.core.Decisions;
 import io.siterecovery.failover.core.diagnosis.AutomaticResponse;
 import io.siterecovery.failover.core.diagnosis.AutomaticResponse.Answer;
 import io.siterecovery.failover.core.diagnosis.Diagnosis;
+import io.siterecovery.failover.core.diagnosis.Outage;
 import io.siterecovery.failover.core.diagnosis.RiskRecord;
 import io.siterecovery.failover.core.diagnosis.Verdict;
 import io.siterecovery.failover.core.diagnosis.ZoneReport;
@@ -33,6 +34,7 @@ import io.siterecovery.model.ProtectionZoneStatus;
 import io.siterecovery.model.ProtectionZoneStatus.SiteStatus;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.platform.EventWriter;
 import io.siterecovery.platform.Tenant;
 import io.siterecovery.platform.Urgency;
 import io.siterecovery.platform.tenants.NamespaceAllocation;
@@ -65,6 +67,7 @@ public final class Zones implements Capability {
     private final GroupViews views;
     private final FencePolicies policies;
     private final ZoneEffects effects;
+    private final EventWriter kafka;
     private final Decisions decisions;
     private final BooleanSupplier isAdmitted;
     private final ReconcileLoop sites;
@@ -81,6 +84,7 @@ public final class Zones implements Capability {
         this.views = services.views();
         this.policies = services.policies();
         this.effects = new ZoneEffects(services.ports(), view);
+        this.kafka = services.ports().writer();
         this.decisions = services.decisions();
         this.isAdmitted = services.isAdmitted();
         this.sites = runtime.loop("sites", this::diagnose);
@@ -123,6 +127,7 @@ public final class Zones implements Capability {
     /** Diagnoses both sites every few seconds. Writes only if a verdict has changed. */
     private Optional<Instant> diagnose() {
         Instant now = runtime.now();
+        view.kafkaOutage(kafka.outage().map(o -> new Outage.Kafka(o.reason(), o.ended())));
         Map<ClusterId, Optional<Diagnosis>> diagnoses = new LinkedHashMap<>(views.diagnoses(now));
         Optional<Instant> later = putOff(diagnoses, now);
         boolean due = stirred || !diagnoses.equals(last);
@@ -210,6 +215,13 @@ public final class Zones implements Capability {
         next =
                 ZoneReport.givingBack(
                         next, views.namespaceBlockers(), zone.meta().generation(), now);
+        next =
+                ZoneReport.withOutages(
+                        next,
+                        List.copyOf(diagnoses.values()),
+                        tenant.name(),
+                        zone.meta().generation(),
+                        now);
         if (next.equals(before)) {
             return;
         }

@@ -5,6 +5,7 @@ import io.siterecovery.events.EventHeaders;
 import io.siterecovery.events.TenantTopic;
 import io.siterecovery.platform.Configuration;
 import io.siterecovery.platform.EventWriter;
+import io.siterecovery.platform.KafkaOutage;
 import io.siterecovery.platform.ReceivedEvent;
 import io.siterecovery.platform.flowcontrol.TenantPermits;
 import io.vertx.core.Context;
@@ -18,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -49,6 +51,7 @@ final class KafkaEventWriter implements EventWriter {
     private final Vertx vertx;
     private final KafkaClientPool<LazyProducer> producers;
     private final TopicOffsets offsets;
+    private final BrokerProbe probe;
     private final LocalLoopback loopback;
     private final Duration deliveryTimeout;
     private final Map<String, TopicQueue> queues = new ConcurrentHashMap<>();
@@ -59,6 +62,7 @@ final class KafkaEventWriter implements EventWriter {
             Vertx vertx, Configuration.Kafka kafka, TopicOffsets offsets, LocalLoopback loopback) {
         this.vertx = vertx;
         this.offsets = offsets;
+        this.probe = new BrokerProbe(offsets::reachable, System::nanoTime);
         this.loopback = loopback;
         this.deliveryTimeout = kafka.deliveryTimeout();
         this.producers =
@@ -156,6 +160,11 @@ final class KafkaEventWriter implements EventWriter {
         return onCallersContext(offsets.end(topic));
     }
 
+    @Override
+    public Optional<KafkaOutage> outage() {
+        return probe.outage();
+    }
+
     /** Writes bytes without encoding them. */
     Future<Long> send(
             String topic,
@@ -247,6 +256,11 @@ final class KafkaEventWriter implements EventWriter {
         @Override
         public void drop() {
             throttle.drop();
+        }
+
+        @Override
+        public Optional<KafkaOutage> outage() {
+            return probe.outage();
         }
 
         @Override

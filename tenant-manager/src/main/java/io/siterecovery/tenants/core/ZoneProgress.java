@@ -2,6 +2,7 @@ package io.siterecovery.tenants.core;
 
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.ProtectionZoneStatus;
+import io.siterecovery.model.ZoneConditions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -116,6 +117,17 @@ public final class ZoneProgress {
         return ACTIVE.equals(status.phase())
                 && conditions.stream()
                         .noneMatch(c -> c.type().equals(PREFLIGHT) && c.status().equals("False"));
+    }
+
+    /** What the control plane reports about a credential that a site rejects. */
+    public static Optional<String> rejectedCredential(ProtectionZoneStatus status) {
+        return Objects.requireNonNullElse(status.conditions(), List.<Condition>of()).stream()
+                .filter(
+                        c ->
+                                ZoneConditions.CREDENTIALS.contains(c.type())
+                                        && c.status().equals("False"))
+                .map(c -> c.message().lines().findFirst().orElse(""))
+                .findFirst();
     }
 
     private static Condition condition(

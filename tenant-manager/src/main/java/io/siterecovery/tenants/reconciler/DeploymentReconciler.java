@@ -295,7 +295,10 @@ public final class DeploymentReconciler {
             // The deployment may have stopped using another site.
             queue.add(AgentKafkaResources.QUEUE_KEY);
         }
-        Optional<String> refusal = deployments.refusal(zone);
+        Optional<String> refusal =
+                deployments
+                        .refusal(zone)
+                        .or(() -> ZoneProgress.rejectedCredential(ZoneWrites.status(zone)));
         boolean settled =
                 refusal.isEmpty()
                         && ZoneProgress.isSettled(ZoneWrites.status(zone))

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
  *     the state of the witness changes
  * @param unread why the control plane does not know all objects of the site, although its API
  *     server answers; empty if it does. Until then no VM is started or stopped there
+ * @param outage why the site cannot be observed, if the cause is not at the site
  */
 public record Diagnosis(
         ClusterId site,
@@ -31,8 +32,8 @@ public record Diagnosis(
         Instant since,
         Instant toldFrom,
         List<String> witnesses,
-        String unread) {
-
+        String unread,
+        Optional<Outage> outage) {
     public static final Duration TO_CONFIRM = Duration.ofSeconds(3);
 
     public Diagnosis {
@@ -49,22 +50,47 @@ public record Diagnosis(
         this(site, verdict, confirmed, since, toldFrom, witnesses, "");
     }
 
+    public Diagnosis(
+            ClusterId site,
+            Verdict verdict,
+            boolean confirmed,
+            Instant since,
+            Instant toldFrom,
+            List<String> witnesses,
+            String unread) {
+        this(site, verdict, confirmed, since, toldFrom, witnesses, unread, Optional.empty());
+    }
+
     /**
      * @param other reports about the deployment's other site: if neither site answers, the control
      *     plane itself may be cut off
      */
     public static Diagnosis of(WitnessReports signs, WitnessReports other, Instant now) {
         boolean agentsHeard = heard(signs, now);
-        Verdict verdict = verdict(signs, agentsHeard, other, heard(other, now));
+        Verdict apparent = verdict(signs, agentsHeard, other, heard(other, now));
+        Optional<Outage> outage = signs.outage().filter(o -> explains(o, apparent, agentsHeard));
         Instant since = lastToFallSilent(signs, agentsHeard).orElse(signs.api().since());
         return new Diagnosis(
                 signs.site(),
-                verdict,
+                outage.isPresent() ? Verdict.UNKNOWN : apparent,
                 !since.plus(TO_CONFIRM).isAfter(now),
                 since,
                 toldFrom(signs, agentsHeard).orElse(since),
-                witnesses(signs, agentsHeard),
-                signs.api().unread());
+                witnesses(signs, agentsHeard, outage),
+                signs.api().unread(),
+                outage);
+    }
+
+    /**
+     * Kafka works while agents are heard, also those of the other site that show a site as down.
+     */
+    private static boolean explains(Outage outage, Verdict apparent, boolean agentsHeard) {
+        return switch (outage) {
+            case Outage.Credential _ -> true;
+            case Outage.Kafka _ ->
+                    !agentsHeard
+                            && (apparent == Verdict.AGENTS_DOWN || apparent == Verdict.UNKNOWN);
+        };
     }
 
     private static Optional<Instant> toldFrom(WitnessReports signs, boolean agentsHeard) {
@@ -131,16 +157,25 @@ public record Diagnosis(
         return at.truncatedTo(ChronoUnit.SECONDS);
     }
 
-    private static List<String> witnesses(WitnessReports signs, boolean agentsHeard) {
-        return List.of(
+    private static List<String> witnesses(
+            WitnessReports signs, boolean agentsHeard, Optional<Outage> outage) {
+        String api =
                 signs.api().answers()
                         ? "API answers"
-                        : "API silent since " + shown(signs.api().since()),
+                        : "API silent since " + shown(signs.api().since());
+        String agents =
                 agentsHeard
                         ? "agents speak" + withoutDrbd(signs)
                         : signs.agents()
                                 .map(at -> "agents silent since " + shown(at))
-                                .orElse("no node agent has ever reported"),
+                                .orElse("no report from any node agent");
+        return List.of(
+                outage.filter(Outage.Credential.class::isInstance)
+                        .map(Outage::description)
+                        .orElse(api),
+                outage.filter(Outage.Kafka.class::isInstance)
+                        .map(Outage::description)
+                        .orElse(agents),
                 switch (signs.links()) {
                     case Links.Connected(boolean primary) ->
                             primary

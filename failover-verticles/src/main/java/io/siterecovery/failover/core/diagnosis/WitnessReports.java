@@ -13,16 +13,21 @@ import java.util.Set;
  * @param agents when a node agent of the site was last heard
  * @param links the state of the other site's DRBD connections to this site
  * @param withoutDrbd nodes whose agent reports that DRBD's module is not loaded
+ * @param outage what keeps the control plane from the API server or the agents
  */
 public record WitnessReports(
-        ClusterId site, Api api, Optional<Instant> agents, Links links, Set<String> withoutDrbd) {
-
+        ClusterId site,
+        Api api,
+        Optional<Instant> agents,
+        Links links,
+        Set<String> withoutDrbd,
+        Optional<Outage> outage) {
     public WitnessReports {
         withoutDrbd = Set.copyOf(withoutDrbd);
     }
 
     public WitnessReports(ClusterId site, Api api, Optional<Instant> agents, Links links) {
-        this(site, api, agents, links, Set.of());
+        this(site, api, agents, links, Set.of(), Optional.empty());
     }
 
     /**

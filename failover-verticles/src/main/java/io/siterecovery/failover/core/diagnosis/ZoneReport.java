@@ -4,9 +4,11 @@ import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.ProtectionZoneStatus;
 import io.siterecovery.model.ProtectionZoneStatus.SiteStatus;
+import io.siterecovery.model.ZoneConditions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -80,6 +82,11 @@ public final class ZoneReport {
                             old.map(Condition::lastTransitionTime).orElse(now),
                             generation));
         }
+        return with(status, conditions);
+    }
+
+    private static ProtectionZoneStatus with(
+            ProtectionZoneStatus status, List<Condition> conditions) {
         return new ProtectionZoneStatus(
                         status.observedGeneration(),
                         status.phase(),
@@ -89,6 +96,68 @@ public final class ZoneReport {
                         status.namespaces(),
                         status.verdicts())
                 .risking(status.dataAtRisk());
+    }
+
+    /**
+     * Adds a condition for each outage, and removes those of outages that are over. The condition
+     * of a site without a confirmed diagnosis stays as it is.
+     *
+     * @param diagnoses the primary site first
+     */
+    public static ProtectionZoneStatus withOutages(
+            ProtectionZoneStatus status,
+            List<Optional<Diagnosis>> diagnoses,
+            String deployment,
+            long generation,
+            Instant now) {
+        Map<String, Optional<Outage>> outages = new LinkedHashMap<>();
+        for (int i = 0; i < diagnoses.size(); i++) {
+            String credential = ZoneConditions.CREDENTIALS.get(i);
+            diagnoses
+                    .get(i)
+                    .filter(d -> d.confirmed() || d.outage().isEmpty())
+                    .map(Diagnosis::outage)
+                    .ifPresent(
+                            outage -> {
+                                outages.put(
+                                        credential,
+                                        outage.filter(Outage.Credential.class::isInstance));
+                                outages.merge(
+                                        ZoneConditions.KAFKA,
+                                        outage.filter(Outage.Kafka.class::isInstance),
+                                        (one, other) -> one.or(() -> other));
+                            });
+        }
+        List<Condition> conditions =
+                new ArrayList<>(Objects.requireNonNullElse(status.conditions(), List.of()));
+        outages.forEach(
+                (type, outage) -> {
+                    Optional<Condition> old =
+                            conditions.stream().filter(c -> c.type().equals(type)).findFirst();
+                    old.ifPresent(conditions::remove);
+                    outage.map(
+                                    o ->
+                                            new Condition(
+                                                    type,
+                                                    "False",
+                                                    reason(o),
+                                                    o.description()
+                                                            + "\nNext: "
+                                                            + o.remedy(deployment),
+                                                    old.map(Condition::lastTransitionTime)
+                                                            .orElse(now),
+                                                    generation))
+                            .ifPresent(conditions::add);
+                });
+        return with(status, conditions);
+    }
+
+    private static String reason(Outage outage) {
+        return switch (outage) {
+            case Outage.Credential _ -> "Rejected";
+            case Outage.Kafka kafka ->
+                    kafka.ended() ? "AgentsReconnecting" : ZoneConditions.UNREACHABLE;
+        };
     }
 
     private static String verdicts(Collection<SiteStatus> sites) {

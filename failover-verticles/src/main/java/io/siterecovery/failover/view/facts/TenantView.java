@@ -10,6 +10,7 @@ import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.events.drbd.RoutedBeats;
 import io.siterecovery.events.drbd.RoutedDrbdState;
 import io.siterecovery.failover.core.definition.DefinitionPair.Named;
+import io.siterecovery.failover.core.diagnosis.Outage;
 import io.siterecovery.failover.core.group.PastMoves;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Ownership;
@@ -50,6 +51,7 @@ public final class TenantView {
     private final Heartbeats beats = new Heartbeats();
     private final Map<String, String> entered = new HashMap<>();
     private final Consumer<Change> changed;
+    private Optional<Outage.Kafka> kafkaOutage = Optional.empty();
     private boolean beatsAwaited;
     private long version;
     private long factsVersion;
@@ -311,6 +313,18 @@ public final class TenantView {
                 .filter(s -> s.cluster().equals(cluster) && s.kind().equals(kind.qualified()))
                 .map(Shelf::namespace)
                 .toList();
+    }
+
+    public Optional<Outage.Kafka> kafkaOutage() {
+        return kafkaOutage;
+    }
+
+    public void kafkaOutage(Optional<Outage.Kafka> now) {
+        if (!now.equals(kafkaOutage)) {
+            kafkaOutage = now;
+            version++;
+            changed.accept(new Change.Beats());
+        }
     }
 
     public Optional<ReachabilityFact> reachability(String cluster) {
