@@ -1,6 +1,7 @@
 package io.siterecovery.pgctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
@@ -13,6 +14,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Asks all clusters at the same time, so that a silent one delays the answer only once. */
@@ -23,18 +25,84 @@ final class ClusterSurvey {
      *
      * @param failure the reason if there is no answer
      * @param failovers those that have not ended
+     * @param vms the users' own VMs as {@code <namespace>/<name>}; empty unless they were asked for
      */
     record ClusterReply(
             Site site,
             Optional<Failure> failure,
             List<Group> groups,
             List<Zone> zones,
-            List<JsonNode> failovers) {}
+            List<JsonNode> failovers,
+            List<String> vms) {
+
+        ClusterReply(
+                Site site,
+                Optional<Failure> failure,
+                List<Group> groups,
+                List<Zone> zones,
+                List<JsonNode> failovers) {
+            this(site, failure, groups, zones, failovers, List.of());
+        }
+
+        /** Whether pgctl could read the cluster, in one word. */
+        String access() {
+            return failure.map(
+                            why ->
+                                    switch (why.kind()) {
+                                        case UNREACHABLE -> "Unreachable";
+                                        case UNAUTHORIZED -> "Unauthorized";
+                                        case FORBIDDEN -> "Forbidden";
+                                        case CONFIGURATION -> "NotConfigured";
+                                        case NOT_FOUND,
+                                                ALREADY_EXISTS,
+                                                CONFLICT,
+                                                EXPIRED,
+                                                REFUSED ->
+                                                "RequestFailed";
+                                    })
+                    .orElse("Reachable");
+        }
+    }
 
     static List<ClusterReply> of(Connection clusters, @Nullable String namespace) {
+        return of(clusters, site -> look(site, clusters, namespace));
+    }
+
+    /** The same with the names of all VMs, which a failover has no time to list. */
+    static List<ClusterReply> withVms(Connection clusters, @Nullable String namespace) {
+        return of(
+                clusters,
+                site -> {
+                    ClusterReply reply = look(site, clusters, namespace);
+                    return reply.failure().isPresent() || !site.hasWorkloads()
+                            ? reply
+                            : new ClusterReply(
+                                    site,
+                                    reply.failure(),
+                                    reply.groups(),
+                                    reply.zones(),
+                                    reply.failovers(),
+                                    vms(site, namespace));
+                });
+    }
+
+    private static List<String> vms(Site site, @Nullable String namespace) {
+        try {
+            return site.api().listMetadata(ResourceKind.VIRTUAL_MACHINE, namespace).stream()
+                    .filter(vm -> !vm.path("annotations").has(ApiGroups.COPY_OF))
+                    .filter(vm -> !vm.path("labels").has(ApiGroups.TEST_LABEL))
+                    .map(vm -> vm.path("namespace").asText() + "/" + vm.path("name").asText())
+                    .toList();
+        } catch (Failure e) {
+            // An account may read groups without reading VMs, and a quorum cluster has no KubeVirt.
+            return List.of();
+        }
+    }
+
+    private static List<ClusterReply> of(Connection clusters, Function<Site, ClusterReply> ask) {
         List<Site> sites = clusters.sites();
         if (!clusters.terminal().interactive()) {
-            return together(tasks(sites, clusters, namespace, _ -> {}));
+            return together(tasks(sites, ask, _ -> {}));
         }
         Set<String> silent = new ConcurrentSkipListSet<>(sites.stream().map(Site::name).toList());
         try (WaitingLine waitingLine =
@@ -42,8 +110,7 @@ final class ClusterSurvey {
             return together(
                     tasks(
                             sites,
-                            clusters,
-                            namespace,
+                            ask,
                             site -> {
                                 silent.remove(site.name());
                                 if (!silent.isEmpty()) {
@@ -54,16 +121,13 @@ final class ClusterSurvey {
     }
 
     private static List<Callable<ClusterReply>> tasks(
-            List<Site> sites,
-            Connection clusters,
-            @Nullable String namespace,
-            Consumer<Site> answered) {
+            List<Site> sites, Function<Site, ClusterReply> ask, Consumer<Site> answered) {
         return sites.stream()
                 .map(
                         site ->
                                 (Callable<ClusterReply>)
                                         () -> {
-                                            ClusterReply reply = look(site, clusters, namespace);
+                                            ClusterReply reply = ask.apply(site);
                                             answered.accept(site);
                                             return reply;
                                         })

@@ -47,9 +47,7 @@ final class CommandPrompt implements AutoCloseable {
         OperatorCommands commands = OperatorCommands.in(fresh);
         fresh.clear();
         if (!commands.isEmpty()) {
-            terminal.warning(
-                    "Now it is your turn: DRBD waits for commands that only a person may give. Type"
-                            + " on each node:");
+            terminal.warning(OperatorCommands.HEADING);
             commands.lines().forEach(line -> terminal.say("  " + line));
         }
     }

@@ -69,6 +69,17 @@ final class CommandSyntax {
         return option(names, "", description, boolean.class, field);
     }
 
+    /**
+     * For a command that asks nothing: accepts the flags that scripts append to every command that
+     * {@code pgctl status} prints.
+     */
+    CommandSyntax ignoringConsent() {
+        spec.addOption(OptionSpec.builder("-y", "--yes").type(boolean.class).hidden(true).build());
+        spec.addOption(
+                OptionSpec.builder("--accept-loss").type(boolean.class).hidden(true).build());
+        return this;
+    }
+
     CommandSyntax text(String names, String label, String description, Consumer<String> field) {
         return option(names, label, description, String.class, field);
     }

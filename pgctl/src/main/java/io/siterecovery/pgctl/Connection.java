@@ -25,6 +25,7 @@ final class Connection {
     @Nullable Path kubeconfig;
     @Nullable String context;
     @Nullable String namespace;
+    @Nullable String deployment;
     @Nullable Integer requestTimeout;
 
     private Duration timeout = TIMEOUT;
@@ -131,6 +132,33 @@ final class Connection {
         }
         Path own = settings().folder().resolve(cluster + ".kubeconfig");
         return "kubectl" + (Files.exists(own) ? " --kubeconfig " + own : " --context " + cluster);
+    }
+
+    /**
+     * Adds this invocation's options to a pgctl command that is printed as a next step, so that it
+     * reaches the same clusters and no more groups than were shown.
+     */
+    String scoped(String command) {
+        if (command.startsWith("pgctl explain")) {
+            return command;
+        }
+        boolean all = command.contains(" --all");
+        return command
+                + option("-n", all ? namespace : null)
+                + option("--deployment", command.startsWith("pgctl fail") ? deployment : null)
+                + option("--kubeconfig", kubeconfig)
+                + option("--context", context);
+    }
+
+    private static String option(String name, @Nullable Object value) {
+        if (value == null) {
+            return "";
+        }
+        String word = value.toString();
+        return " "
+                + name
+                + " "
+                + (word.matches("[\\w@%+=:,./-]+") ? word : "'" + word.replace("'", "'\\''") + "'");
     }
 
     private List<Path> kubectlFiles() {

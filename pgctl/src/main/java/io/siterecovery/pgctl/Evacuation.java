@@ -73,7 +73,11 @@ final class Evacuation {
     /** The exit code: that of the group that fared worst. */
     int run() {
         Overview overview = new Overview(ClusterSurvey.of(clusters, options.clusters.namespace));
-        List<Group> groups = overview.heldBy(from);
+        List<Group> groups =
+                overview.groups().stream()
+                        .filter(group -> from.equals(group.holder()))
+                        .sorted(java.util.Comparator.comparingInt(Group::priority))
+                        .toList();
         if (groups.isEmpty()) {
             throw new Failure(
                     Failure.Kind.NOT_FOUND, "no group belongs to " + from + ": pgctl status");

@@ -15,6 +15,7 @@ final class ExplainCommand implements CommandSyntax.Command {
     @Override
     public void declare(CommandSyntax syntax) {
         syntax.about("Explains a verdict, a refusal or a condition, and says what to do.")
+                .ignoringConsent()
                 .optional(
                         "WORD",
                         "A printed word, or a word of a heading; default: all words.",

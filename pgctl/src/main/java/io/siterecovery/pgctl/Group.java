@@ -4,7 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.Condition;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,11 +21,40 @@ record Group(String cluster, JsonNode resource) {
     static final String READY = "ReadyForFailover";
     static final String SYNCED = "Synced";
     static final String INVALID = "ValidationFailed";
+    static final String OWNED = "Owned";
+    static final String EMERGENCY = "ReadyForEmergency";
+    static final String STANDBY_LOSS = "ToleratesStandbyLoss";
+    static final String SPLIT_BRAIN = "SplitBrainSuspected";
+
+    /** DRBD disk states from which a failover can start a VM. */
+    private static final Set<String> USABLE_DISKS = Set.of("UpToDate", "Consistent");
 
     private static final int DEFAULT_PRIORITY = 3;
 
-    /** A VM of the group, as its status shows it. */
-    record Vm(String name, String state, @Nullable String reason) {}
+    /**
+     * A VM of the group, as its status shows it.
+     *
+     * @param disks the state of each PVC's disk on this cluster
+     */
+    record Vm(String name, String state, @Nullable String reason, Map<String, String> disks) {
+
+        /** Stopped on purpose: a VM that should run and does not has a reason. */
+        boolean isSwitchedOff() {
+            return state.equals("Stopped") && reason == null;
+        }
+
+        boolean isNotRecovered() {
+            return state.equals("LeftBehind");
+        }
+
+        /** For example "disk data is Inconsistent". */
+        List<String> unusableDisks() {
+            return disks.entrySet().stream()
+                    .filter(disk -> !USABLE_DISKS.contains(disk.getValue()))
+                    .map(disk -> "disk " + disk.getKey() + " is " + disk.getValue())
+                    .toList();
+        }
+    }
 
     String namespace() {
         return resource.at("/metadata/namespace").asText();
@@ -40,6 +72,19 @@ record Group(String cluster, JsonNode resource) {
     /** {@code <namespace>/<name>}, as messages call it. */
     String id() {
         return namespace() + "/" + name();
+    }
+
+    GroupName groupName() {
+        return new GroupName(namespace(), name());
+    }
+
+    /** The group on a command line. */
+    String argument() {
+        return name() + " -n " + namespace();
+    }
+
+    long epoch() {
+        return status("ownershipEpoch").asLong();
     }
 
     /** The cluster that may run it; null while none may. */
@@ -73,8 +118,38 @@ record Group(String cluster, JsonNode resource) {
                                 new Vm(
                                         vm.path("name").asText(),
                                         vm.path("state").asText(),
-                                        vm.path("reason").asText(null)))
+                                        vm.path("reason").asText(null),
+                                        disks(vm)))
                 .toList();
+    }
+
+    private static Map<String, String> disks(JsonNode vm) {
+        Map<String, String> disks = new TreeMap<>();
+        for (JsonNode volume : vm.path("volumes")) {
+            disks.put(volume.path("pvc").asText(), volume.path("localDisk").asText("Unknown"));
+        }
+        return disks;
+    }
+
+    /** VMs that an earlier failover skipped. They are stopped at both sites. */
+    List<Vm> notRecovered() {
+        return members().stream().filter(Vm::isNotRecovered).toList();
+    }
+
+    /** VMs that this cluster is trying to run, without success so far. */
+    List<Vm> notRunning() {
+        if (!isHeldHere() || !shallRun()) {
+            return List.of();
+        }
+        return members().stream()
+                .filter(vm -> !Set.of("Running", "Missing").contains(vm.state()))
+                .filter(vm -> !vm.isSwitchedOff() && !vm.isNotRecovered())
+                .toList();
+    }
+
+    /** Whether this cluster has the VM and its data. Only a dry run checks everything. */
+    boolean canStartHere(Vm vm) {
+        return vm.disks().isEmpty() ? !is(INVALID) : vm.unusableDisks().isEmpty();
     }
 
     int size() {
@@ -116,14 +191,54 @@ record Group(String cluster, JsonNode resource) {
         return condition(type).filter(condition -> condition.status().equals("True")).isPresent();
     }
 
+    boolean isFalse(String type) {
+        return condition(type).filter(condition -> condition.status().equals("False")).isPresent();
+    }
+
+    /** The reason of a condition, or a dash. */
+    String reason(String type) {
+        return condition(type).map(Condition::reason).orElse("-");
+    }
+
+    /** The first line of a condition's message. */
+    String message(String type) {
+        return condition(type)
+                .map(Condition::message)
+                .map(KubectlCommands::toPgctl)
+                .flatMap(message -> message.lines().findFirst())
+                .orElse("no status yet");
+    }
+
     /** True while a Failover has taken it from one site and not yet given it to another. */
     boolean isMoving() {
-        return condition("Owned").filter(one -> one.reason().equals("Moving")).isPresent();
+        return reason(OWNED).equals("Moving");
+    }
+
+    /** True if it runs nowhere, during a Failover or after one that could not roll back. */
+    boolean isBetweenSites() {
+        return isMoving() || reason(OWNED).equals("LeftBetween");
     }
 
     /** The reason against a planned failover in one word; {@code Ready} if there is none. */
     String readiness() {
-        return condition(READY).map(Condition::reason).orElse("-");
+        return holder() == null && is(INVALID) ? INVALID : reason(READY);
+    }
+
+    boolean isReady() {
+        return readiness().equals("Ready");
+    }
+
+    boolean isResyncing() {
+        return is("Reprotecting");
+    }
+
+    boolean hasDiverged() {
+        return is(SPLIT_BRAIN) && reason(SPLIT_BRAIN).equals("Diverged");
+    }
+
+    /** True if an emergency failover is known to need no confirmation. */
+    boolean recoversUnattended() {
+        return reason(EMERGENCY).equals("Unattended") && notRecovered().isEmpty();
     }
 
     private JsonNode spec(String field) {

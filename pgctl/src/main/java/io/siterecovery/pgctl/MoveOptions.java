@@ -43,6 +43,11 @@ final class MoveOptions {
                         "TEXT",
                         "The reason, for the audit trail.",
                         value -> reason = value)
+                .text(
+                        "--deployment",
+                        "NAME",
+                        "Only groups of this deployment.",
+                        value -> clusters.deployment = value)
                 .flag(
                         "--no-wait",
                         "Order it, and do not wait for the end.",

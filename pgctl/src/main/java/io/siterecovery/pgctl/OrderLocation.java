@@ -22,6 +22,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,15 @@ record OrderLocation(ApiServer api, String namespace, GroupName name, Optional<G
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
+    /** Tells apart dry runs of one group within a second. */
+    private static final AtomicInteger DRY_RUNS = new AtomicInteger();
+
+    /** The workload cluster that shows the group. */
+    static OrderLocation of(Site site, Group group) {
+        return new OrderLocation(
+                site.api(), group.namespace(), group.groupName(), Optional.of(group));
+    }
+
     /**
      * Finds the location.
      *
@@ -47,6 +57,11 @@ record OrderLocation(ApiServer api, String namespace, GroupName name, Optional<G
         Optional<Site> aim = clusters.site(target);
         List<Site> sites =
                 clusters.sites().stream()
+                        .filter(
+                                site ->
+                                        clusters.deployment == null
+                                                || site.role() == Site.Role.QUORUM
+                                                || site.role() == Site.Role.GIVEN)
                         .sorted(
                                 Comparator.comparingInt(
                                         site ->
@@ -54,11 +69,22 @@ record OrderLocation(ApiServer api, String namespace, GroupName name, Optional<G
                                                         ? 0
                                                         : site.hasWorkloads() ? 1 : 2))
                         .toList();
+        if (sites.isEmpty()) {
+            throw Failure.configuration(
+                    "--deployment needs the quorum cluster. Add it with pgctl config add-cluster --role quorum");
+        }
         List<Failure> failures = new ArrayList<>();
         for (Site site : sites) {
+            // A group that both sites lack is not theirs, whatever other deployments have.
+            if (!site.hasWorkloads() && allLack(failures)) {
+                break;
+            }
             try {
-                return at(site, name);
+                return at(site, name, clusters.deployment);
             } catch (Failure e) {
+                if (e.kind() == Failure.Kind.CONFLICT) {
+                    throw e;
+                }
                 failures.add(e);
             }
         }
@@ -74,9 +100,15 @@ record OrderLocation(ApiServer api, String namespace, GroupName name, Optional<G
                 : first;
     }
 
-    private static OrderLocation at(Site site, GroupName name) {
+    private static boolean allLack(List<Failure> failures) {
+        return !failures.isEmpty()
+                && failures.stream().allMatch(e -> e.kind() == Failure.Kind.NOT_FOUND);
+    }
+
+    private static OrderLocation at(Site site, GroupName name, @Nullable String deployment) {
         ApiServer api = site.api();
-        if (site.hasWorkloads()) {
+        // Only the quorum cluster knows which deployment a group belongs to.
+        if (site.hasWorkloads() && deployment == null) {
             try {
                 JsonNode found =
                         api.get(
@@ -84,26 +116,34 @@ record OrderLocation(ApiServer api, String namespace, GroupName name, Optional<G
                                         ResourceKind.PROTECTION_GROUP,
                                         name.namespace(),
                                         name.name()));
-                return new OrderLocation(
-                        api, name.namespace(), name, Optional.of(new Group(site.name(), found)));
+                return of(site, new Group(site.name(), found));
             } catch (Failure e) {
                 if (site.role() != Site.Role.GIVEN || e.kind() != Failure.Kind.NOT_FOUND) {
                     throw e;
                 }
             }
         }
-        for (JsonNode ownership : api.list(ResourceKind.GROUP_OWNERSHIP, null)) {
-            JsonNode spec = ownership.path("spec");
-            if (spec.path("namespace").asText().equals(name.namespace())
-                    && spec.path("group").asText().equals(name.name())) {
-                return new OrderLocation(
-                        api,
-                        ownership.path("metadata").path("namespace").asText(),
-                        name,
-                        Optional.empty());
-            }
+        List<String> deployments =
+                api
+                        .list(
+                                ResourceKind.GROUP_OWNERSHIP,
+                                deployment == null ? null : "dr-" + deployment)
+                        .stream()
+                        .filter(one -> one.at("/spec/namespace").asText().equals(name.namespace()))
+                        .filter(one -> one.at("/spec/group").asText().equals(name.name()))
+                        .map(one -> one.at("/metadata/namespace").asText().replaceFirst("^dr-", ""))
+                        .sorted()
+                        .toList();
+        if (deployments.isEmpty()) {
+            throw new Failure(Failure.Kind.NOT_FOUND, site.name() + " has no group " + name);
         }
-        throw new Failure(Failure.Kind.NOT_FOUND, site.name() + " has no group " + name);
+        if (deployments.size() > 1) {
+            throw new Failure(
+                    Failure.Kind.CONFLICT,
+                    "%s is ambiguous: the deployments %s each have a group of this name. Add --deployment NAME"
+                            .formatted(name, Advice.names(deployments, one -> one)));
+        }
+        return new OrderLocation(api, "dr-" + deployments.getFirst(), name, Optional.empty());
     }
 
     /** The message for an unknown group, with groups of the same name in other namespaces. */
@@ -121,10 +161,12 @@ record OrderLocation(ApiServer api, String namespace, GroupName name, Optional<G
                 // Without an answer, the message only lacks this hint.
             }
         }
+        namesakes.remove(name.namespace());
         return "there is no ProtectionGroup "
                 + name.name()
                 + " in namespace "
                 + name.namespace()
+                + (clusters.deployment == null ? "" : " of deployment " + clusters.deployment)
                 + (namesakes.isEmpty()
                         ? ". All groups: pgctl get pg -A"
                         : ". There is one in "
@@ -150,7 +192,10 @@ record OrderLocation(ApiServer api, String namespace, GroupName name, Optional<G
      * @return its name
      */
     String order(Wish wish, Settings settings) {
-        String failover = orderName(name.name(), wish.dryRun() ? "dry-run" : "failover");
+        String failover =
+                wish.dryRun()
+                        ? orderName(name.name(), "dry-run") + "-" + DRY_RUNS.incrementAndGet()
+                        : orderName(name.name(), "failover");
         ObjectNode order = ResourceJson.mapper().createObjectNode();
         order.put("apiVersion", ResourceKind.FAILOVER.apiVersion());
         order.put("kind", ResourceKind.FAILOVER.kind());

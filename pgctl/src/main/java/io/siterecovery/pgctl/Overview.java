@@ -3,34 +3,168 @@ package io.siterecovery.pgctl;
 import io.siterecovery.model.ProtectionZoneStatus.SiteStatus;
 import io.siterecovery.pgctl.ClusterSurvey.ClusterReply;
 import io.siterecovery.pgctl.cluster.Failure;
-import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
-/** All clusters and groups, put together from the replies of the clusters. */
-record Overview(List<ClusterReply> replies) {
+/** All clusters, deployments and groups, put together from the replies of the clusters. */
+final class Overview {
 
     private static final String HEALTHY = "Healthy";
 
-    /** Each group once: as its holder shows it, or as another cluster does if that is silent. */
-    List<Group> groups() {
+    private final List<ClusterReply> replies;
+    private final List<Zone> zones;
+    private final List<Group> groups;
+    private final List<OpenFailover> openFailovers;
+
+    Overview(List<ClusterReply> replies) {
+        this.replies = List.copyOf(replies);
+        this.zones = ownZones(replies);
         TreeMap<String, Group> found = new TreeMap<>();
+        Map<String, OpenFailover> open = new LinkedHashMap<>();
         for (ClusterReply reply : replies) {
-            for (Group group : reply.groups()) {
-                found.merge(group.id(), group, (one, other) -> other.isHeldHere() ? other : one);
-            }
+            reply.groups().forEach(group -> found.merge(group.id(), group, Overview::current));
+            reply.failovers().stream()
+                    .map(failover -> new OpenFailover(reply.site(), failover))
+                    .filter(failover -> !failover.isDryRun())
+                    .forEach(failover -> open.putIfAbsent(failover.requestId(), failover));
         }
-        return List.copyOf(found.values());
+        this.groups = List.copyOf(found.values());
+        // The quorum cluster also lists failovers of other clusters' deployments.
+        this.openFailovers =
+                open.values().stream()
+                        .filter(
+                                failover ->
+                                        failover.site().hasWorkloads()
+                                                || found.containsKey(failover.group().toString()))
+                        .toList();
     }
 
-    /** The verdict of the control plane on a cluster; the worst, where deployments differ. */
-    Optional<SiteStatus> verdict(Site site) {
+    /**
+     * The deployments that name one of these clusters. An administrator's credential also lists
+     * those of other clusters. If none does, pgctl has its own names for the clusters.
+     */
+    private static List<Zone> ownZones(List<ClusterReply> replies) {
+        List<Zone> all = replies.stream().flatMap(reply -> reply.zones().stream()).toList();
+        List<Zone> naming =
+                all.stream()
+                        .filter(
+                                zone ->
+                                        replies.stream()
+                                                .anyMatch(reply -> zone.names(reply.site())))
+                        .toList();
+        return naming.isEmpty() ? all : naming;
+    }
+
+    /** A site that has just returned still shows itself as active, with an older epoch. */
+    private static Group current(Group one, Group other) {
+        if (one.epoch() != other.epoch()) {
+            return one.epoch() > other.epoch() ? one : other;
+        }
+        return other.isHeldHere() ? other : one;
+    }
+
+    List<ClusterReply> replies() {
+        return replies;
+    }
+
+    List<Zone> zones() {
+        return zones;
+    }
+
+    /** Each group once: as its active site shows it, or the other site if that is unreachable. */
+    List<Group> groups() {
+        return groups;
+    }
+
+    List<OpenFailover> openFailovers() {
+        return openFailovers;
+    }
+
+    Optional<OpenFailover> openFailover(Group group) {
+        return openFailovers.stream()
+                .filter(failover -> failover.group().equals(group.groupName()))
+                .findFirst();
+    }
+
+    boolean isFailingOver(Group group) {
+        return group.isMoving() || openFailover(group).isPresent();
+    }
+
+    /** The deployment of a group; empty if the user may not read it, or several could be meant. */
+    Optional<Zone> zone(Group group) {
+        List<Zone> covering =
+                zones.stream().filter(zone -> zone.covers(group.namespace())).toList();
+        List<Zone> best =
+                covering.size() > 1
+                        ? covering.stream().filter(Zone::listsNamespaces).toList()
+                        : covering;
+        return best.size() == 1 ? Optional.of(best.getFirst()) : Optional.empty();
+    }
+
+    Optional<String> deployment(Group group) {
+        return zone(group).map(Zone::deployment);
+    }
+
+    /** The name that a deployment has for one of pgctl's clusters. */
+    private Optional<String> nameIn(Zone zone, Site site) {
+        if (zone.names(site)) {
+            return Optional.of(site.name());
+        }
+        return zones.stream().anyMatch(other -> other.names(site))
+                ? Optional.empty()
+                : zone.site(site.role());
+    }
+
+    /** The name of a cluster in the status of a group. */
+    String nameFor(Group group, Site site) {
+        return zone(group).flatMap(zone -> nameIn(zone, site)).orElse(site.name());
+    }
+
+    Optional<Site> activeSite(Group group) {
         return replies.stream()
-                .flatMap(reply -> reply.zones().stream())
-                .flatMap(zone -> zone.verdict(site).stream())
-                .min(Comparator.comparingInt(seen -> seen.verdict().equals(HEALTHY) ? 1 : 0));
+                .map(ClusterReply::site)
+                .filter(site -> nameFor(group, site).equals(group.holder()))
+                .findFirst();
+    }
+
+    /** The name of the group's primary site; empty if pgctl has one workload cluster only. */
+    Optional<String> primary(Group group) {
+        return zone(group)
+                .map(Zone::primary)
+                .or(
+                        () ->
+                                replies.stream()
+                                        .map(ClusterReply::site)
+                                        .filter(site -> site.role() == Site.Role.PRIMARY)
+                                        .map(Site::name)
+                                        .findFirst());
+    }
+
+    /** True if the group is known to run away from its primary site. */
+    boolean isFailedOver(Group group) {
+        return group.holder() != null
+                && primary(group).filter(primary -> !primary.equals(group.holder())).isPresent();
+    }
+
+    /** The status that the control plane reports for a cluster; the worst of all deployments. */
+    Optional<SiteStatus> verdict(Site site) {
+        return zones.stream()
+                .flatMap(zone -> nameIn(zone, site).flatMap(zone::verdict).stream())
+                .min(Comparator.comparingInt(Overview::rank));
+    }
+
+    private static int rank(SiteStatus status) {
+        return switch (status.verdict()) {
+            case "SiteDown" -> 0;
+            case HEALTHY -> 2;
+            default -> 1;
+        };
     }
 
     /**
@@ -46,22 +180,65 @@ record Overview(List<ClusterReply> replies) {
                                 .isPresent());
     }
 
-    /** Groups that only this cluster may run, the most important first. */
-    List<Group> heldBy(String cluster) {
-        return groups().stream()
-                .filter(group -> cluster.equals(group.holder()))
-                .sorted(Comparator.comparingInt(Group::priority))
-                .toList();
+    boolean isLost(Site site) {
+        return replies.stream().anyMatch(reply -> reply.site() == site && isLost(reply));
+    }
+
+    /** The workload cluster that is lost, if there is one. */
+    Optional<Site> lostSite() {
+        return replies.stream()
+                .filter(reply -> reply.site().hasWorkloads() && isLost(reply))
+                .map(ClusterReply::site)
+                .findFirst();
+    }
+
+    boolean allReachable() {
+        return replies.stream().allMatch(reply -> reply.failure().isEmpty());
+    }
+
+    boolean allHealthy() {
+        return allReachable()
+                && replies.stream()
+                        .flatMap(reply -> verdict(reply.site()).stream())
+                        .allMatch(status -> status.verdict().equals(HEALTHY));
+    }
+
+    /** False while no control plane could carry out a Failover, so none is advised. */
+    boolean canFailOver() {
+        return replies.stream().noneMatch(reply -> !reply.site().hasWorkloads() && isLost(reply));
+    }
+
+    /** The VMs of a group that are down until they are recovered from a lost site. */
+    List<Group.Vm> strandedAt(Site lost, Group group) {
+        if (group.isBetweenSites() || activeSite(group).filter(lost::equals).isPresent()) {
+            return group.members();
+        }
+        return group.notRecovered();
     }
 
     /** The sites where VMs could run, other than this one, that answer. */
     List<Site> survivors(Site lost) {
-        List<Site> answering = new ArrayList<>();
-        for (ClusterReply reply : replies) {
-            if (reply.site() != lost && reply.site().hasWorkloads() && reply.failure().isEmpty()) {
-                answering.add(reply.site());
-            }
-        }
-        return answering;
+        return replies.stream()
+                .filter(reply -> reply.site() != lost && reply.failure().isEmpty())
+                .map(ClusterReply::site)
+                .filter(Site::hasWorkloads)
+                .toList();
+    }
+
+    /** VMs that no group lists, as {@code <namespace>/<name>}. */
+    List<String> unprotectedVms() {
+        Set<String> members =
+                groups.stream()
+                        .flatMap(
+                                group ->
+                                        group.names().stream()
+                                                .map(vm -> group.namespace() + "/" + vm))
+                        .collect(Collectors.toSet());
+        return replies.stream()
+                .flatMap(reply -> reply.vms().stream())
+                .filter(vm -> !members.contains(vm))
+                .distinct()
+                .sorted()
+                .toList();
     }
 }

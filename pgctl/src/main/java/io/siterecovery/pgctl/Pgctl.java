@@ -2,6 +2,7 @@ package io.siterecovery.pgctl;
 
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.output.OutputFormat;
+import io.siterecovery.pgctl.output.Printable;
 import io.siterecovery.pgctl.output.Terminal;
 import java.io.PrintWriter;
 import java.util.Arrays;
@@ -99,7 +100,7 @@ public final class Pgctl implements CommandSyntax.Command {
     }
 
     private static int failed(PrintWriter errors, Failure failure) {
-        errors.println("pgctl: " + failure.sentence());
+        errors.println("pgctl: " + Printable.text(failure.sentence()));
         errors.flush();
         return FAILED;
     }
@@ -110,7 +111,7 @@ public final class Pgctl implements CommandSyntax.Command {
      */
     private static int misused(ParameterException e, String... arguments) {
         PrintWriter errors = e.getCommandLine().getErr();
-        errors.println("pgctl: " + sentence(e));
+        errors.println("pgctl: " + Printable.text(sentence(e)));
         if (e instanceof UnmatchedArgumentException unknown
                 && !unknown.getSuggestions().isEmpty()) {
             errors.println("Did you mean: " + String.join(" or ", unknown.getSuggestions()) + "?");

@@ -1,9 +1,6 @@
 package io.siterecovery.pgctl;
 
-import io.siterecovery.model.ProtectionZoneStatus.SiteStatus;
-import io.siterecovery.pgctl.ClusterSurvey.ClusterReply;
-import io.siterecovery.pgctl.cluster.Failure;
-import io.siterecovery.pgctl.output.Table;
+import io.siterecovery.pgctl.output.OutputFormat;
 import io.siterecovery.pgctl.output.Terminal;
 import java.time.Duration;
 import java.time.Instant;
@@ -13,77 +10,42 @@ import java.util.List;
 final class StatusCommand implements CommandSyntax.Command {
 
     private Connection clusters = new Connection();
+    private OutputFormat form = OutputFormat.TABLE;
+    private boolean exitCode;
 
     @Override
     public void declare(CommandSyntax syntax) {
-        syntax.about("Shows all clusters and groups, what is wrong, and what to type next.")
+        syntax.about("Shows all clusters and groups, what is wrong, and what to run next.")
                 // The name of this command on the product's pages.
-                .flag("--all-clusters", "Ask all clusters, which is the default.", _ -> {});
+                .flag("--all-clusters", "Ask all clusters, which is the default.", _ -> {})
+                .option(
+                        "-o, --output",
+                        "json|yaml|jsonpath=…",
+                        "Print the same report for programs.",
+                        OutputFormat.class,
+                        value -> form = value)
+                .flag(
+                        "--exit-code",
+                        "Exit with 1 if a finding is an error, such as a lost site.",
+                        value -> exitCode = value);
         clusters.declare(syntax, "Only groups of this namespace.");
     }
 
     @Override
     public Integer call() {
+        if (form.kind() == OutputFormat.Kind.NAME) {
+            throw new UsageError("status has no output format \"name\"; use -o json");
+        }
         Terminal terminal = clusters.terminal();
         clusters.hurry();
-        Overview overview = new Overview(ClusterSurvey.of(clusters, clusters.namespace));
-        clusterTable(overview).lines().forEach(terminal::say);
-        List<Group> groups = overview.groups();
-        if (!groups.isEmpty()) {
-            terminal.say("");
-            groupTable(groups).lines().forEach(terminal::say);
+        Overview overview = new Overview(ClusterSurvey.withVms(clusters, clusters.namespace));
+        StatusReport report = new StatusReport(overview, Advice.of(overview), clusters::scoped);
+        if (form.raw()) {
+            terminal.say(form.of(List.of(report.json()), true));
+        } else {
+            report.print(terminal);
         }
-        terminal.say("");
-        Advice.of(overview).forEach(advice -> print(terminal, advice));
-        return 0;
-    }
-
-    private static void print(Terminal terminal, Advice advice) {
-        switch (advice.mark()) {
-            case GOOD -> terminal.good(advice.sentence());
-            case BAD -> terminal.bad(advice.sentence());
-            case NOTE -> terminal.sentence("▶ ", "  ", advice.sentence());
-        }
-        if (!advice.command().isEmpty()) {
-            terminal.say("  " + advice.label() + ":  " + terminal.bold(advice.command()));
-        }
-    }
-
-    private static Table clusterTable(Overview overview) {
-        Table table = new Table("CLUSTER", "ROLE", "API", "VERDICT", "SINCE");
-        for (ClusterReply reply : overview.replies()) {
-            SiteStatus verdict = overview.verdict(reply.site()).orElse(null);
-            table.row(
-                    reply.site().name(),
-                    reply.site().role().word(),
-                    reply.failure().isEmpty() ? "answers" : word(reply.failure().get()),
-                    verdict == null ? "-" : verdict.verdict(),
-                    verdict == null || verdict.since() == null ? "-" : ago(verdict.since()));
-        }
-        return table;
-    }
-
-    private static String word(Failure failure) {
-        return switch (failure.kind()) {
-            case UNREACHABLE -> "silent";
-            case UNAUTHORIZED, FORBIDDEN -> "refuses you";
-            case CONFIGURATION -> "not configured";
-            case NOT_FOUND, ALREADY_EXISTS, CONFLICT, EXPIRED, REFUSED -> "fails";
-        };
-    }
-
-    private static Table groupTable(List<Group> groups) {
-        Table table = new Table("GROUP", "RUNS ON", "VMS", "DATA", "FAILOVER");
-        for (Group group : groups) {
-            String holder = group.holder();
-            table.row(
-                    group.id(),
-                    holder == null ? "-" : holder,
-                    (group.isHeldHere() ? group.running() : "?") + "/" + group.size(),
-                    group.word("syncState"),
-                    group.readiness());
-        }
-        return table;
+        return exitCode && report.hasErrors() ? Pgctl.FAILED : 0;
     }
 
     static String count(int number, String noun) {

@@ -3,6 +3,7 @@ package io.siterecovery.pgctl;
 import io.siterecovery.model.Condition;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.output.Terminal;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
@@ -28,8 +29,8 @@ final class ValidateCommand implements CommandSyntax.Command {
         GroupName name = GroupName.of(group, clusters.namespace());
         terminal.step("Validating Protection Group: " + name.name());
         boolean valid = true;
-        boolean found = false;
         String ready = "";
+        List<Group> copies = new ArrayList<>();
         for (Site site : clusters.workloads()) {
             terminal.say(
                     (site.role() == Site.Role.GIVEN
@@ -40,7 +41,7 @@ final class ValidateCommand implements CommandSyntax.Command {
                             + "):");
             try {
                 Group seen = Groups.read(site, name);
-                found = true;
+                copies.add(seen);
                 terminal.good("Protection Group exists");
                 valid &=
                         site.role() == Site.Role.DR
@@ -60,9 +61,12 @@ final class ValidateCommand implements CommandSyntax.Command {
                                 : e.sentence());
             }
         }
-        if (!found) {
+        if (copies.isEmpty()) {
             throw new Failure(Failure.Kind.NOT_FOUND, OrderLocation.unknown(clusters, name));
         }
+        emergency(
+                terminal,
+                copies.stream().filter(Group::isHeldHere).findFirst().orElse(copies.getFirst()));
         if (valid && ready.isEmpty()) {
             terminal.say(
                     "OVERALL: " + terminal.green("✓") + " Configuration valid, ready for failover");
@@ -75,6 +79,25 @@ final class ValidateCommand implements CommandSyntax.Command {
                         ? "Configuration valid, but not ready for failover: " + ready
                         : "Not ready for failover");
         return Pgctl.FAILED;
+    }
+
+    /** Prints what the loss of either site would mean. OVERALL is about a planned failover. */
+    private static void emergency(Terminal terminal, Group group) {
+        group.condition(Group.EMERGENCY)
+                .ifPresent(
+                        ready -> {
+                            terminal.say("EMERGENCY:");
+                            String line = ready.reason() + ": " + ready.message();
+                            switch (ready.reason()) {
+                                case "Unattended" -> terminal.good(line);
+                                case "NotRecoverable" -> terminal.bad(line);
+                                default -> terminal.warning(line);
+                            }
+                        });
+        if (group.isFalse(Group.STANDBY_LOSS)) {
+            group.condition(Group.STANDBY_LOSS)
+                    .ifPresent(why -> terminal.warning(why.reason() + ": " + why.message()));
+        }
     }
 
     private static boolean members(Terminal terminal, Group group) {

@@ -14,6 +14,7 @@ final class WatchCommand implements CommandSyntax.Command {
     @Override
     public void declare(CommandSyntax syntax) {
         syntax.about("Prints the progress of a failover until it ends.")
+                .ignoringConsent()
                 .parameter("FAILOVER", "Its name: pgctl list failovers", value -> failover = value)
                 .timeout(
                         "Stop waiting after this time. The failover continues.",

@@ -13,6 +13,11 @@ record Zone(JsonNode resource) {
         return resource.path("metadata").path("namespace").asText();
     }
 
+    /** The deployment's name: its namespace is {@code dr-<name>}. */
+    String deployment() {
+        return namespace().replaceFirst("^dr-", "");
+    }
+
     String storageModel() {
         return resource.path("spec").path("storageModel").asText("linstor");
     }
@@ -22,8 +27,22 @@ record Zone(JsonNode resource) {
         return site("primary");
     }
 
+    /** The name of the site with this role; empty for a role that no site has. */
+    Optional<String> site(Site.Role role) {
+        return Optional.of(site(role.word())).filter(name -> !name.isEmpty());
+    }
+
+    /** True if one of its sites has the name of this cluster. */
+    boolean names(Site cluster) {
+        return cluster.name().equals(primary()) || cluster.name().equals(site("dr"));
+    }
+
     private String site(String role) {
         return resource.path("spec").path(role).path("name").asText();
+    }
+
+    boolean listsNamespaces() {
+        return !resource.path("spec").path("namespaces").isEmpty();
     }
 
     /** True if VMs of this namespace belong to it; without a list it has all. */
@@ -33,19 +52,13 @@ record Zone(JsonNode resource) {
                 || namespaces.valueStream().anyMatch(one -> one.asText().equals(namespaceOfVms));
     }
 
-    /** The verdict on a cluster of pgctl, which the deployment may call by another name. */
-    Optional<SiteStatus> verdict(Site site) {
+    /** The status of a site, by the deployment's name for it. */
+    Optional<SiteStatus> verdict(String site) {
         return resource.path("status")
                 .path("sites")
                 .valueStream()
                 .map(Zone::status)
-                .filter(
-                        seen ->
-                                seen.name().equals(site.name())
-                                        || (site.role() == Site.Role.PRIMARY
-                                                && seen.name().equals(primary()))
-                                        || (site.role() == Site.Role.DR
-                                                && seen.name().equals(site("dr"))))
+                .filter(seen -> seen.name().equals(site))
                 .findFirst();
     }
 

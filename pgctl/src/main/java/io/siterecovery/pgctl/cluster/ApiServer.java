@@ -39,6 +39,8 @@ public final class ApiServer {
     private static final Duration CONNECT = Duration.ofSeconds(5);
 
     private static final String JSON = "application/json";
+    private static final String METADATA_ONLY =
+            JSON + ";as=PartialObjectMetadataList;g=meta.k8s.io;v=v1," + JSON;
 
     private static final int TOO_MANY_REQUESTS = 429;
     private static final int MOST_ATTEMPTS = 5;
@@ -126,8 +128,21 @@ public final class ApiServer {
         return items;
     }
 
+    /** Only the {@code metadata} of each object, which is a small part of a VM. */
+    public List<JsonNode> listMetadata(ResourceKind kind, @Nullable String namespace) {
+        return ask("GET", path(kind, namespace), null, METADATA_ONLY)
+                .path("items")
+                .valueStream()
+                .map(item -> item.path("metadata"))
+                .toList();
+    }
+
     private JsonNode ask(String method, String path, @Nullable JsonNode body) {
-        try (InputStream answer = send(method, path, body, timeout)) {
+        return ask(method, path, body, JSON);
+    }
+
+    private JsonNode ask(String method, String path, @Nullable JsonNode body, String accept) {
+        try (InputStream answer = send(method, path, body, timeout, accept)) {
             return JsonTrees.read(answer.readAllBytes());
         } catch (JsonProcessingException e) {
             throw new Failure(
@@ -144,31 +159,32 @@ public final class ApiServer {
     /** Opens a watch. Reads block until there is a change or the watch ends. */
     public InputStream stream(String path, Duration silence) {
         try {
-            return send("GET", path, null, silence);
+            return send("GET", path, null, silence, JSON);
         } catch (IOException e) {
             throw unreachable(e);
         }
     }
 
-    private InputStream send(String method, String path, @Nullable JsonNode body, Duration silence)
+    private InputStream send(
+            String method, String path, @Nullable JsonNode body, Duration silence, String accept)
             throws IOException {
         try {
-            return request(method, path, body, silence);
+            return request(method, path, body, silence, accept);
         } catch (SSLHandshakeException | SSLProtocolException e) {
             // The request was not sent, because TLS has not begun.
             if (sockets == null || !sockets.offerAll()) {
                 throw e;
             }
-            return request(method, path, body, silence);
+            return request(method, path, body, silence, accept);
         }
     }
 
     /** A server with too much work refuses requests unread, and says when to send them again. */
     private InputStream request(
-            String method, String path, @Nullable JsonNode body, Duration silence)
+            String method, String path, @Nullable JsonNode body, Duration silence, String accept)
             throws IOException {
         for (int attempt = 1; ; attempt++) {
-            HttpURLConnection connection = sendOnce(method, path, body, silence);
+            HttpURLConnection connection = sendOnce(method, path, body, silence, accept);
             if (connection.getResponseCode() != TOO_MANY_REQUESTS
                     || attempt == MOST_ATTEMPTS
                     || pause(connection) > MOST_SECONDS) {
@@ -184,9 +200,9 @@ public final class ApiServer {
     }
 
     private HttpURLConnection sendOnce(
-            String method, String path, @Nullable JsonNode body, Duration silence)
+            String method, String path, @Nullable JsonNode body, Duration silence, String accept)
             throws IOException {
-        HttpURLConnection connection = open(method, path, silence);
+        HttpURLConnection connection = open(method, path, silence, accept);
         if (body != null) {
             connection.setDoOutput(true);
             connection.setRequestProperty("Content-Type", JSON);
@@ -197,7 +213,7 @@ public final class ApiServer {
         return connection;
     }
 
-    private HttpURLConnection open(String method, String path, Duration silence)
+    private HttpURLConnection open(String method, String path, Duration silence, String accept)
             throws IOException {
         URI target = URI.create(access.server() + path);
         HttpURLConnection connection =
@@ -212,7 +228,7 @@ public final class ApiServer {
         connection.setInstanceFollowRedirects(false);
         connection.setConnectTimeout((int) CONNECT.toMillis());
         connection.setReadTimeout((int) silence.toMillis());
-        connection.setRequestProperty("Accept", JSON);
+        connection.setRequestProperty("Accept", accept);
         connection.setRequestProperty("User-Agent", "pgctl");
         SecretText token = access.credential().token();
         if (token != null) {

@@ -14,6 +14,9 @@ import java.util.regex.Pattern;
  */
 public final class OperatorCommands {
 
+    public static final String HEADING =
+            "Manual action required: run these commands on the nodes listed:";
+
     /** A reason may follow the node: {@code on n2, which has older data: drbdadm down r}. */
     private static final Pattern COMMAND =
             Pattern.compile("\\bon ([^\\s,:]+)(?:, [^:;]*)?: (drbdadm [^;(\n]*[^;(\n ])");

@@ -3,6 +3,7 @@ package io.siterecovery.pgctl.output;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Rows in columns, as kubectl prints them. */
 public final class Table {
@@ -16,7 +17,7 @@ public final class Table {
     }
 
     public Table row(String... cells) {
-        rows.add(List.of(cells));
+        rows.add(Stream.of(cells).map(Printable::cell).toList());
         return this;
     }
 

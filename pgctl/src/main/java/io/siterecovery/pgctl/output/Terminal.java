@@ -94,10 +94,10 @@ public final class Terminal {
         return width;
     }
 
-    /** Prints text as it is. */
+    /** Prints text without wrapping it. Control characters are escaped. */
     public synchronized void say(String text) {
         erase();
-        out.println(text);
+        out.println(printable(text));
     }
 
     /** True if standard output has no reader any longer, as behind {@code | head}. */
@@ -107,7 +107,7 @@ public final class Terminal {
 
     /** Prints a sentence, broken between words where the terminal ends. */
     public void sentence(String first, String further, String text) {
-        for (String line : LineWrapping.lines(first, further, text, width)) {
+        for (String line : LineWrapping.lines(first, further, printable(text), width)) {
             say(line);
         }
     }
@@ -135,18 +135,22 @@ public final class Terminal {
     /** Prints to standard error: it does not belong to the result. */
     public synchronized void error(String text) {
         erase();
-        errors.println(text);
+        errors.println(printable(text));
     }
 
     /** Shows what is waited for, in one line that the next output replaces. */
     public synchronized void wait(String text) {
         if (redraws) {
-            String line = text.lines().findFirst().orElse("");
+            String line = Printable.text(text.lines().findFirst().orElse(""));
             out.print(
                     CLEAR + dim(line.length() < width ? line : line.substring(0, width - 2) + "…"));
             out.flush();
             drawn = true;
         }
+    }
+
+    private String printable(String text) {
+        return colours ? Printable.colouredText(text) : Printable.text(text);
     }
 
     private void erase() {
@@ -161,7 +165,7 @@ public final class Terminal {
         if (person == null) {
             return false;
         }
-        out.print(question + " [y/N]: ");
+        out.print(printable(question) + " [y/N]: ");
         out.flush();
         String answer = person.readLine();
         return answer != null

@@ -1,0 +1,54 @@
+package io.siterecovery.pgctl;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.model.ApiGroups;
+import java.util.Optional;
+
+/** A Failover that has not ended, as the cluster {@code site} stores it. */
+record OpenFailover(Site site, JsonNode resource) {
+
+    String name() {
+        return resource.at("/metadata/name").asText();
+    }
+
+    String namespace() {
+        return resource.at("/metadata/namespace").asText();
+    }
+
+    GroupName group() {
+        return new GroupName(
+                resource.at("/spec/protectionGroupNamespace")
+                        .asText(origin().length == 3 ? origin()[1] : namespace()),
+                resource.at("/spec/protectionGroup").asText());
+    }
+
+    /** Identifies a request and the Failover that the control plane created from it as one. */
+    String requestId() {
+        return origin().length == 3 ? origin()[1] + "/" + origin()[2] : namespace() + "/" + name();
+    }
+
+    private String[] origin() {
+        return resource.at("/metadata/annotations").path(ApiGroups.ORIGIN).asText().split("/", 3);
+    }
+
+    boolean isDryRun() {
+        return resource.at("/spec/dryRun").asBoolean();
+    }
+
+    boolean isEmergency() {
+        return resource.at("/spec/failoverType").asText().equals("emergency");
+    }
+
+    /** The name of the target cluster; empty until the control plane has accepted the request. */
+    Optional<String> target() {
+        return Optional.ofNullable(resource.at("/status/targetCluster").asText(null));
+    }
+
+    String message() {
+        return resource.at("/status/message").asText("");
+    }
+
+    OrderLocation location() {
+        return new OrderLocation(site.api(), namespace(), group(), Optional.empty());
+    }
+}

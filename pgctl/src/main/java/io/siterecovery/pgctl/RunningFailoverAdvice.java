@@ -1,0 +1,44 @@
+package io.siterecovery.pgctl;
+
+import io.siterecovery.pgctl.failover.OperatorCommands;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reports failovers in progress, and the DRBD commands for which they wait. */
+final class RunningFailoverAdvice implements Advisor {
+
+    @Override
+    public List<Advice> advise(Overview overview) {
+        List<OpenFailover> open = overview.openFailovers();
+        List<Advice> all = new ArrayList<>();
+        OperatorCommands commands =
+                OperatorCommands.in(open.stream().map(OpenFailover::message).toList());
+        if (!commands.isEmpty()) {
+            all.add(
+                    Advice.error(
+                            "AwaitingOperator",
+                            OperatorCommands.HEADING + "\n" + String.join("\n", commands.lines())));
+        }
+        // While a site is lost, the command that recovers it also follows these failovers.
+        boolean watch = overview.replies().stream().noneMatch(overview::isLost);
+        all.addAll(Advice.bounded(open.stream().map(one -> running(one, watch)).toList()));
+        return all;
+    }
+
+    private static Advice running(OpenFailover failover, boolean watch) {
+        Advice advice =
+                Advice.info(
+                        "InOperation",
+                        failover.group()
+                                + " is failing over: "
+                                + failover.message()
+                                        .lines()
+                                        .findFirst()
+                                        .orElse("waiting for the control plane"));
+        return watch
+                ? advice.then(
+                        "Watch it",
+                        "pgctl watch " + failover.name() + " -n " + failover.namespace())
+                : advice;
+    }
+}

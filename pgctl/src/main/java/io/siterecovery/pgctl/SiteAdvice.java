@@ -1,0 +1,109 @@
+package io.siterecovery.pgctl;
+
+import static io.siterecovery.pgctl.StatusCommand.count;
+
+import io.siterecovery.model.ProtectionZoneStatus.SiteStatus;
+import io.siterecovery.pgctl.ClusterSurvey.ClusterReply;
+import io.siterecovery.pgctl.cluster.Failure;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Reports clusters that are lost or unhealthy, and the command that recovers a lost site. */
+final class SiteAdvice implements Advisor {
+
+    @Override
+    public List<Advice> advise(Overview overview) {
+        return overview.replies().stream().flatMap(reply -> of(overview, reply).stream()).toList();
+    }
+
+    private static Optional<Advice> of(Overview overview, ClusterReply reply) {
+        Site site = reply.site();
+        if (overview.isLost(reply)) {
+            return Optional.of(site.hasWorkloads() ? lost(overview, reply) : quorumLost(reply));
+        }
+        return overview.verdict(site)
+                .filter(status -> !status.verdict().equals("Healthy"))
+                .map(status -> unhealthy(site, status))
+                .or(() -> reply.failure().map(why -> Advice.error(reply.access(), why.sentence())));
+    }
+
+    private static Advice unhealthy(Site site, SiteStatus status) {
+        return Advice.error(
+                        status.verdict(),
+                        "%s has status %s: %s"
+                                .formatted(site.name(), status.verdict(), checks(status)))
+                .explained();
+    }
+
+    private static Advice quorumLost(ClusterReply reply) {
+        return Advice.error(
+                        "Unreachable",
+                        cause(reply) + "\nNo failover can start until it is reachable.")
+                .then("If it is lost", "pgctl explain quorum");
+    }
+
+    private static Advice lost(Overview overview, ClusterReply reply) {
+        Site site = reply.site();
+        String down =
+                overview.verdict(site)
+                        .map(status -> site.name() + " is down: " + checks(status))
+                        .orElseGet(() -> cause(reply));
+        List<Group> stranded =
+                overview.groups().stream()
+                        .filter(group -> !overview.strandedAt(site, group).isEmpty())
+                        .toList();
+        if (overview.survivors(site).isEmpty()) {
+            return Advice.error("SiteDown", down);
+        }
+        if (stranded.isEmpty()) {
+            return Advice.error("SiteDown", down + "\nNo group depends on it.");
+        }
+        int vms =
+                stranded.stream().mapToInt(group -> overview.strandedAt(site, group).size()).sum();
+        Advice advice =
+                Advice.error(
+                        "SiteDown",
+                        "%s\nNot recovered: %s in %s: %s"
+                                .formatted(
+                                        down,
+                                        count(vms, "VM"),
+                                        count(stranded.size(), "group"),
+                                        Advice.names(stranded, Group::id)));
+        return overview.canFailOver() ? withRecovery(advice, overview, site, stranded) : advice;
+    }
+
+    /**
+     * Adds {@code --force} unless every group is known to recover without it, because the command
+     * has to work as printed. Groups that do not need the confirmation are not sent with it.
+     */
+    private static Advice withRecovery(
+            Advice advice, Overview overview, Site lost, List<Group> stranded) {
+        List<Group> recoverable =
+                stranded.stream()
+                        .filter(
+                                group ->
+                                        overview.strandedAt(lost, group).stream()
+                                                .anyMatch(group::canStartHere))
+                        .toList();
+        if (recoverable.isEmpty()) {
+            return advice;
+        }
+        String survivor = overview.survivors(lost).getFirst().name();
+        String command = "pgctl failover --all --from " + lost.name() + " --emergency";
+        return recoverable.stream().allMatch(Group::recoversUnattended)
+                ? advice.then("Recover on " + survivor, command)
+                : advice.then(
+                        "Make sure that %s is off, then recover on %s"
+                                .formatted(lost.name(), survivor),
+                        command + " --force");
+    }
+
+    private static String cause(ClusterReply reply) {
+        return reply.failure().map(Failure::sentence).orElse(reply.site().name() + " is down");
+    }
+
+    private static String checks(SiteStatus status) {
+        return String.join("; ", Objects.requireNonNullElse(status.witnesses(), List.of()));
+    }
+}
