@@ -462,14 +462,17 @@ spec:
                 type: object
                 properties:
                   bytes:
-                    description: At most so many bytes.
+                    description: "An upper bound in bytes. If unknown is true, only what was measured so far."
                     type: integer
                     format: int64
                     minimum: 0
                   since:
-                    description: The last moment when all was in sync.
+                    description: The last time at which all volumes are known to have been in sync.
                     type: string
                     format: date-time
+                  unknown:
+                    description: True if no upper bound is known; 0 bytes then does not mean no loss.
+                    type: boolean
                 required:
                 - bytes
               conditions:
@@ -560,10 +563,13 @@ spec:
                       type: string
                       format: date-time
                     bytes:
-                      description: At most so many bytes.
+                      description: "An upper bound in bytes. If unknown is true, only what was measured so far."
                       type: integer
                       format: int64
                       minimum: 0
+                    unknown:
+                      description: True if no upper bound is known; 0 bytes then does not mean no loss.
+                      type: boolean
                   required:
                   - at
                   - bytes

@@ -387,10 +387,13 @@ spec:
                       type: string
                       format: date-time
                     bytes:
-                      description: At most so many bytes.
+                      description: "An upper bound in bytes. If unknown is true, only what was measured so far."
                       type: integer
                       format: int64
                       minimum: 0
+                    unknown:
+                      description: True if no upper bound is known; 0 bytes then does not mean no loss.
+                      type: boolean
                   required:
                   - at
                   - bytes

@@ -1546,6 +1546,9 @@ components:
           type: "string"
           format: "date-time"
           description: "When inSync was last true, by the node's clock; absent while it is, and if this stream never saw it"
+        tiebreaker:
+          type: "boolean"
+          description: "peer-tiebreaker as configured: false if a diskless peer has no part in the quorum; absent if DRBD did not print it"
     Generation:
       type: "object"
       description: "Identifies the data of a node's volume relative to one disconnected peer. The role bit of the UUIDs is cleared."

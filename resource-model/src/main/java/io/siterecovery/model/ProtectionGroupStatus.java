@@ -169,6 +169,18 @@ public record ProtectionGroupStatus(
             @Schema("When this state began.") @Nullable Instant since) {}
 
     public record DataAtRisk(
-            @Schema(value = "At most so many bytes.", min = 0) long bytes,
-            @Schema("The last moment when all was in sync.") @Nullable Instant since) {}
+            @Schema(
+                            value =
+                                    "An upper bound in bytes. If unknown is true, only what was measured so far.",
+                            min = 0)
+                    long bytes,
+            @Schema("The last time at which all volumes are known to have been in sync.")
+                    @Nullable Instant since,
+            @Schema("True if no upper bound is known; 0 bytes then does not mean no loss.")
+                    @Nullable Boolean unknown) {
+
+        public DataAtRisk(long bytes, @Nullable Instant since) {
+            this(bytes, since, null);
+        }
+    }
 }

@@ -88,7 +88,18 @@ public record ProtectionZoneStatus(
 
     public record RiskStatus(
             @Schema("When it began.") Instant at,
-            @Schema(value = "At most so many bytes.", min = 0) long bytes) {}
+            @Schema(
+                            value =
+                                    "An upper bound in bytes. If unknown is true, only what was measured so far.",
+                            min = 0)
+                    long bytes,
+            @Schema("True if no upper bound is known; 0 bytes then does not mean no loss.")
+                    @Nullable Boolean unknown) {
+
+        public RiskStatus(Instant at, long bytes) {
+            this(at, bytes, null);
+        }
+    }
 
     public record LimitStatus(
             @Schema(

@@ -59,7 +59,8 @@ public final class ShowDocument {
                                 word(net.path("protocol"), printsDefaults ? null : "C"),
                                 truth(
                                         net.path("allow-two-primaries"),
-                                        printsDefaults ? null : Boolean.FALSE)));
+                                        printsDefaults ? null : Boolean.FALSE),
+                                truth(connection.findPath("peer-tiebreaker"), null)));
             }
         }
         return new ResourceOptions(

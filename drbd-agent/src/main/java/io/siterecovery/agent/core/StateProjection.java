@@ -89,7 +89,8 @@ public final class StateProjection {
                                     configured == null ? null : configured.protocol(),
                                     configured == null ? null : configured.allowTwoPrimaries(),
                                     sync.inSync(),
-                                    sync.lastInSync()));
+                                    sync.lastInSync(),
+                                    configured == null ? null : configured.tiebreaker()));
                 });
         return all;
     }

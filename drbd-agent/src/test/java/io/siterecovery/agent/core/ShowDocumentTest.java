@@ -23,6 +23,17 @@ class ShowDocumentTest {
     }
 
     @Test
+    void a_diskless_peer_may_be_no_tie_breaker() {
+        String document =
+                """
+                [{"resource": "r0", "connections": [{"_peer_node_id": 2,
+                  "volumes": [{"volume_nr": 0, "disk": {"peer-tiebreaker": false}}]}]}]
+                """;
+        assertThat(ShowDocument.read(document, true).orElseThrow())
+                .hasEntrySatisfying("r0", r0 -> assertThat(r0.peer(2).tiebreaker()).isFalse());
+    }
+
+    @Test
     void quorum_may_be_a_number_of_nodes() {
         assertThat(read("\"quorum\": 2", "", true).resource().quorum()).isEqualTo("2");
         assertThat(read("\"quorum\": \"3\"", "", true).resource().quorum()).isEqualTo("3");

@@ -214,6 +214,8 @@ public record DrbdResourceState(
      *     has no disk
      * @param lastInSyncAt when {@code inSync} was last true; absent while it is, and if this stream
      *     never saw it
+     * @param tiebreaker {@code peer-tiebreaker} as configured: false if a diskless peer has no part
+     *     in the quorum. Absent if DRBD did not print it; a diskless peer then is a tie-breaker
      */
     public record Peer(
             String name,
@@ -225,10 +227,36 @@ public record DrbdResourceState(
             @Nullable String protocol,
             @Nullable Boolean allowTwoPrimaries,
             @Nullable Boolean inSync,
-            @Nullable Instant lastInSyncAt) {
+            @Nullable Instant lastInSyncAt,
+            @Nullable Boolean tiebreaker) {
 
         public Peer {
             volumes = List.copyOf(volumes);
+        }
+
+        public Peer(
+                String name,
+                int nodeId,
+                Word<ConnectionState> connection,
+                Word<Role> role,
+                @Nullable Long apInFlightBytes,
+                List<PeerVolume> volumes,
+                @Nullable String protocol,
+                @Nullable Boolean allowTwoPrimaries,
+                @Nullable Boolean inSync,
+                @Nullable Instant lastInSyncAt) {
+            this(
+                    name,
+                    nodeId,
+                    connection,
+                    role,
+                    apInFlightBytes,
+                    volumes,
+                    protocol,
+                    allowTwoPrimaries,
+                    inSync,
+                    lastInSyncAt,
+                    null);
         }
 
         public Peer(

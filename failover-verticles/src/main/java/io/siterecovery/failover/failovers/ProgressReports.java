@@ -12,6 +12,8 @@ import io.siterecovery.failover.core.failover.Preflight;
 import io.siterecovery.failover.core.failover.VmProgress;
 import io.siterecovery.failover.core.group.GroupObservation;
 import io.siterecovery.failover.core.ownership.Holder;
+import io.siterecovery.failover.core.proof.EmergencyProof;
+import io.siterecovery.failover.core.proof.EmergencyProof.Situation;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.proof.LossEstimate;
 import io.siterecovery.failover.core.proof.Replication;
@@ -20,6 +22,7 @@ import io.siterecovery.failover.failovers.store.Progress;
 import io.siterecovery.model.FailoverStatus.Operation;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Reports the progress of a failover within its step. */
@@ -69,14 +72,23 @@ record ProgressReports(FailoverObserver observer, String tenant) {
                         "");
     }
 
+    /**
+     * The rule is the one that the proof would apply: {@code force: true} alone does not decide.
+     */
     private static LossEstimate wouldLose(FailoverPlan plan, GroupObservation group) {
-        Rule rule =
-                !plan.isEmergency()
-                        ? Rule.P
-                        : FailoverObserver.side(plan.source(), group).reachable()
-                                ? Rule.R
-                                : plan.isConfirmed() ? Rule.F : Rule.Q;
-        return LossEstimate.of(rule, moved(plan, group), plan.source(), plan.target(), group.now());
+        Replication moved = moved(plan, group);
+        Situation situation =
+                new Situation(
+                        moved,
+                        plan.source(),
+                        plan.target(),
+                        Optional.empty(),
+                        FailoverObserver.side(plan.source(), group).reachable(),
+                        Optional.empty(),
+                        plan.isConfirmed(),
+                        group.now());
+        Rule rule = plan.isEmergency() ? EmergencyProof.judge(situation).rule() : Rule.P;
+        return LossEstimate.of(rule, moved, plan.source(), plan.target(), group.now());
     }
 
     /**

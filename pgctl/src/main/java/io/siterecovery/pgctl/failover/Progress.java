@@ -1,5 +1,6 @@
 package io.siterecovery.pgctl.failover;
 
+import io.siterecovery.model.DataLossText;
 import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.model.FailoverStatus.MemberProgress;
 import io.siterecovery.pgctl.output.Terminal;
@@ -184,37 +185,14 @@ public final class Progress {
         }
     }
 
-    /** The lost data of the move, in a few words. */
+    /** For example "Data loss: none". */
     public static String cost(FailoverStatus status) {
-        FailoverStatus.DataLoss loss = status.dataLoss();
-        if (loss == null) {
-            return "what it costs in data is not known yet";
-        }
-        return switch (loss.verdict()) {
-            case "NoLoss" -> "no data is lost";
-            case "Lossy" ->
-                    "up to "
-                            + bytes(Objects.requireNonNullElse(loss.bytes(), 0L))
-                            + " may be lost"
-                            + since(loss);
-            default -> "how much data is lost is not known" + since(loss);
-        };
+        return DataLossText.sentence(status);
     }
 
-    private static String since(FailoverStatus.DataLoss loss) {
-        return loss.since() == null ? "" : "; all was in sync at " + loss.since();
-    }
-
-    /** A size for people. */
+    /** A size in binary units. */
     public static String bytes(long bytes) {
-        long left = bytes;
-        for (String unit : List.of("B", "KiB", "MiB", "GiB")) {
-            if (left < 1024) {
-                return left + " " + unit;
-            }
-            left = (left + 1023) / 1024;
-        }
-        return left + " TiB";
+        return DataLossText.bytes(bytes);
     }
 
     private static String took(MemberProgress vm) {

@@ -34,7 +34,7 @@ class ProgressTest {
                         ✓ app-server-2 stopped (3s)
                         ✓ database-primary stopped (3s)
                         ▶ Step 2: Waiting for DRBD locks (30s)
-                        ✓ Locks released; no data is lost
+                        ✓ Locks released; Data loss: none
                         ▶ Step 3: Removing quorum taints on cluster1
                         ✓ Taints removed: none was in the way
                         ▶ Step 4: Starting VMs on cluster1
@@ -72,7 +72,7 @@ class ProgressTest {
                         ⚠ cluster1 does not answer: DRBD has to prove that it cannot write
                         ▶ Step 2: Waiting for DRBD locks (30s)
                         ✓ DRBD's quorum lets nothing on cluster1 write any more
-                        ✓ Locks released; no data is lost
+                        ✓ Locks released; Data loss: none
                         ▶ Step 3: Removing quorum taints on cluster2
                         """);
     }

@@ -283,7 +283,7 @@ class EmergencyE2E {
         assertThat(answer.code()).as(answer.text()).isZero();
         assertThat(answer.text())
                 .contains("✓ " + NAMESPACE + "/" + GROUP + " runs on cluster2")
-                .contains("no data is lost");
+                .contains("Data loss: none");
         await().atMost(TIMEOUT)
                 .untilAsserted(
                         () ->

@@ -1,10 +1,6 @@
 package io.siterecovery.failover.core.proof;
 
-import static io.siterecovery.events.drbd.ConnectionState.CONNECTED;
 
-import io.siterecovery.events.drbd.DiskState;
-import io.siterecovery.events.drbd.DrbdResourceState.Peer;
-import io.siterecovery.events.drbd.DrbdResourceState.PeerVolume;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
@@ -14,16 +10,14 @@ import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Estimates the data that a failover lost.
  *
  * @param bytes upper limit; empty if it is unknown
- * @param inSyncAt the last moment when all volumes were in sync
+ * @param inSyncAt the last time at which all volumes are known to have been in sync
  * @param volumes for each volume, the last reported state of every replica and the report's age
  */
 public record LossEstimate(
@@ -50,125 +44,44 @@ public record LossEstimate(
         volumes = List.copyOf(volumes);
     }
 
-    /** No loss: nothing could write any more, and the target had all data. */
-    public static LossEstimate none(Replication replication, Instant now) {
-        return new LossEstimate(
-                Verdict.NO_LOSS, Optional.of(0L), Optional.of(now), lastReports(replication, now));
-    }
-
     /**
-     * Estimates the loss of an emergency from the last reports of the source.
-     *
-     * <p>The target cannot see which writes it lacks: after a disconnection only the Primary counts
-     * them. With a quorum, no node could write after the target had been disconnected, and with
-     * protocol C all earlier writes are at both sites. Without a quorum, later writes are unknown.
+     * Estimates the loss of a failover that is granted by this rule. Whatever the reports do not
+     * prove is unknown.
      */
     public static LossEstimate of(
             Rule rule, Replication replication, ClusterId source, ClusterId target, Instant now) {
-        List<LossEstimate> each =
+        LossEstimate worst =
                 replication.volumes().stream()
-                        .flatMap(v -> v.resource().stream())
+                        .map(GroupVolume::resource)
                         .distinct()
-                        .map(
-                                r ->
-                                        of(
-                                                rule,
-                                                replication.reportsOf(r, source),
-                                                replication.reportsOf(r, target),
-                                                now))
-                        .toList();
-        LossEstimate worst = each.stream().reduce(none(replication, now), LossEstimate::worse);
+                        .map(r -> SiteLink.of(replication, r.orElse(""), source, target, now))
+                        .map(link -> of(rule, link))
+                        .reduce(none(now), LossEstimate::worse);
         return new LossEstimate(
                 worst.verdict(), worst.bytes(), worst.inSyncAt(), lastReports(replication, now));
     }
 
-    private static LossEstimate of(
-            Rule rule, List<NodeReport> from, List<NodeReport> to, Instant now) {
-        // The last report of a dead host would still say that it is connected and in sync.
-        List<NodeReport> targets = heard(to, now);
-        List<NodeReport> sources = rule == Rule.R ? heard(from, now) : from;
-        List<NodeReport> disks = sources.stream().filter(NodeReport::hasDisk).toList();
-        boolean connected = links(targets, disks).anyMatch(p -> p.connection().is(CONNECTED));
-        boolean acknowledgedByBoth =
-                !targets.isEmpty()
-                        && links(targets, sources).allMatch(p -> "C".equals(p.protocol()));
-        Optional<Instant> inSyncAt =
-                sources.stream()
-                        .flatMap(
-                                s ->
-                                        links(List.of(s), targets)
-                                                .flatMap(p -> DataAge.lastInSync(s, p)))
-                        .max(Instant::compareTo);
-        // With protocol A, a host that has died may have had writes that no other host got,
-        // even if it was no longer Primary.
-        boolean lostWithItsHost =
-                rule == Rule.R
-                        && !acknowledgedByBoth
-                        && from.stream()
-                                .filter(report -> !sources.contains(report))
-                                .anyMatch(NodeReport::hasDisk);
-        boolean unseen = lostWithItsHost || (rule == Rule.Q && anyInconsistent(sources, targets));
+    static LossEstimate of(Rule rule, SiteLink link) {
         boolean nothingLost =
                 switch (rule) {
                     case P -> true;
-                    case R -> connected && !lostWithItsHost;
-                    case Q -> acknowledgedByBoth && !unseen;
+                    case R -> link.drainsOnStop();
+                    case Q -> link.sourceCouldNotWriteAlone();
                     case F -> false;
                 };
-        if (nothingLost) {
-            return new LossEstimate(Verdict.NO_LOSS, Optional.of(0L), Optional.of(now), List.of());
+        Optional<Long> bound = nothingLost || rule != Rule.R ? Optional.empty() : link.bound();
+        if (nothingLost || bound.equals(Optional.of(0L))) {
+            return none(link.now());
         }
-        Optional<Long> lacking = lacking(links(sources, targets).toList());
-        boolean counted = rule != Rule.F && !unseen && lacking.isPresent();
         return new LossEstimate(
-                counted ? Verdict.LOSSY : Verdict.UNKNOWN,
-                counted ? lacking : Optional.empty(),
-                inSyncAt.filter(_ -> !lostWithItsHost),
+                bound.isPresent() ? Verdict.LOSSY : Verdict.UNKNOWN,
+                bound,
+                link.lastInSync(),
                 List.of());
     }
 
-    /**
-     * An Inconsistent replica counts for DRBD's quorum. The source may have gone on writing with it
-     * alone, while the complete replica at the target was off.
-     */
-    private static boolean anyInconsistent(List<NodeReport> sources, List<NodeReport> targets) {
-        return Stream.concat(
-                        targets.stream()
-                                .flatMap(r -> r.state().volumes().stream())
-                                .map(Volume::disk),
-                        links(sources, targets)
-                                .flatMap(p -> p.volumes().stream())
-                                .map(PeerVolume::peerDisk))
-                .anyMatch(disk -> disk.is(DiskState.INCONSISTENT));
-    }
-
-    private static List<NodeReport> heard(List<NodeReport> reports, Instant now) {
-        return reports.stream().filter(r -> r.countsAt(now, Freshness.PROOF)).toList();
-    }
-
-    /**
-     * The connections of the nodes {@code from} to the nodes {@code to}, as the former report them.
-     */
-    private static Stream<Peer> links(List<NodeReport> from, List<NodeReport> to) {
-        return from.stream()
-                .flatMap(r -> r.state().peers().stream())
-                .filter(p -> to.stream().anyMatch(t -> t.node().equals(p.name())));
-    }
-
-    /** The most that one of the receivers lacks; empty if any figure was not reported. */
-    private static Optional<Long> lacking(List<Peer> receivers) {
-        long most = 0;
-        for (Peer peer : receivers) {
-            long behind = 0;
-            for (PeerVolume volume : peer.volumes()) {
-                if (volume.outOfSyncBytes() == null || peer.apInFlightBytes() == null) {
-                    return Optional.empty();
-                }
-                behind += volume.outOfSyncBytes();
-            }
-            most = Math.max(most, behind + Objects.requireNonNullElse(peer.apInFlightBytes(), 0L));
-        }
-        return receivers.isEmpty() ? Optional.empty() : Optional.of(most);
+    private static LossEstimate none(Instant now) {
+        return new LossEstimate(Verdict.NO_LOSS, Optional.of(0L), Optional.of(now), List.of());
     }
 
     private LossEstimate worse(LossEstimate other) {

@@ -24,6 +24,7 @@ import io.siterecovery.failover.core.proof.DrbdCommands;
 import io.siterecovery.failover.core.proof.LossEstimate;
 import io.siterecovery.failover.core.taint.TaintRemovalPlan;
 import io.siterecovery.failover.failovers.store.FailoverRecords.Stored;
+import io.siterecovery.model.DataLossText;
 import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.model.FailoverStatus.DataLoss;
 import io.siterecovery.model.FailoverStatus.MemberProgress;
@@ -200,8 +201,9 @@ final class FailoverStatuses {
     static String message(
             FailoverOrder order, FailoverState state, @Nullable DataLoss loss, String holdup) {
         boolean tellsLoss = state instanceof Granting || state instanceof Completed;
+        String words = DataLossText.LABEL + DataLossText.of(loss, order.orderedAt());
         return Sentences.joined(
-                message(order, state), tellsLoss && loss != null ? words(loss) : "", holdup);
+                message(order, state), tellsLoss && loss != null ? words : "", holdup);
     }
 
     /**
@@ -217,15 +219,6 @@ final class FailoverStatuses {
         return next instanceof Completed && !off.isEmpty()
                 ? "off as before: " + String.join(", ", off)
                 : progress.holdup();
-    }
-
-    private static String words(DataLoss loss) {
-        String since = loss.since() == null ? "" : ", all was in sync at " + loss.since();
-        return switch (loss.verdict()) {
-            case "NoLoss" -> "no data is lost";
-            case "Lossy" -> "at most " + loss.bytes() + " bytes of data are lost" + since;
-            default -> "how much data is lost is not known" + since;
-        };
     }
 
     static String message(FailoverOrder order, FailoverState state) {

@@ -117,7 +117,8 @@ final class PeerNames {
                 peer.protocol(),
                 peer.allowTwoPrimaries(),
                 peer.inSync(),
-                peer.lastInSyncAt());
+                peer.lastInSyncAt(),
+                peer.tiebreaker());
     }
 
     private PeerNames() {}

@@ -3,166 +3,165 @@ package io.siterecovery.failover.core.proof;
 import static io.siterecovery.failover.core.Fixtures.NOW;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
-import static io.siterecovery.failover.core.Fixtures.peer;
-import static io.siterecovery.failover.core.Fixtures.replication;
-import static io.siterecovery.failover.core.Fixtures.sourceReport;
-import static io.siterecovery.failover.core.Fixtures.targetReport;
-import static io.siterecovery.failover.core.Fixtures.with;
+import static io.siterecovery.failover.core.proof.Layout.NOTICED_AT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.DiskState;
-import io.siterecovery.events.drbd.DrbdResourceState.Peer;
-import io.siterecovery.events.drbd.DrbdResourceState.PeerVolume;
-import io.siterecovery.events.drbd.ReplicationState;
-import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.proof.LossEstimate.Verdict;
 import io.siterecovery.failover.core.proof.Replication.Beat;
-import io.siterecovery.failover.core.proof.Replication.NodeReport;
+import io.siterecovery.failover.core.proof.Replication.GroupVolume;
 import java.time.Instant;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LossEstimateTest {
 
-    private static final Instant IN_SYNC_AT = NOW.minusSeconds(90);
-
-    private @Nullable String protocol = "C";
-    private ConnectionState connection = ConnectionState.CONNECTING;
-    private DiskState peerDisk = DiskState.DUNKNOWN;
-    private @Nullable Long outOfSync = 4096L;
-    private @Nullable Long inFlight = 512L;
+    private static final Instant POWER_OFF = NOW.minusSeconds(20);
 
     @Test
-    void a_planned_move_loses_nothing_and_tells_each_replicas_last_word() {
-        LossEstimate loss = of(Rule.P);
+    void a_planned_failover_loses_nothing_and_lists_each_replica() {
+        LossEstimate loss = of(Rule.P, stopped("a1 b1"));
         assertThat(loss.verdict()).isEqualTo(Verdict.NO_LOSS);
         assertThat(loss.volumes())
                 .containsExactly(
-                        "vm-disk (pvc-1): n1 Secondary UpToDate (0 s ago), n2 Secondary UpToDate (0"
+                        "vm-disk (pvc-1): a1 Secondary UpToDate (0 s ago), b1 Secondary UpToDate (0"
                                 + " s ago)");
     }
 
-    @Test
-    void a_vm_stopped_while_connected_loses_no_data() {
-        connection = ConnectionState.CONNECTED;
-        assertThat(of(Rule.R).verdict()).isEqualTo(Verdict.NO_LOSS);
+    @ParameterizedTest
+    @CsvSource({
+        "a1 b1 b2:tb, C, NO_LOSS",
+        "a1 b1 b2,    C, NO_LOSS",
+        "a1 b1 b2:tb, A, UNKNOWN",
+        "a1 b1 b2:tb, B, UNKNOWN",
+        "a1 b1 b2:tb,  , UNKNOWN",
+        "a1 b1 t1:tb, C, UNKNOWN",
+        "a1 b1 t1,    C, UNKNOWN"
+    })
+    void quorum_proves_no_loss_only_if_the_source_could_not_acknowledge_a_write_alone(
+            String nodes, String protocol, Verdict expected) {
+        Layout layout = new Layout(nodes).powerOff(POWER_OFF);
+        layout.protocol = protocol;
+        assertThat(of(Rule.Q, layout).verdict()).isEqualTo(expected);
     }
 
     @Test
-    void a_vm_stopped_while_disconnected_loses_its_out_of_sync_bytes() {
-        LossEstimate loss = of(Rule.R);
-        assertThat(loss.verdict()).isEqualTo(Verdict.LOSSY);
-        assertThat(loss.bytes()).contains(4608L);
-        assertThat(loss.inSyncAt()).contains(IN_SYNC_AT);
+    void the_last_sample_of_a_lost_source_is_no_bound() {
+        Layout layout = new Layout("a1 b1 b2:tb").powerOff(POWER_OFF);
+        layout.protocol = "A";
+        LossEstimate loss = of(Rule.Q, layout);
+        assertThat(loss.bytes()).isEmpty();
+        assertThat(loss.inSyncAt()).contains(POWER_OFF.minusSeconds(30));
     }
 
     @Test
-    void with_a_quorum_nothing_is_lost_that_both_sides_had_to_acknowledge() {
-        assertThat(of(Rule.Q).verdict()).isEqualTo(Verdict.NO_LOSS);
-        protocol = "A";
-        assertThat(of(Rule.Q).verdict()).isEqualTo(Verdict.LOSSY);
-        protocol = null;
-        assertThat(of(Rule.Q).verdict()).isEqualTo(Verdict.LOSSY);
+    void a_source_that_kept_quorum_without_the_target_may_have_written() {
+        Layout layout = new Layout("a1 b1 b2:tb").cut().powerOff(POWER_OFF);
+        assertThat(of(Rule.Q, layout).verdict()).isEqualTo(Verdict.UNKNOWN);
+        layout.withoutQuorum.add("a1");
+        assertThat(of(Rule.Q, layout).verdict()).isEqualTo(Verdict.NO_LOSS);
     }
 
     @Test
     void a_quorum_with_an_inconsistent_replica_does_not_show_that_nothing_is_lost() {
-        peerDisk = DiskState.INCONSISTENT;
-        assertThat(of(Rule.Q).verdict()).isEqualTo(Verdict.UNKNOWN);
+        Layout layout = new Layout("a1 b1 b2").powerOff(POWER_OFF);
+        layout.disks.put("b2", DiskState.INCONSISTENT);
+        assertThat(of(Rule.Q, layout).verdict()).isEqualTo(Verdict.UNKNOWN);
     }
 
     @Test
-    void without_a_proof_the_loss_is_unknown() {
-        LossEstimate loss = of(Rule.F);
-        assertThat(loss.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(loss.bytes()).isEmpty();
-        assertThat(loss.inSyncAt()).contains(IN_SYNC_AT);
-    }
-
-    @Test
-    void a_figure_that_was_never_said_is_not_zero() {
-        for (boolean sync : new boolean[] {true, false}) {
-            outOfSync = sync ? null : Long.valueOf(0);
-            inFlight = sync ? Long.valueOf(0) : null;
-            assertThat(of(Rule.R).verdict()).isEqualTo(Verdict.UNKNOWN);
+    void a_disk_without_reports_or_without_a_replica_has_an_unknown_loss() {
+        Replication unknown =
+                new Replication(
+                        List.of(new GroupVolume("vm", "disk", Optional.empty(), 0, "no PV")),
+                        List.of());
+        for (Rule rule : List.of(Rule.R, Rule.Q, Rule.F)) {
+            assertThat(LossEstimate.of(rule, unknown, SOURCE, TARGET, NOW).verdict())
+                    .isEqualTo(Verdict.UNKNOWN);
+            assertThat(of(rule, stopped("a1 b1:tb")).verdict()).isEqualTo(Verdict.UNKNOWN);
         }
+        assertThat(of(Rule.Q, stopped("x1 b1 b2")).verdict()).isEqualTo(Verdict.UNKNOWN);
     }
 
     @Test
-    void a_dead_host_that_was_connected_proves_nothing() {
-        NodeReport source = with(sourceReport(), s -> peer(s, this::cut));
-        NodeReport cut = with(targetReport(), s -> peer(s, this::cut));
-        connection = ConnectionState.CONNECTED;
-        NodeReport dead = silent(with(targetReport(), s -> peer(s, this::cut)), "n3");
-        assertThat(
-                        LossEstimate.of(Rule.R, replication(source, cut, dead), SOURCE, TARGET, NOW)
-                                .verdict())
-                .isEqualTo(Verdict.LOSSY);
+    void a_vm_stopped_while_connected_loses_no_data() {
+        Layout layout = stopped("a1 b1");
+        layout.protocol = "A";
+        assertThat(of(Rule.R, layout).verdict()).isEqualTo(Verdict.NO_LOSS);
     }
 
     @Test
-    void a_stopped_writer_that_is_silent_counts_nothing() {
-        NodeReport source = silent(with(sourceReport(), s -> peer(s, this::cut)), "n1");
-        NodeReport target = with(targetReport(), s -> peer(s, this::cut));
-        assertThat(
-                        LossEstimate.of(Rule.R, replication(source, target), SOURCE, TARGET, NOW)
-                                .verdict())
-                .isEqualTo(Verdict.UNKNOWN);
+    void a_vm_stopped_while_disconnected_loses_what_the_source_has_counted() {
+        LossEstimate loss = of(Rule.R, stopped("a1 b1").cut());
+        assertThat(loss.verdict()).isEqualTo(Verdict.LOSSY);
+        assertThat(loss.bytes()).contains(4608L);
+        assertThat(loss.inSyncAt()).contains(NOTICED_AT.minusSeconds(30));
     }
 
     @Test
-    void with_protocol_a_a_dead_source_host_may_have_had_more_writes() {
-        connection = ConnectionState.CONNECTED;
-        for (String each : List.of("A", "C")) {
-            protocol = each;
-            NodeReport source = with(sourceReport(), s -> peer(s, this::cut));
-            NodeReport target = with(targetReport(), s -> peer(s, this::cut));
-            Replication seen = replication(source, silent(source, "n3"), target);
-            assertThat(LossEstimate.of(Rule.R, seen, SOURCE, TARGET, NOW).verdict())
-                    .isEqualTo(each.equals("A") ? Verdict.UNKNOWN : Verdict.NO_LOSS);
-        }
+    void a_count_is_no_bound_unless_it_is_complete_and_was_taken_after_the_last_write() {
+        List<Consumer<Layout>> doubts =
+                List.of(
+                        layout -> layout.primary = "a1",
+                        layout -> layout.observedAt = NOW,
+                        layout -> layout.outOfSync = null,
+                        layout -> layout.inFlight = null,
+                        layout -> layout.lastInSync = null,
+                        layout -> layout.cut.remove("a1"),
+                        layout -> layout.beats.put("a1", new Beat.Silent()));
+        assertThat(doubts)
+                .allSatisfy(
+                        doubt -> {
+                            Layout layout = stopped("a1 b1").cut();
+                            doubt.accept(layout);
+                            assertThat(of(Rule.R, layout).verdict()).isEqualTo(Verdict.UNKNOWN);
+                        });
     }
 
-    private static NodeReport silent(NodeReport report, String node) {
-        return new NodeReport(
-                report.cluster(),
-                report.siteId(),
-                node,
-                report.state(),
-                new Beat.Silent(),
-                report.seenThrough());
+    @Test
+    void a_dead_target_node_that_was_connected_proves_nothing() {
+        Layout layout = stopped("a1 b1 b2").cut();
+        layout.cut.remove("b2");
+        layout.beats.put("b2", new Beat.Silent());
+        assertThat(of(Rule.R, layout).verdict()).isEqualTo(Verdict.LOSSY);
     }
 
-    private LossEstimate of(Rule rule) {
-        NodeReport source = with(sourceReport(), s -> peer(s, this::cut));
-        NodeReport target = with(targetReport(), s -> peer(s, this::cut));
-        return LossEstimate.of(rule, replication(source, target), SOURCE, TARGET, NOW);
+    @ParameterizedTest
+    @CsvSource({"A, UNKNOWN", "C, NO_LOSS"})
+    void an_unreachable_source_node_may_have_had_writes_in_flight(
+            String protocol, Verdict expected) {
+        Layout layout = stopped("a1 a2 b1");
+        layout.protocol = protocol;
+        layout.beats.put("a2", new Beat.Silent());
+        assertThat(of(Rule.R, layout).verdict()).isEqualTo(expected);
     }
 
-    private Peer cut(Peer p) {
-        PeerVolume volume =
-                new PeerVolume(
-                        0,
-                        Word.of(ReplicationState.OFF),
-                        Word.of(peerDisk),
-                        List.of("no"),
-                        null,
-                        outOfSync,
-                        0L,
-                        0L);
-        return new Peer(
-                p.name(),
-                p.nodeId(),
-                Word.of(connection),
-                p.role(),
-                inFlight,
-                List.of(volume),
-                protocol,
-                false,
-                false,
-                IN_SYNC_AT);
+    @Test
+    void heartbeats_of_a_restarted_agent_do_not_extend_an_old_report() {
+        Layout layout = new Layout("a1 b1").powerOff(POWER_OFF);
+        layout.beats.put("a1", new Beat.Heard("run-2", NOW, true));
+        assertThat(of(Rule.F, layout).inSyncAt()).contains(layout.observedAt.minusSeconds(30));
+    }
+
+    @Test
+    void a_secondary_that_is_in_sync_says_nothing_about_a_primary_that_is_not() {
+        Layout layout = new Layout("a1 a2 b1").powerOff(POWER_OFF);
+        layout.cut.add("a1");
+        assertThat(of(Rule.F, layout).inSyncAt()).contains(NOTICED_AT.minusSeconds(30));
+    }
+
+    private static Layout stopped(String nodes) {
+        Layout layout = new Layout(nodes);
+        layout.primary = "";
+        return layout;
+    }
+
+    private static LossEstimate of(Rule rule, Layout layout) {
+        return LossEstimate.of(rule, layout.replication(), SOURCE, TARGET, NOW);
     }
 }

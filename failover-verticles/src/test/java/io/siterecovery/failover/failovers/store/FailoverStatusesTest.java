@@ -123,7 +123,7 @@ class FailoverStatusesTest {
         Stored before = stored();
         store(new Completed(plan()), told(null, null));
         assertThat(status.message())
-                .contains("at most 4096 bytes of data are lost", NOW.toString());
+                .contains("Data loss: at most 4 KiB (last in sync at 10:00:00 UTC)");
         assertThat(FailoverStore.details(before, new Completed(plan()), told(null, null)))
                 .isEqualTo(
                         Map.of(
@@ -180,7 +180,7 @@ class FailoverStatusesTest {
                 plan().leaving(List.of(new LeftBehind("db", why), new LeftBehind("web", why)));
         store(new Completed(plan), told(null, SOME));
         assertThat(status.message())
-                .contains("db: nothing proves that it has stopped; web: nothing proves", "lost")
+                .contains("db: nothing proves that it has stopped; web: nothing proves", "Data loss")
                 .endsWith("\n" + typed);
         dryRun = true;
         store(new Rehearsed(plan, List.of("estimate: 6 s")), Progress.NONE);
@@ -228,7 +228,7 @@ class FailoverStatusesTest {
         store(new Proving(plan(), CLOSED_AT, LATER), closed());
         store(new Granting(plan(), CLOSED_AT, Rule.P, LATER), told(2L, loss));
         if (loss != null) {
-            assertThat(status.message()).contains("at most 4096 bytes of data are lost");
+            assertThat(status.message()).contains("Data loss: at most 4 KiB");
         }
         store(new StartingVms(plan(), LATER), told(null, null));
     }

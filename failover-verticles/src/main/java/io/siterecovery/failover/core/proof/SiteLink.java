@@ -1,0 +1,313 @@
+package io.siterecovery.failover.core.proof;
+
+import static io.siterecovery.events.drbd.ConnectionState.CONNECTED;
+import static io.siterecovery.events.drbd.DiskState.INCONSISTENT;
+import static io.siterecovery.events.drbd.DiskState.UP_TO_DATE;
+import static io.siterecovery.events.drbd.ReplicationState.ESTABLISHED;
+import static io.siterecovery.events.drbd.Role.PRIMARY;
+import static io.siterecovery.events.drbd.Role.SECONDARY;
+
+import io.siterecovery.events.drbd.DrbdResourceState.Peer;
+import io.siterecovery.events.drbd.DrbdResourceState.PeerVolume;
+import io.siterecovery.events.drbd.DrbdResourceState.Volume;
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.proof.Replication.Beat;
+import io.siterecovery.failover.core.proof.Replication.NodeReport;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What the reports prove about the writes of one resource that a target site lacks.
+ *
+ * <p>The target cannot see which writes it lacks, and the source's figures are samples. A sample is
+ * an upper bound only if nothing could write after it was taken.
+ *
+ * @param sources the last reports of the source, however old they are
+ * @param targets the last reports of the target
+ */
+record SiteLink(List<NodeReport> sources, List<NodeReport> targets, Instant now) {
+
+    /**
+     * DRBD calls a dead link Connected for up to two ping intervals and a ping timeout: 20.5 s with
+     * its defaults. The agent's figures are up to 5 s old.
+     */
+    static final Duration NOTICED_WITHIN = Duration.ofSeconds(30);
+
+    /** The report of a demotion still has old figures. The agent reads new ones at once. */
+    private static final Duration FIGURES_FOLLOW = Duration.ofMillis(500);
+
+    static SiteLink of(
+            Replication replication,
+            String resource,
+            ClusterId source,
+            ClusterId target,
+            Instant now) {
+        return new SiteLink(
+                replication.reportsOf(resource, source),
+                replication.reportsOf(resource, target),
+                now);
+    }
+
+    /** Whether every write is acknowledged only when the target has it. */
+    boolean isSynchronous() {
+        List<Peer> links =
+                Stream.concat(
+                                targets.stream()
+                                        .filter(NodeReport::hasDisk)
+                                        .flatMap(r -> r.state().peers().stream())
+                                        .filter(peer -> !isAmong(peer.name(), targets)),
+                                sources.stream().flatMap(this::linksToTarget))
+                        .toList();
+        return !links.isEmpty() && links.stream().allMatch(peer -> "C".equals(peer.protocol()));
+    }
+
+    /** Whether the source last reported a complete replica at the target that gets all writes. */
+    boolean isReplicating() {
+        List<NodeReport> writers = writers();
+        return !writers.isEmpty()
+                && writers.stream().allMatch(w -> linksToTarget(w).anyMatch(SiteLink::replicates));
+    }
+
+    private static boolean replicates(Peer peer) {
+        return peer.connection().is(CONNECTED)
+                && !peer.volumes().isEmpty()
+                && peer.volumes().stream()
+                        .allMatch(
+                                v ->
+                                        v.peerDisk().is(UP_TO_DATE)
+                                                && (v.replication().is(ESTABLISHED)
+                                                        || Replicas.isVerified(v)));
+    }
+
+    /**
+     * Whether the target has every acknowledged write, given that it has kept its quorum.
+     *
+     * <p>That quorum is not enough if the source had one too, through a node that both sites reach.
+     * The source then writes on after a link cut, and can fail before DRBD marks the target as
+     * Outdated. An Inconsistent replica also votes, so the source may have written with it alone.
+     */
+    boolean sourceCouldNotWriteAlone() {
+        List<NodeReport> all = Stream.concat(sources.stream(), targets.stream()).toList();
+        boolean layoutAllows =
+                heard(targets).stream()
+                        .filter(NodeReport::hasDisk)
+                        .anyMatch(
+                                r ->
+                                        QuorumVotes.of(r, all)
+                                                .isPossibleAmong(node -> !isAmong(node, targets)));
+        boolean seenAlone =
+                sources.stream()
+                        .filter(r -> r.state().role().is(PRIMARY))
+                        .filter(r -> QuorumVotes.of(r, all).hasQuorum())
+                        .anyMatch(r -> linksToTarget(r).noneMatch(SiteLink::isConnected));
+        return isSourceKnown()
+                && isSynchronous()
+                && hasTargetDisk()
+                && !layoutAllows
+                && !seenAlone
+                && !anyInconsistent();
+    }
+
+    /** Reports of a lost site can be lost with Kafka's data. */
+    private boolean isSourceKnown() {
+        return !sources.isEmpty() && sources.stream().noneMatch(r -> r.state().volumes().isEmpty());
+    }
+
+    private boolean anyInconsistent() {
+        return Stream.concat(
+                        heard(targets).stream()
+                                .flatMap(r -> r.state().volumes().stream())
+                                .map(Volume::disk),
+                        sources.stream()
+                                .flatMap(this::linksToHeardTarget)
+                                .flatMap(p -> p.volumes().stream())
+                                .map(PeerVolume::peerDisk))
+                .anyMatch(disk -> disk.is(INCONSISTENT));
+    }
+
+    /**
+     * Whether a stop of the VMs leaves all writes at the target: the sites are connected, and no
+     * unreachable node of the source can have writes of its own.
+     */
+    boolean drainsOnStop() {
+        List<NodeReport> disks = heard(sources).stream().filter(NodeReport::hasDisk).toList();
+        boolean connected =
+                heard(targets).stream()
+                        .filter(NodeReport::hasDisk)
+                        .anyMatch(t -> disks.stream().anyMatch(s -> areConnected(s, t)));
+        return connected && unheardDisks().allMatch(this::hasNoWritesOfItsOwn);
+    }
+
+    /** Its agent may have died before the node became Primary, so its last role proves nothing. */
+    private boolean hasNoWritesOfItsOwn(NodeReport unheard) {
+        List<NodeReport> all = Stream.concat(sources.stream(), targets.stream()).toList();
+        List<NodeReport> heard = heard(all);
+        return isSynchronous()
+                && (heard.stream().anyMatch(r -> LostPeers.isConnected(r, unheard.node()))
+                        || heard.stream()
+                                .noneMatch(
+                                        r ->
+                                                QuorumVotes.of(r, all)
+                                                        .isPossibleAmong(
+                                                                node -> !isAmong(node, heard))));
+    }
+
+    /**
+     * An upper bound of the bytes that the target lacks. There is one only if every node of the
+     * source has stopped writing, has noticed the loss of the target, and has counted since.
+     */
+    Optional<Long> bound() {
+        List<NodeReport> disks = sources.stream().filter(NodeReport::hasDisk).toList();
+        boolean counted =
+                !disks.isEmpty()
+                        && hasTargetDisk()
+                        && sources.stream().allMatch(this::isAtRest)
+                        && disks.stream().allMatch(d -> linksToTarget(d).findAny().isPresent())
+                        && disks.stream()
+                                .flatMap(this::linksToTarget)
+                                .allMatch(SiteLink::isCounted);
+        return counted
+                ? disks.stream()
+                        .flatMap(this::linksToTarget)
+                        .map(p -> outOfSync(p) + Objects.requireNonNull(p.apInFlightBytes()))
+                        .max(Long::compare)
+                : Optional.empty();
+    }
+
+    private boolean isAtRest(NodeReport report) {
+        return report.countsAt(now, Freshness.PROOF)
+                && report.state().role().is(SECONDARY)
+                && !lastHeard(report).isBefore(reportedAt(report).plus(FIGURES_FOLLOW));
+    }
+
+    /**
+     * A node that was restarted has forgotten what was in flight. Its agent then has no time of the
+     * last sync either.
+     */
+    private static boolean isCounted(Peer peer) {
+        return !isConnected(peer)
+                && peer.lastInSyncAt() != null
+                && peer.apInFlightBytes() != null
+                && !peer.volumes().isEmpty()
+                && peer.volumes().stream().allMatch(v -> v.outOfSyncBytes() != null);
+    }
+
+    /** The bytes that the source last counted as missing at the target. This is no upper bound. */
+    long measured() {
+        return writers().stream()
+                .flatMap(this::linksToTarget)
+                .mapToLong(SiteLink::outOfSync)
+                .max()
+                .orElse(0);
+    }
+
+    private static long outOfSync(Peer peer) {
+        return peer.volumes().stream()
+                .mapToLong(v -> Objects.requireNonNullElse(v.outOfSyncBytes(), 0L))
+                .sum();
+    }
+
+    /** A time at which the target is known to have had all writes; empty if none is known. */
+    Optional<Instant> lastInSync() {
+        List<Optional<Instant>> each = writers().stream().map(this::lastInSync).toList();
+        return each.contains(Optional.<Instant>empty())
+                ? Optional.empty()
+                : each.stream()
+                        .flatMap(Optional::stream)
+                        .min(Instant::compareTo)
+                        .map(at -> at.minus(NOTICED_WITHIN).truncatedTo(ChronoUnit.SECONDS));
+    }
+
+    private Optional<Instant> lastInSync(NodeReport writer) {
+        return (hasTargetDisk() ? linksToHeardTarget(writer) : linksToTarget(writer))
+                .flatMap(
+                        peer ->
+                                Boolean.TRUE.equals(peer.inSync())
+                                        ? Stream.of(lastHeard(writer))
+                                        : Stream.ofNullable(peer.lastInSyncAt())
+                                                .map(at -> at.minus(clockAhead(writer))))
+                .max(Instant::compareTo);
+    }
+
+    /** The heartbeats of a later run of the agent say nothing about this report. */
+    private static Instant lastHeard(NodeReport report) {
+        return report.beat() instanceof Beat.Heard heard
+                        && heard.complete()
+                        && heard.incarnation().equals(report.state().incarnation())
+                ? heard.appendedAt()
+                : reportedAt(report);
+    }
+
+    private static Instant reportedAt(NodeReport report) {
+        return report.state().observedAt().minus(clockAhead(report));
+    }
+
+    /** How far the node's clock is ahead of Kafka's, at least. A late clock only errs safely. */
+    private static Duration clockAhead(NodeReport report) {
+        Instant appended =
+                report.beat() instanceof Beat.Heard heard ? heard.appendedAt() : Instant.MAX;
+        Instant observed = report.state().observedAt();
+        return observed.isAfter(appended) ? Duration.between(appended, observed) : Duration.ZERO;
+    }
+
+    /**
+     * The disks that have all writes of the source: that of the Primary, or else any of them. A
+     * Secondary can be in sync with the target while both lack writes.
+     */
+    private List<NodeReport> writers() {
+        List<NodeReport> disks = sources.stream().filter(NodeReport::hasDisk).toList();
+        List<NodeReport> primaries =
+                disks.stream().filter(r -> r.state().role().is(PRIMARY)).toList();
+        return primaries.isEmpty() ? disks : primaries;
+    }
+
+    /** Whether the nodes of the source that may write are all reporting. */
+    boolean areWritersHeard() {
+        List<NodeReport> writers = writers();
+        return !writers.isEmpty() && heard(writers).size() == writers.size();
+    }
+
+    private boolean hasTargetDisk() {
+        return heard(targets).stream().anyMatch(NodeReport::hasDisk);
+    }
+
+    private Stream<NodeReport> unheardDisks() {
+        return sources.stream()
+                .filter(r -> r.hasDisk() || r.state().volumes().isEmpty())
+                .filter(r -> !r.countsAt(now, Freshness.PROOF));
+    }
+
+    private Stream<Peer> linksToTarget(NodeReport source) {
+        return links(source, targets);
+    }
+
+    private Stream<Peer> linksToHeardTarget(NodeReport source) {
+        return links(source, heard(targets));
+    }
+
+    private static Stream<Peer> links(NodeReport from, List<NodeReport> to) {
+        return from.state().peers().stream()
+                .filter(p -> to.stream().anyMatch(t -> t.hasDisk() && t.node().equals(p.name())));
+    }
+
+    private List<NodeReport> heard(List<NodeReport> reports) {
+        return reports.stream().filter(r -> r.countsAt(now, Freshness.PROOF)).toList();
+    }
+
+    private static boolean areConnected(NodeReport one, NodeReport other) {
+        return LostPeers.isConnected(one, other.node()) && LostPeers.isConnected(other, one.node());
+    }
+
+    private static boolean isConnected(Peer peer) {
+        return peer.connection().is(CONNECTED);
+    }
+
+    private static boolean isAmong(String node, List<NodeReport> reports) {
+        return reports.stream().anyMatch(r -> r.node().equals(node));
+    }
+}

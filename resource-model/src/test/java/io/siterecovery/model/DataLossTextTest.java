@@ -1,0 +1,41 @@
+package io.siterecovery.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.siterecovery.model.FailoverStatus.DataLoss;
+import io.siterecovery.model.ProtectionGroupStatus.DataAtRisk;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+
+class DataLossTextTest {
+
+    private static final Instant AT = Instant.parse("2026-12-26T21:39:46.500Z");
+
+    @Test
+    void only_a_proven_figure_is_worded_as_one() {
+        assertThat(DataLossText.of(new DataLoss("NoLoss", 0L, AT, null), AT)).isEqualTo("none");
+        assertThat(DataLossText.of(new DataLoss("Lossy", 4097L, null, null), AT))
+                .isEqualTo("at most 5 KiB");
+        assertThat(DataLossText.of(new DataLoss("Lossy", null, null, null), AT))
+                .isEqualTo("unknown");
+        assertThat(DataLossText.of(new DataLoss("Unknown", 0L, AT, null), AT))
+                .isEqualTo("unknown (last in sync at 21:39:46 UTC)");
+        assertThat(DataLossText.of(null, AT)).isEqualTo("unknown");
+    }
+
+    @Test
+    void data_at_risk_has_the_same_wording() {
+        assertThat(DataLossText.atRisk(new DataAtRisk(0, null), AT)).isEqualTo("none");
+        assertThat(DataLossText.atRisk(new DataAtRisk(0, AT, true), AT))
+                .isEqualTo("unknown (last in sync at 21:39:46 UTC)");
+        assertThat(DataLossText.atRisk(new DataAtRisk(8192, null, true), AT))
+                .isEqualTo("unknown (about 8 KiB so far)");
+        assertThat(DataLossText.atRisk(null, AT)).isEqualTo("unknown");
+    }
+
+    @Test
+    void a_time_on_another_day_has_its_date() {
+        assertThat(DataLossText.atRisk(new DataAtRisk(0, AT, true), AT.plusSeconds(86_400)))
+                .isEqualTo("unknown (last in sync at 2026-12-26 21:39:46 UTC)");
+    }
+}
