@@ -10,7 +10,6 @@ import io.siterecovery.simulator.engine.RandomSource;
 import io.siterecovery.simulator.engine.RunTrace;
 import io.siterecovery.simulator.oracle.Oracle;
 import io.siterecovery.simulator.oracle.Violation;
-import io.siterecovery.simulator.world.DrbdResource;
 import io.siterecovery.simulator.world.Layout;
 import io.siterecovery.simulator.world.World;
 import java.util.Collections;
@@ -255,11 +254,7 @@ public final class Schedule {
     }
 
     private void returns(String site) {
-        earlyReturn.ifPresent(
-                early -> {
-                    oracle.forgiveNoOverride();
-                    early.begin(site);
-                });
+        earlyReturn.ifPresent(early -> early.begin(site));
     }
 
     private void idle() {
@@ -270,13 +265,8 @@ public final class Schedule {
         }
     }
 
-    /**
-     * Whether the control plane is quiet. Replicas that stay disconnected lack more and more data,
-     * and the status reports that.
-     */
     private boolean isQuiet() {
-        return agenda.micros() - oracle.lastWrite() >= quiet()
-                || world.resources().values().stream().anyMatch(DrbdResource::isApart);
+        return agenda.micros() - oracle.lastWrite() >= quiet();
     }
 
     private long quiet() {

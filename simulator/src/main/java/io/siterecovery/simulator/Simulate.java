@@ -65,7 +65,8 @@ public final class Simulate implements Callable<Integer> {
                             + " records, members. rescues: a site is lost for good, in every seed;"
                             + " with it: hosts, modules, consistent, names, copies, disks, edits,"
                             + " half, returns, namespaces, claims, cables. These must change nothing:"
-                            + " tiebreakers, verify.")
+                            + " tiebreakers, verify. mixed: those up to stubborn, and those from"
+                            + " rescues on. all: every fault.")
     private @Nullable String faults;
 
     @Option(

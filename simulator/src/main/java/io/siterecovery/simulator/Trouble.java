@@ -84,6 +84,8 @@ public enum Trouble {
     CABLES;
 
     private static final String NONE = "none";
+    private static final String MIXED = "mixed";
+    private static final String ALL = "all";
 
     /**
      * All faults except those that change the protected objects or our records of them, and those
@@ -117,6 +119,13 @@ public enum Trouble {
         return troubles;
     }
 
+    /** All faults of rescues together with those of calls, watches, instances and DRBD. */
+    static Set<Trouble> mixed() {
+        Set<Trouble> troubles = EnumSet.range(CALLS, STUBBORN);
+        troubles.addAll(EnumSet.complementOf(EnumSet.range(CALLS, MEMBERS)));
+        return troubles;
+    }
+
     String word() {
         return name().toLowerCase(Locale.ROOT);
     }
@@ -140,6 +149,12 @@ public enum Trouble {
         if (words.equals(NONE)) {
             return troubles;
         }
+        if (words.equals(ALL)) {
+            return EnumSet.allOf(Trouble.class);
+        }
+        if (words.equals(MIXED)) {
+            return mixed();
+        }
         for (String word : words.split(",", -1)) {
             troubles.add(
                     Stream.of(values())
@@ -148,8 +163,10 @@ public enum Trouble {
                             .orElseThrow(
                                     () ->
                                             new IllegalArgumentException(
-                                                    "'%s' is no fault; these are: %s, or %s"
-                                                            .formatted(word, words(), NONE))));
+                                                    "'%s' is no fault; these are: %s; or %s, %s, %s"
+                                                            .formatted(
+                                                                    word, words(), NONE, MIXED,
+                                                                    ALL))));
         }
         return troubles;
     }

@@ -1,5 +1,6 @@
 package io.siterecovery.simulator;
 
+import io.siterecovery.failover.core.diagnosis.AutomaticResponse.Answer.Order;
 import io.siterecovery.simulator.control.ControlPlane;
 import io.siterecovery.simulator.control.Network;
 import io.siterecovery.simulator.control.Process;
@@ -12,6 +13,7 @@ import io.siterecovery.simulator.world.Agent;
 import io.siterecovery.simulator.world.DrbdResource;
 import io.siterecovery.simulator.world.World;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -61,6 +63,9 @@ final class Troubles implements WriteInterceptor {
 
     void begin(ControlPlane processes) {
         control = processes;
+        if (!Collections.disjoint(wanted, Trouble.usual())) {
+            world.delayFacts();
+        }
         if (has(Trouble.CALLS)) {
             network.unreliable(dice.of(List.of(0.01, 0.03, 0.1)));
         }

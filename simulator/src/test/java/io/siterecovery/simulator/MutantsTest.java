@@ -34,7 +34,9 @@ class MutantsTest {
                     "each-action-once",
                     "no-boot-order",
                     "no-order-of-stops",
-                    "not-held-elsewhere");
+                    "not-held-elsewhere",
+                    "healthy-vm-not-recovered",
+                    "no-ownership");
 
     static Stream<String> soon() {
         return SOON.stream();

@@ -17,8 +17,24 @@ class RescuesTest {
     private static final Set<Trouble> FAULTS = Trouble.ofRescues();
 
     @Test
-    void all_runs_that_can_in_2000_schedules() {
-        run(2_000);
+    void all_runs_that_can_in_1000_schedules() {
+        run(1_000);
+    }
+
+    @Test
+    void all_faults_of_rescues_and_of_the_control_plane_in_300_schedules() {
+        run(300, Trouble.mixed());
+    }
+
+    @Test
+    void every_fault_in_100_schedules() {
+        run(100, EnumSet.allOf(Trouble.class));
+    }
+
+    @Test
+    @Tag("full")
+    void every_fault_in_2000_schedules() {
+        run(2_000, EnumSet.allOf(Trouble.class));
     }
 
     @Test
@@ -29,8 +45,8 @@ class RescuesTest {
 
     @Test
     @Tag("full")
-    void all_faults_of_rescues_at_once() {
-        run(900, Trouble.aroundRescues());
+    void all_faults_of_rescues_and_of_the_control_plane_in_5000_schedules() {
+        run(5_000, Trouble.mixed());
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.siterecovery.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -158,24 +157,24 @@ class SimulationSeedsTest {
 
     @Test
     void a_replica_that_missed_the_failover_does_not_open_the_nodes_of_a_returned_site() {
-        holds(40007, mixed());
-        holds(40248, mixed());
+        holds(40007, Trouble.mixed());
+        holds(40248, Trouble.mixed());
     }
 
     @Test
     void a_late_copy_of_a_former_claim_does_not_start_the_former_disk() {
-        holds(42355, mixed());
+        holds(42355, Trouble.mixed());
     }
 
     @Test
     void a_new_claim_is_copied_although_it_is_being_deleted() {
-        holds(42102, mixed());
+        holds(42102, Trouble.mixed());
     }
 
     @Test
     void a_host_that_was_cut_off_does_not_keep_the_others_from_starting_a_vm() {
-        holds(42515, mixed());
-        holds(42809, mixed());
+        holds(42515, Trouble.mixed());
+        holds(42809, Trouble.mixed());
     }
 
     @Test
@@ -201,12 +200,6 @@ class SimulationSeedsTest {
     @Test
     void writes_that_only_an_inconsistent_replica_got_are_not_reported_as_saved() {
         holds(71476, Trouble.usual());
-    }
-
-    private static Set<Trouble> mixed() {
-        Set<Trouble> faults = Trouble.aroundRescues();
-        faults.addAll(EnumSet.range(Trouble.CALLS, Trouble.STUBBORN));
-        return faults;
     }
 
     private static void holds(long seed) {

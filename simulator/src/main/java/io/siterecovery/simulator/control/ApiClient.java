@@ -243,7 +243,7 @@ final class ApiClient implements KubernetesApi {
     }
 
     private <T> Future<T> read(String what, Supplier<T> effect) {
-        calls.made(author, cluster + ": " + what, false);
+        calls.made(author, cluster + ": " + what, null);
         return call(what, network.fate(), effect);
     }
 
@@ -255,7 +255,7 @@ final class ApiClient implements KubernetesApi {
                             .tell(process.name(), () -> "✓ " + cluster + ": " + write.shown());
                     return result;
                 };
-        calls.made(author, cluster + ": " + write.verb() + " " + write.key(), true);
+        calls.made(author, cluster + ": " + write.verb() + " " + write.key(), write.key());
         WriteInterceptor.Order order = interference.beforeWrite(process, cluster, write);
         Network.Fate fate = network.fate();
         return switch (order) {

@@ -1,8 +1,10 @@
 package io.siterecovery.simulator.control;
 
 import io.siterecovery.simulator.world.Author;
+import io.siterecovery.simulator.world.ObjectKey;
 import io.siterecovery.simulator.world.World;
 import java.util.function.DoubleSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The shared surroundings of all processes.
@@ -26,9 +28,9 @@ public record ProcessEnvironment(
     public interface Calls {
         /**
          * @param what a short description
-         * @param writes whether it is a write; it may be refused, or change nothing
+         * @param written null for a read; a write may be refused, or change nothing
          */
-        void made(Author by, String what, boolean writes);
+        void made(Author by, String what, @Nullable ObjectKey written);
     }
 
     /** Receives published records. */

@@ -14,7 +14,8 @@ public final class Mutants {
                             MoveMutants.all(),
                             ProofMutants.all(),
                             GroupMutants.all(),
-                            EffectMutants.all())
+                            EffectMutants.all(),
+                            ExcuseMutants.all())
                     .flatMap(List::stream)
                     .toList();
 

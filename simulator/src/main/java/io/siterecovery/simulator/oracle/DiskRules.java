@@ -1,6 +1,5 @@
 package io.siterecovery.simulator.oracle;
 
-import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.world.ApiServer.Change;
 import io.siterecovery.simulator.world.Group;
@@ -46,7 +45,7 @@ final class DiskRules {
                         || (kind.equals(ResourceKind.PERSISTENT_VOLUME_CLAIM)
                                 && isInUse(gone.text("spec", "volumeName")));
         boolean copyOfOneThatLeft =
-                !gone.annotation(ApiGroups.COPY_OF).isEmpty() && hasLeft(change.key());
+                truth.users().isMadeByControlPlane(gone) && hasLeft(change.key());
         if (kept && !copyOfOneThatLeft) {
             found.accept("I12", change.author().who() + " deleted " + change.key());
         }

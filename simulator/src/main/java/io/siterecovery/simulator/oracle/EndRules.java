@@ -5,6 +5,7 @@ import io.siterecovery.failover.core.ownership.Holder;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.simulator.world.Admission;
 import io.siterecovery.simulator.world.Group;
 import io.siterecovery.simulator.world.Guest;
 import io.siterecovery.simulator.world.Machine;
@@ -143,11 +144,18 @@ public final class EndRules {
     private void check(Group group) {
         Optional<Ownership> ownership = truth.ownership(group);
         if (ownership.isEmpty()) {
+            if (truth.isDefined(group) && !truth.isInvalid(group)) {
+                found.accept("I15", group + " has no GroupOwnership");
+            }
+            saysSo(group);
             return;
         }
         Ownership is = ownership.get();
         if (is.holder() instanceof Holder.Unclaimed) {
             saysSo(group);
+            if (hasOneSite(group)) {
+                found.accept("I15", group + " runs at one site, and has no active site");
+            }
         }
         if (is.lock().isPresent()) {
             found.accept("I15", group + " is still locked by " + is.lock());
@@ -155,7 +163,7 @@ public final class EndRules {
         if (moving(is)) {
             found.accept("I15", group + " is still " + is.holder());
         }
-        if (world.disksWereRemade()) {
+        if (world.disksWereRemade() && is.holder() instanceof Holder.At) {
             disks.check(group);
         }
         for (String site : List.of(World.EAST, World.WEST)) {
@@ -168,6 +176,18 @@ public final class EndRules {
         }
     }
 
+    /**
+     * Whether the group is valid and all of its guests are at one site, so that nobody has to
+     * choose.
+     */
+    private boolean hasOneSite(Group group) {
+        return truth.isDefined(group)
+                && !truth.isInvalid(group)
+                && !isSplit(group)
+                && !truth.users().hasReset(group)
+                && members(group).stream().flatMap(world::guests).anyMatch(Guest::isRunning);
+    }
+
     /** I15: the status of a group reports that no site holds it, or that its object is invalid. */
     private void saysSo(Group group) {
         boolean said =
@@ -177,7 +197,7 @@ public final class EndRules {
                         .allMatch(
                                 g ->
                                         g.at("status").toString().contains("Unclaimed")
-                                                || StoredState.saysItIsInvalid(g));
+                                                || truth.isReportedInvalid(group, g));
         if (!said) {
             found.accept("I15", group + " is unclaimed and does not say so");
         }
@@ -193,8 +213,15 @@ public final class EndRules {
                     .guest(machine)
                     .filter(g -> !g.isOff() && !g.isStubborn())
                     .ifPresent(g -> found.accept("I13", g + " still lives off the holder"));
+            if (truth.hasNoValidSpec(group)) {
+                continue;
+            }
             if (!truth.listed(site, group.namespace(), machine.name())) {
                 found.accept("Fence", machine + " is not fenced on " + site);
+            }
+            Admission admission = world.at(site).admission();
+            if (admission.served() && !admission.inForce(group.namespace())) {
+                found.accept("Fence", "no admission policy enforces the fence on " + site);
             }
         }
     }
@@ -232,8 +259,10 @@ public final class EndRules {
     }
 
     /** A user created the VM again, halted. The group's status names it, and the user starts it. */
-    private static boolean neverRan(Stored vm) {
-        return isHalted(vm) && vm.annotation(ApiGroups.CLAIM).isEmpty();
+    private boolean neverRan(Machine machine, Stored vm) {
+        return truth.users().hasUnmarked(machine)
+                && isHalted(vm)
+                && vm.annotation(ApiGroups.CLAIM).isEmpty();
     }
 
     private void running(Group group, String site) {
@@ -246,23 +275,27 @@ public final class EndRules {
                             .guest(machine)
                             .filter(g -> g.isRunning() || g.isStubborn())
                             .isPresent();
-            // A VM cannot start at a site that never got a copy of its definitions.
+            // A PVC that a user has deleted may be gone at both sites.
             boolean defined =
-                    machine.claims().stream()
-                            .allMatch(
-                                    claim ->
-                                            world.at(site)
-                                                    .get(
-                                                            ResourceKind.PERSISTENT_VOLUME_CLAIM,
-                                                            machine.namespace(),
-                                                            claim)
-                                                    .isPresent());
+                    !truth.users().hasDeletedPvcOf(machine)
+                            || machine.claims().stream()
+                                    .allMatch(
+                                            claim ->
+                                                    world.at(site)
+                                                            .get(
+                                                                    ResourceKind
+                                                                            .PERSISTENT_VOLUME_CLAIM,
+                                                                    machine.namespace(),
+                                                                    claim)
+                                                            .isPresent());
             boolean should =
                     defined
                             && able(machine, site)
                             && isItsTurn(group, machine, site)
                             && !truth.isLeftBehind(group, machine);
-            boolean stands = vm.filter(v -> !v.deleting() && !neverRan(v)).isPresent();
+            boolean stands =
+                    !truth.users().hasUnmarked(machine)
+                            || vm.filter(v -> !v.deleting() && !neverRan(machine, v)).isPresent();
             if (stands && !lives && should) {
                 found.accept("Dark", machine + " does not run on " + site + ", which holds it");
             }
@@ -298,7 +331,13 @@ public final class EndRules {
         return group.machines().stream().filter(m -> truth.isMember(group, m)).toList();
     }
 
+    /**
+     * The control plane writes {@code desiredState}, too. It counts only if a user has changed it.
+     */
     private boolean wishedRunning(Group group, String site) {
+        if (!truth.users().hasStopped(group) && !truth.users().hasReset(group)) {
+            return true;
+        }
         Optional<Stored> hub =
                 world.at(World.QUORUM)
                         .get(

@@ -1,5 +1,6 @@
 package io.siterecovery.simulator.oracle;
 
+import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.engine.RunTrace;
 import io.siterecovery.simulator.world.ApiServer;
@@ -7,6 +8,7 @@ import io.siterecovery.simulator.world.Author;
 import io.siterecovery.simulator.world.DrbdResource;
 import io.siterecovery.simulator.world.Guest;
 import io.siterecovery.simulator.world.Machine;
+import io.siterecovery.simulator.world.ObjectKey;
 import io.siterecovery.simulator.world.Replica;
 import io.siterecovery.simulator.world.World;
 import java.util.ArrayList;
@@ -39,7 +41,7 @@ public final class Oracle {
     private final Isolation isolation;
     private final List<Machine> machines;
     private final Map<String, List<String>> callsThisSecond = new HashMap<>();
-    private boolean overridesCount = true;
+
     private long second;
     private long lastWrite;
     private @Nullable Violation first;
@@ -48,7 +50,7 @@ public final class Oracle {
         this.world = world;
         this.agenda = agenda;
         this.story = story;
-        this.truth = new StoredState(world);
+        this.truth = new StoredState(world, new UserActions(world, agenda::micros));
         this.writes = new WriteRules(world, truth, agenda::micros, this::found);
         this.ownerships = new OwnershipRules(world, truth, writes, agenda::micros, this::found);
         this.progress = new ProgressRules(world, truth, ownerships, agenda::micros, this::found);
@@ -87,6 +89,7 @@ public final class Oracle {
     }
 
     private void written(ApiServer.Change change) {
+        truth.users().landed(change);
         ownerships.landed(change);
         writes.landed(change);
         disks.landed(change);
@@ -100,8 +103,8 @@ public final class Oracle {
     }
 
     /** I10: counts a call of a process. */
-    public void called(Author author, String what, boolean writes) {
-        if (writes) {
+    public void called(Author author, String what, @Nullable ObjectKey written) {
+        if (written != null && !reportsDivergence(written)) {
             lastWrite = agenda.micros();
         }
         long now = agenda.micros() / EventQueue.SECOND;
@@ -119,6 +122,20 @@ public final class Oracle {
         }
     }
 
+    /**
+     * Replicas that stay disconnected lack more and more data, and their own group reports that.
+     */
+    private boolean reportsDivergence(ObjectKey written) {
+        return written.kind().equals(ResourceKind.PROTECTION_GROUP)
+                && world.layout().groups().stream()
+                        .filter(group -> StoredState.isOf(group, written))
+                        .flatMap(group -> group.machines().stream())
+                        .anyMatch(
+                                m ->
+                                        m.claims().stream()
+                                                .anyMatch(pvc -> world.disk(m, pvc).isApart()));
+    }
+
     private static String mostFrequent(List<String> calls) {
         Map<String, Integer> counted = new TreeMap<>();
         calls.forEach(call -> counted.merge(call, 1, Integer::sum));
@@ -132,9 +149,7 @@ public final class Oracle {
     /** Checks the rules after a step. */
     public void look() {
         for (Machine machine : machines) {
-            if (writes(World.EAST, machine)
-                    && writes(World.WEST, machine)
-                    && !isOverridden(machine)) {
+            if (writes(World.EAST, machine) && writes(World.WEST, machine)) {
                 found("I1", "two writers: " + world.guests(machine).map(Guest::toString).toList());
             }
         }
@@ -147,8 +162,7 @@ public final class Oracle {
             }
             if (resource.primaryCount() > 1
                     && resource.quoratePrimaries() > 1
-                    && world.guestsOf(resource)
-                            .noneMatch(g -> writes.excused(g) || isOverridden(g.machine()))) {
+                    && world.guestsOf(resource).noneMatch(this::isExcused)) {
                 found(
                         "I2",
                         "two primaries: " + resource.primaries().map(Replica::toString).toList());
@@ -156,22 +170,15 @@ public final class Oracle {
         }
     }
 
-    /**
-     * After the return of a site that was off, a confirmed emergency no longer excuses a second
-     * writer.
-     */
-    public void forgiveNoOverride() {
-        overridesCount = false;
-    }
-
-    private boolean isOverridden(Machine machine) {
-        return overridesCount && progress.overridden(machine);
+    /** Whether a user is to blame that the guest lives: by a start, or by a wrong confirmation. */
+    private boolean isExcused(Guest guest) {
+        return writes.excused(guest) || ownerships.wasConfirmedOff(guest);
     }
 
     private boolean writes(String site, Machine machine) {
         return world.kubeVirt(site)
                 .guest(machine)
-                .filter(g -> g.canWrite() && !writes.excused(g))
+                .filter(g -> g.canWrite() && !isExcused(g))
                 .isPresent();
     }
 

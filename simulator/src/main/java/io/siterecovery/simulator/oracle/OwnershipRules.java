@@ -15,9 +15,11 @@ import io.siterecovery.simulator.world.Replica;
 import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -36,6 +38,8 @@ final class OwnershipRules {
     private final WriteRules writes;
     private final LongSupplier now;
     private final BiConsumer<String, String> found;
+    private final RecoveryRules recovery;
+    private final Set<Guest> confirmedOff = new HashSet<>();
     private final Map<Group, Long> heldSince = new HashMap<>();
     private final Map<String, List<String>> lacking = new HashMap<>();
 
@@ -50,6 +54,14 @@ final class OwnershipRules {
         this.writes = writes;
         this.now = now;
         this.found = found;
+        this.recovery = new RecoveryRules(world, truth, found);
+    }
+
+    /**
+     * Whether a user confirmed that the guest was off, and it was alive when its group was granted.
+     */
+    boolean wasConfirmedOff(Guest guest) {
+        return confirmedOff.contains(guest);
     }
 
     /** The time when the group last got a holder. */
@@ -74,6 +86,11 @@ final class OwnershipRules {
         Ownership next = StoredState.read(change.now());
         Ownership before =
                 change.before() == null ? Ownership.unclaimed() : StoredState.read(change.before());
+        long began =
+                failover(next)
+                        .map(f -> StoredState.micros(f.text("metadata", "creationTimestamp")))
+                        .orElse(now.getAsLong());
+        recovery.check(group.get(), before, next, began);
         holder(group.get(), before, next);
         lock(group.get(), change, before, next);
     }
@@ -150,7 +167,7 @@ final class OwnershipRules {
                     && !truth.listed(from, group.namespace(), machine.name())) {
                 found.accept("Fence", "granted to " + to + " while " + machine + " is not fenced");
             }
-            if (!excused && !truth.isLeftBehind(group, machine)) {
+            if (!excused) {
                 complete(machine, to);
             }
         }
@@ -161,10 +178,13 @@ final class OwnershipRules {
     }
 
     private boolean isEmergency(Ownership ownership) {
-        return is(ownership, "failoverType", "emergency");
+        return failover(ownership)
+                .filter(f -> f.text("spec", "failoverType").equals("emergency"))
+                .isPresent();
     }
 
-    private boolean is(Ownership ownership, String field, String value) {
+    /** The Failover that has the lock. */
+    private Optional<Stored> failover(Ownership ownership) {
         return ownership
                 .lock()
                 .flatMap(
@@ -172,28 +192,32 @@ final class OwnershipRules {
                                 world.at(World.QUORUM)
                                         .list(ResourceKind.FAILOVER, null)
                                         .filter(f -> f.uid().equals(lock.uid()))
-                                        .findFirst())
-                .filter(f -> f.text("spec", field).equals(value))
-                .isPresent();
+                                        .findFirst());
     }
 
     /**
      * At Grant in an emergency, no VM at the source can write, unless a user has wrongly confirmed
-     * that. The target's disks are good.
+     * that and the Failover records the override. The target's disks are good.
      */
     private void grantedInEmergency(
             Group group, List<Machine> machines, Ownership next, String from, String to) {
-        boolean sure = is(next, "force", "true");
+        Stored failover = failover(next).orElseThrow();
+        boolean confirmed = truth.users().isConfirmation(failover.uid());
+        boolean recorded =
+                failover.at("status", "conditions")
+                        .findValuesAsText("type")
+                        .contains("SafetyOverridden");
         for (Machine machine : machines) {
-            Optional<Guest> writing =
-                    world.guests(machine)
-                            .filter(g -> g.site().equals(from) && g.canWrite())
-                            .filter(g -> !writes.excused(g))
-                            .findFirst();
-            if (writing.isPresent() && !sure) {
-                found.accept("I1", "granted to " + to + " while " + writing.get() + " can write");
+            Optional<Guest> alive =
+                    world.kubeVirt(from)
+                            .guest(machine)
+                            .filter(g -> !g.isOff() && !writes.excused(g));
+            if (confirmed && recorded) {
+                alive.ifPresent(confirmedOff::add);
+            } else if (alive.filter(Guest::canWrite).isPresent()) {
+                found.accept("I1", "granted to " + to + " while " + alive.get() + " can write");
             }
-            if (!writes.disturbed(group, from) && !truth.isLeftBehind(group, machine)) {
+            if (!writes.disturbed(group, from)) {
                 upToDate(machine, to);
             }
         }

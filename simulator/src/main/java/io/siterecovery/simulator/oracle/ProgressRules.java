@@ -11,11 +11,9 @@ import io.siterecovery.simulator.world.ObjectKey;
 import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
@@ -33,7 +31,6 @@ final class ProgressRules {
     private final OwnershipRules ownerships;
     private final LongSupplier time;
     private final BiConsumer<String, String> found;
-    private final Set<Machine> overridden = new HashSet<>();
 
     /** Times of the first status of each Failover, by uid. */
     private final Map<String, Long> begun = new HashMap<>();
@@ -57,14 +54,6 @@ final class ProgressRules {
         this.found = found;
     }
 
-    /**
-     * Whether a second writer was possible because of a user's recorded force, and not because of a
-     * wrong proof.
-     */
-    boolean overridden(Machine machine) {
-        return overridden.contains(machine);
-    }
-
     void landed(Change change) {
         Stored now = change.now();
         if (now != null
@@ -86,9 +75,7 @@ final class ProgressRules {
         if (byItself && world.deaf() > LAST_LATE_WRITE) {
             found.accept("Brake", change.key() + " was ordered while neither site was heard of");
         }
-        if (now.at("status", "conditions").findValuesAsText("type").contains("SafetyOverridden")) {
-            group(change, now).ifPresent(g -> overridden.addAll(g.machines()));
-        }
+
         String state = now.text("status", "state");
         String before = change.before() == null ? "" : change.before().text("status", "state");
         if (!before.isEmpty() && !state.equals(before)) {
@@ -163,7 +150,8 @@ final class ProgressRules {
 
     /** A VM without a claim at the target may stay off, but only if the status says so. */
     private boolean isNamedAsUnmarked(Stored failover, Machine machine, String site) {
-        return failover.text("status", "message").contains(machine.name() + ": ")
+        return truth.users().hasUnmarked(machine)
+                && failover.text("status", "message").contains(machine.name() + ": ")
                 && world.at(site)
                         .get(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name())
                         .filter(vm -> vm.annotation(ApiGroups.CLAIM).isEmpty())
@@ -175,9 +163,13 @@ final class ProgressRules {
      * since, the status names it as left behind, and the other VMs do not wait for it.
      */
     private boolean wasDefined(Machine machine, String site, long begun) {
-        return world.at(site)
-                .get(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name())
-                .filter(vm -> made.getOrDefault(vm.key(), Map.of()).getOrDefault(site, 0L) <= begun)
-                .isPresent();
+        return !truth.users().hasUnmarked(machine)
+                || world.at(site)
+                        .get(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name())
+                        .filter(
+                                vm ->
+                                        made.getOrDefault(vm.key(), Map.of()).getOrDefault(site, 0L)
+                                                <= begun)
+                        .isPresent();
     }
 }

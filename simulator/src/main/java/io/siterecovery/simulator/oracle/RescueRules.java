@@ -121,8 +121,8 @@ public final class RescueRules {
                 (group, members) ->
                         truth.definitions(group).stream()
                                 .filter(d -> !StoredState.names(d).equals(members))
-                                .filter(d -> !d.at("status").toString().contains("Contested"))
-                                .filter(d -> !StoredState.saysItIsInvalid(d))
+                                .filter(d -> !isContested(group, d))
+                                .filter(d -> !truth.isReportedInvalid(group, d))
                                 .findFirst()
                                 .ifPresent(
                                         d ->
@@ -134,6 +134,11 @@ public final class RescueRules {
                                                                         d.uid(),
                                                                         StoredState.names(d),
                                                                         members))));
+    }
+
+    private boolean isContested(Group group, Stored definition) {
+        return truth.users().haveContested(group)
+                && definition.at("status").toString().contains("Contested");
     }
 
     /** A later text of a user takes precedence, at whichever site it was written. */
@@ -301,8 +306,7 @@ public final class RescueRules {
         if (!truth.isDefined(group)) {
             return Optional.of("its group was deleted");
         }
-        if (truth.definitions(group).stream()
-                .allMatch(d -> StoredState.namesAnotherNamespace(group, d))) {
+        if (truth.hasNoValidSpec(group)) {
             return Optional.of("no valid text of its group was ever copied");
         }
         if (lockedBefore(group)) {
@@ -336,7 +340,10 @@ public final class RescueRules {
                                         .filter(f -> f.uid().equals(lock.uid()))
                                         .findFirst())
                 .filter(f -> made(f) < began)
-                .filter(f -> !f.text("spec", "failoverType").equals("emergency"))
+                .filter(
+                        f ->
+                                !f.text("spec", "failoverType").equals("emergency")
+                                        || !f.text("spec", "targetCluster").equals(target))
                 .isPresent();
     }
 

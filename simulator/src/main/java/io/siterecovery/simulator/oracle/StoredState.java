@@ -15,6 +15,7 @@ import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.world.DrbdResource;
 import io.siterecovery.simulator.world.Group;
 import io.siterecovery.simulator.world.Machine;
+import io.siterecovery.simulator.world.ObjectKey;
 import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
 import java.time.Instant;
@@ -26,9 +27,15 @@ import java.util.Optional;
 final class StoredState {
 
     private final World world;
+    private final UserActions users;
 
-    StoredState(World world) {
+    StoredState(World world, UserActions users) {
         this.world = world;
+        this.users = users;
+    }
+
+    UserActions users() {
+        return users;
     }
 
     Optional<Ownership> ownership(Group group) {
@@ -49,7 +56,10 @@ final class StoredState {
         return ownership(group).filter(o -> o.holder().isAt(new ClusterId(site))).isPresent();
     }
 
-    /** Whether the group moved without the VM. It may then start at neither site. */
+    /**
+     * Whether the group moved without the VM, for a cause that {@link RecoveryRules} has checked.
+     * It may then start at neither site.
+     */
     boolean isLeftBehind(Group group, String vm) {
         return ownership(group).filter(o -> o.leftBehind().contains(vm)).isPresent();
     }
@@ -76,7 +86,8 @@ final class StoredState {
      * plane never managed. If it were stopped here, it would run at neither site.
      */
     boolean standsOnlyAt(String site, Machine machine) {
-        return world.at(site)
+        return (users.hasUnmarked(machine) || users.hasUnlisted(machine))
+                && world.at(site)
                         .get(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name())
                         .filter(vm -> vm.annotation(ApiGroups.CLAIM).isEmpty())
                         .filter(vm -> vm.annotation(ApiGroups.COPY_OF).isEmpty())
@@ -98,7 +109,7 @@ final class StoredState {
      */
     DrbdResource toldDisk(Machine machine, String claim) {
         DrbdResource disk = world.disk(machine, claim);
-        return !world.disksWereRemade() || isTold(machine, disk.name())
+        return !world.disksWereRemade() || world.wasVisible(disk) || isTold(machine, disk.name())
                 ? disk
                 : world.firstDisk(machine, claim);
     }
@@ -114,21 +125,26 @@ final class StoredState {
                                         && volume.equals(claim.volumeName()));
     }
 
-    /** Whether every object of the group lists the VM. */
+    /** Whether the group exists, and no user has taken the VM out of it. */
     boolean isMember(Group group, Machine machine) {
         List<Stored> definitions = definitions(group);
-        return !definitions.isEmpty() && definitions.stream().allMatch(d -> lists(d, machine));
+        return definitions.isEmpty() ? !users.hasReset(group) : !hasLeft(definitions, machine);
     }
 
     /** Whether a user has taken the VM out of the group. */
     boolean hasLeft(Group group, Machine machine) {
-        return definitions(group).stream().anyMatch(d -> !lists(d, machine));
+        return hasLeft(definitions(group), machine);
+    }
+
+    private boolean hasLeft(List<Stored> definitions, Machine machine) {
+        return users.hasUnlisted(machine) && definitions.stream().anyMatch(d -> !lists(d, machine));
     }
 
     /** Whether the user's own object still exists, and not only copies of it. */
     boolean isDefined(Group group) {
         return definitions(group).stream()
-                .anyMatch(d -> d.annotation(ApiGroups.COPY_OF).isEmpty() && !d.deleting());
+                        .anyMatch(d -> !users.isMadeByControlPlane(d) && !d.deleting())
+                || !users.hasReset(group);
     }
 
     List<Stored> definitions(Group group) {
@@ -140,11 +156,27 @@ final class StoredState {
                 .toList();
     }
 
-    private static boolean lists(Stored definition, Machine machine) {
+    static boolean lists(Stored definition, Machine machine) {
         return names(definition).contains(machine.name());
     }
 
-    static boolean saysItIsInvalid(Stored definition) {
+    /**
+     * Whether the object reports a failed validation, and a user has really made the group invalid.
+     */
+    boolean isReportedInvalid(Group group, Stored definition) {
+        return saysItIsInvalid(definition) && isInvalid(group);
+    }
+
+    /**
+     * Whether the group lists a VM that it cannot have, or one whose resources a user has deleted.
+     */
+    boolean isInvalid(Group group) {
+        return definitions(group).stream().anyMatch(d -> !group.members().containsAll(names(d)))
+                || group.machines().stream()
+                        .anyMatch(m -> users.hasUnmarked(m) || users.hasDeletedPvcOf(m));
+    }
+
+    private static boolean saysItIsInvalid(Stored definition) {
         for (JsonNode condition : definition.at("status", "conditions")) {
             if (condition.path("type").asText().equals("ValidationFailed")) {
                 return condition.path("status").asText().equals("True");
@@ -153,7 +185,12 @@ final class StoredState {
         return false;
     }
 
-    static boolean namesAnotherNamespace(Group group, Stored definition) {
+    /** Whether each object of the group lists a VM of another namespace. */
+    boolean hasNoValidSpec(Group group) {
+        return definitions(group).stream().allMatch(d -> namesAnotherNamespace(group, d));
+    }
+
+    private static boolean namesAnotherNamespace(Group group, Stored definition) {
         return definition.at("spec", "virtualMachines").findValuesAsText("namespace").stream()
                 .anyMatch(namespace -> !namespace.equals(group.namespace()));
     }
@@ -163,8 +200,12 @@ final class StoredState {
     }
 
     static boolean isOf(Group group, Stored definition) {
-        String in = definition.key().namespace();
-        return definition.key().name().equals(group.name())
+        return isOf(group, definition.key());
+    }
+
+    static boolean isOf(Group group, ObjectKey definition) {
+        String in = definition.namespace();
+        return definition.name().equals(group.name())
                 && (in.equals(group.namespace()) || in.equals("dr-" + group.deployment()));
     }
 

@@ -141,6 +141,11 @@ public final class DrbdResource {
                 .anyMatch(r -> r.upToDate() || r.isConsistent());
     }
 
+    /** Whether a replica at the site had a fault at that time or later. */
+    public boolean wasImpairedAt(String site, long micros) {
+        return replicas.stream().anyMatch(r -> r.site.equals(site) && r.wasImpairedSince(micros));
+    }
+
     boolean hasDiskOn(String node) {
         return replicas.stream().anyMatch(r -> r.node.equals(node) && !r.diskless);
     }
@@ -480,6 +485,7 @@ public final class DrbdResource {
     }
 
     void touched(Replica replica) {
+        replicas.forEach(each -> each.changed(agenda.micros()));
         changed.accept(replica);
         replica.connected().forEach(l -> changed.accept(l.peer));
     }

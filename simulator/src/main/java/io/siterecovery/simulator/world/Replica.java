@@ -41,6 +41,11 @@ public final class Replica {
     /** When the disk was last up to date, if it no longer is; 0 if it never was. */
     private long wasGoodUntil;
 
+    /** Whether the last change left it unable to take a VM, and when that was last so. */
+    private boolean impaired;
+
+    private long impairedUntil = Long.MIN_VALUE;
+
     /** Data generations of this disk, newest last. DRBD stores them as UUIDs. */
     List<Long> generations = new ArrayList<>();
 
@@ -90,6 +95,33 @@ public final class Replica {
             wasGoodUntil = now;
         }
         disk = next;
+    }
+
+    /** Notes a change of its state. */
+    void changed(long now) {
+        boolean was = impaired;
+        impaired =
+                !up
+                        || !quorum
+                        || farCut
+                        || (!diskless && disk != DiskState.UP_TO_DATE)
+                        || links.stream()
+                                .anyMatch(
+                                        link ->
+                                                link.connected()
+                                                        ? !link.established()
+                                                        : link.peer.up);
+        if (was) {
+            impairedUntil = now;
+        }
+    }
+
+    /**
+     * Whether it was off, without quorum, behind, or cut off from a live peer at that time or
+     * later.
+     */
+    boolean wasImpairedSince(long micros) {
+        return !up || impaired || impairedUntil >= micros;
     }
 
     /** Whether the disk has every write that was acknowledged to a guest. */

@@ -8,10 +8,12 @@ import io.siterecovery.simulator.engine.RandomSource;
 import io.siterecovery.simulator.engine.RunTrace;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -21,6 +23,9 @@ public final class World {
     public static final String EAST = "east";
     public static final String WEST = "west";
     public static final String QUORUM = "quorum";
+
+    /** Without faults, the control plane knows of a new object by then. */
+    private static final long TIME_TO_REPORT = 2 * EventQueue.SECOND;
 
     private final EventQueue agenda;
     private final RunTrace story;
@@ -36,7 +41,9 @@ public final class World {
     private long outageEnded = Long.MIN_VALUE;
     private Optional<Linstor> linstor = Optional.empty();
     private final Hosts hosts;
+    private final Set<DrbdResource> visible = new HashSet<>();
     private boolean replicationCut;
+    private boolean factsMayBeLate;
 
     public World(Layout layout, EventQueue agenda, RandomSource dice, RunTrace story) {
         this.layout = layout;
@@ -173,6 +180,16 @@ public final class World {
         return kubeVirt(site).volumes().behind(machine, claim);
     }
 
+    /** Notes that this schedule has faults that can keep facts from the control plane. */
+    public void delayFacts() {
+        factsMayBeLate = true;
+    }
+
+    /** Whether nothing kept the control plane from learning of a disk that was created again. */
+    public boolean wasVisible(DrbdResource disk) {
+        return visible.contains(disk);
+    }
+
     public boolean disksWereRemade() {
         return !remade.isEmpty();
     }
@@ -188,6 +205,13 @@ public final class World {
                 .forEach(r -> disk.power(r, false));
         disk.replicas().forEach(this::changed);
         remade.put(first, volume);
+        agenda.after(
+                TIME_TO_REPORT,
+                () -> {
+                    if (!factsMayBeLate && hears(EAST)) {
+                        visible.add(disk);
+                    }
+                });
         Author owner = Author.person("owner");
         ApiServer home = at(EAST);
         ObjectKey former =

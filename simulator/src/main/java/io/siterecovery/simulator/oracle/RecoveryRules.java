@@ -1,0 +1,69 @@
+package io.siterecovery.simulator.oracle;
+
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.simulator.engine.EventQueue;
+import io.siterecovery.simulator.world.Group;
+import io.siterecovery.simulator.world.Guest;
+import io.siterecovery.simulator.world.Machine;
+import io.siterecovery.simulator.world.World;
+import java.util.function.BiConsumer;
+
+/**
+ * Left: the control plane lists a VM as not recovered only if the model knows a cause. Other rules
+ * do not expect such a VM to run, so the list must not be the control plane's own excuse.
+ */
+final class RecoveryRules {
+    /** A decision may rest on facts that are this old. */
+    private static final long STALE = 90 * EventQueue.SECOND;
+
+    private final World world;
+    private final StoredState truth;
+    private final BiConsumer<String, String> found;
+
+    RecoveryRules(World world, StoredState truth, BiConsumer<String, String> found) {
+        this.world = world;
+        this.truth = truth;
+        this.found = found;
+    }
+
+    /**
+     * Checks the VMs that a write of a GroupOwnership adds to the list.
+     *
+     * @param began when the Failover that has the lock was created; the present if there is none
+     */
+    void check(Group group, Ownership before, Ownership next, long began) {
+        String site = next.holder().home().map(ClusterId::name).orElse("");
+        for (Machine machine : group.machines()) {
+            boolean added =
+                    next.leftBehind().contains(machine.name())
+                            && !before.leftBehind().contains(machine.name());
+            if (added && !hasCause(machine, site, began - STALE)) {
+                found.accept(
+                        "Left",
+                        "%s is listed as not recovered at %s, but nothing keeps it from running"
+                                .formatted(machine, site));
+            }
+        }
+    }
+
+    private boolean hasCause(Machine machine, String site, long since) {
+        UserActions users = truth.users();
+        return users.hasChangedSince(machine, since)
+                || users.hasUnlisted(machine)
+                || users.hasUnmarked(machine)
+                || users.hasDeletedPvcOf(machine)
+                || world.guests(machine).anyMatch(guest -> isInTheWay(guest, site))
+                || machine.claims().stream()
+                        .anyMatch(pvc -> world.disk(machine, pvc).wasImpairedAt(site, since));
+    }
+
+    /** A guest at the other site that does not shut down, or that cannot be told to. */
+    private boolean isInTheWay(Guest guest, String site) {
+        return !guest.site().equals(site)
+                && (guest.isStubborn()
+                        || (guest.isOff()
+                                ? world.hears(guest.site())
+                                : !world.hears(guest.site())));
+    }
+}

@@ -1,0 +1,160 @@
+package io.siterecovery.simulator.oracle;
+
+import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.ResourceKind;
+import io.siterecovery.simulator.world.ApiServer.Change;
+import io.siterecovery.simulator.world.Group;
+import io.siterecovery.simulator.world.Machine;
+import io.siterecovery.simulator.world.ObjectKey;
+import io.siterecovery.simulator.world.Stored;
+import io.siterecovery.simulator.world.World;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What users and their tools have done. A rule makes an exception only for one of these actions or
+ * for a fault of the model, never for something that the control plane wrote: a bug could write the
+ * same.
+ */
+final class UserActions {
+    private final World world;
+    private final LongSupplier now;
+    private final Set<String> confirmations = new HashSet<>();
+    private final Set<String> madeByControlPlane = new HashSet<>();
+    private final Set<Machine> unlisted = new HashSet<>();
+    private final Set<Machine> unmarked = new HashSet<>();
+    private final Set<Machine> withoutPvc = new HashSet<>();
+    private final Map<Machine, Long> changedAt = new HashMap<>();
+    private final Map<Group, Set<String>> editedOn = new HashMap<>();
+    private final Set<Group> stopped = new HashSet<>();
+    private final Set<Group> reset = new HashSet<>();
+
+    UserActions(World world, LongSupplier now) {
+        this.world = world;
+        this.now = now;
+    }
+
+    /** Whether a user created this Failover as an emergency with {@code force: true}. */
+    boolean isConfirmation(String failoverUid) {
+        return confirmations.contains(failoverUid);
+    }
+
+    boolean isMadeByControlPlane(Stored object) {
+        return madeByControlPlane.contains(object.uid());
+    }
+
+    /** Whether a user has ever written a list of the group's VMs without this one. */
+    boolean hasUnlisted(Machine machine) {
+        return unlisted.contains(machine);
+    }
+
+    /** Whether a user has removed the VM's fencing token, or has deleted or created the VM. */
+    boolean hasUnmarked(Machine machine) {
+        return unmarked.contains(machine);
+    }
+
+    boolean hasDeletedPvcOf(Machine machine) {
+        return withoutPvc.contains(machine);
+    }
+
+    /** Whether a user has changed the VM, its PVCs or its membership at that time or later. */
+    boolean hasChangedSince(Machine machine, long micros) {
+        return changedAt.getOrDefault(machine, Long.MIN_VALUE) >= micros;
+    }
+
+    /** Whether users have edited the group on more than one cluster. */
+    boolean haveContested(Group group) {
+        return editedOn.getOrDefault(group, Set.of()).size() > 1;
+    }
+
+    /** Whether a user has ever stopped or paused the group. */
+    boolean hasStopped(Group group) {
+        return stopped.contains(group);
+    }
+
+    /** Whether a user has deleted the group or its GroupOwnership. */
+    boolean hasReset(Group group) {
+        return reset.contains(group);
+    }
+
+    void landed(Change change) {
+        Stored after = change.now();
+        if (change.author().ours() && change.before() == null && after != null) {
+            madeByControlPlane.add(after.uid());
+        }
+        if (!change.author().human()) {
+            return;
+        }
+        if (change.key().kind().equals(ResourceKind.FAILOVER)) {
+            if (after != null
+                    && after.text("spec", "failoverType").equals("emergency")
+                    && after.at("spec", "force").asBoolean()) {
+                confirmations.add(after.uid());
+            }
+            return;
+        }
+        world.layout().groups().forEach(group -> landed(group, change));
+    }
+
+    private void landed(Group group, Change change) {
+        ObjectKey key = change.key();
+        if (key.kind().equals(ResourceKind.PROTECTION_GROUP) && StoredState.isOf(group, key)) {
+            edited(group, change);
+        } else if (key.kind().equals(ResourceKind.GROUP_OWNERSHIP)) {
+            if (key.name().equals(group.ownershipName())) {
+                reset.add(group);
+            }
+        } else if (key.namespace().equals(group.namespace())) {
+            group.machines().forEach(machine -> changed(machine, change));
+        }
+    }
+
+    private void edited(Group group, Change change) {
+        Stored before = change.before();
+        Stored after = change.now();
+        editedOn.computeIfAbsent(group, _ -> new HashSet<>()).add(change.server().name());
+        if (after == null || after.deleting()) {
+            reset.add(group);
+            return;
+        }
+        if (after.text("spec", "desiredState").equals("stopped")
+                || after.at("spec", "paused").asBoolean()) {
+            stopped.add(group);
+        }
+        for (Machine machine : group.machines()) {
+            boolean listed = StoredState.lists(after, machine);
+            if (!listed) {
+                unlisted.add(machine);
+            }
+            if (before == null || listed != StoredState.lists(before, machine)) {
+                changedAt.put(machine, now.getAsLong());
+            }
+        }
+    }
+
+    private void changed(Machine machine, Change change) {
+        Stored before = change.before();
+        Stored after = change.now();
+        boolean deleted = after == null || after.deleting();
+        if (machine.claims().contains(change.key().name())) {
+            changedAt.put(machine, now.getAsLong());
+            if (deleted) {
+                withoutPvc.add(machine);
+            }
+        } else if (machine.name().equals(change.key().name())) {
+            changedAt.put(machine, now.getAsLong());
+            if (change.key().kind().equals(ResourceKind.VIRTUAL_MACHINE)
+                    && (before == null || deleted || (hasToken(before) && !hasToken(after)))) {
+                unmarked.add(machine);
+            }
+        }
+    }
+
+    private static boolean hasToken(@Nullable Stored vm) {
+        return vm != null && !vm.annotation(ApiGroups.CLAIM).isEmpty();
+    }
+}
