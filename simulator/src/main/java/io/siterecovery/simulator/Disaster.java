@@ -86,11 +86,6 @@ final class Disaster extends ScheduledActions {
         return at;
     }
 
-    /** The site that is lost, or that loses a host. */
-    String lost() {
-        return lost;
-    }
-
     /** The remaining site. */
     String left() {
         return left;

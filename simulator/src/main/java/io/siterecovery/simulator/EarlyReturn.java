@@ -5,10 +5,7 @@ import io.siterecovery.simulator.control.Process;
 import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.engine.RandomSource;
 import io.siterecovery.simulator.world.DrbdResource;
-import io.siterecovery.simulator.world.StartupTaint;
 import io.siterecovery.simulator.world.World;
-import java.time.Duration;
-import java.util.Optional;
 
 /**
  * A lost site returns before the control plane. Its API server still intends to run the VMs that
@@ -22,29 +19,21 @@ final class EarlyReturn {
     private final EventQueue agenda;
     private final World world;
     private final ControlPlane control;
-    private final Optional<Duration> longestWait;
+
     private final long away;
 
-    EarlyReturn(
-            EventQueue agenda,
-            RandomSource dice,
-            World world,
-            ControlPlane control,
-            Optional<Duration> longestWait) {
+    EarlyReturn(EventQueue agenda, RandomSource dice, World world, ControlPlane control) {
         this.agenda = agenda;
         this.world = world;
         this.control = control;
-        this.longestWait = longestWait;
+
         this.away = dice.between(1, 300) * EventQueue.SECOND;
     }
 
-    void begin(String site) {
+    void begin() {
         control.processes().forEach(Process::kill);
         agenda.after(away, control::start);
         world.resources().values().forEach(DrbdResource::attachTwice);
-        world.layout()
-                .nodes(site)
-                .forEach(node -> new StartupTaint(world, node, agenda, longestWait).look());
     }
 
     /** Time from the return until its consequences are visible. */

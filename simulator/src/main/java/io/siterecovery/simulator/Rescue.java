@@ -9,7 +9,6 @@ import io.siterecovery.simulator.world.World;
 import java.util.Collections;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
@@ -59,9 +58,9 @@ final class Rescue {
     /**
      * Waits until all VMs run that can. The oracle reports it if that takes too long.
      *
-     * @param returns called with the site that is about to return
+     * @param returns called just before the site returns
      */
-    void run(LongConsumer until, BooleanSupplier failed, Consumer<String> returns) {
+    void run(LongConsumer until, BooleanSupplier failed, Runnable returns) {
         rules.begin(disaster.left(), disaster.at(), calm);
         long settled = agenda.micros() + SETTLES;
         while (agenda.micros() < settled && !failed.getAsBoolean()) {
@@ -72,7 +71,7 @@ final class Rescue {
         }
         rules.end();
         rescuer.end();
-        returns.accept(disaster.lost());
+        returns.run();
         disaster.end();
     }
 }

@@ -89,6 +89,7 @@ public final class Schedule {
                 "", () -> "seed " + seed + ": " + wanted + " until " + chaosEnds / SECOND + " s");
         story.tell("", () -> layout.toString());
         world = new World(layout, agenda, dice.fork(), story);
+        world.hosts().openAfter(bugs.longestWait());
         oracle = new Oracle(world, agenda, story);
         Network network = new Network(dice.fork());
         troubles = new Troubles(agenda, dice.fork(), story, world, network, wanted, chaosEnds);
@@ -131,12 +132,7 @@ public final class Schedule {
         earlyReturn =
                 rescue.isPresent() && allowed.contains(Trouble.RETURNS)
                         ? Optional.of(
-                                new EarlyReturn(
-                                        agenda,
-                                        new RandomSource(~seed),
-                                        world,
-                                        control,
-                                        bugs.longestWait()))
+                                new EarlyReturn(agenda, new RandomSource(~seed), world, control))
                         : Optional.empty();
         if (wanted.contains(Trouble.DISKS)) {
             long latest = rescue.map(Rescue::at).orElse(15 * SECOND) - 10 * SECOND;
@@ -226,7 +222,12 @@ public final class Schedule {
         }
         troubles.end();
         closures.ifPresent(NodeClosures::end);
-        rescue.ifPresent(r -> r.run(this::until, this::failed, this::returns));
+        rescue.ifPresent(
+                r ->
+                        r.run(
+                                this::until,
+                                this::failed,
+                                () -> earlyReturn.ifPresent(EarlyReturn::begin)));
         earlyReturn.ifPresent(early -> until(agenda.micros() + early.length()));
         operators.repairUntilQuiet();
         long deadline = agenda.micros() + TIMEOUT;
@@ -251,10 +252,6 @@ public final class Schedule {
                 idle();
             }
         }
-    }
-
-    private void returns(String site) {
-        earlyReturn.ifPresent(early -> early.begin(site));
     }
 
     private void idle() {

@@ -293,8 +293,10 @@ public final class EndRules {
                             && able(machine, site)
                             && isItsTurn(group, machine, site)
                             && !truth.isLeftBehind(group, machine);
+            boolean mayBeAbsent =
+                    truth.users().hasUnmarked(machine) || truth.users().hasUnlisted(machine);
             boolean stands =
-                    !truth.users().hasUnmarked(machine)
+                    !mayBeAbsent
                             || vm.filter(v -> !v.deleting() && !neverRan(machine, v)).isPresent();
             if (stands && !lives && should) {
                 found.accept("Dark", machine + " does not run on " + site + ", which holds it");

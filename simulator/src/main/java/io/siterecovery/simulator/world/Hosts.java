@@ -1,8 +1,11 @@
 package io.siterecovery.simulator.world;
 
+import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.engine.RunTrace;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -11,14 +14,23 @@ import java.util.TreeSet;
 public final class Hosts {
 
     private final World world;
+    private final EventQueue agenda;
     private final RunTrace story;
+    private final Map<String, StartupTaint> startupTaints = new TreeMap<>();
     private final Set<String> withoutModule = new TreeSet<>();
     private final Set<String> lost = new TreeSet<>();
     private final Map<String, Map<String, String>> formerPrimaries = new TreeMap<>();
+    private Optional<Duration> longestWait = Optional.empty();
 
-    Hosts(World world, RunTrace story) {
+    Hosts(World world, EventQueue agenda, RunTrace story) {
         this.world = world;
+        this.agenda = agenda;
         this.story = story;
+    }
+
+    /** Plants a bug: nodes that start open after this time, without a release. */
+    public void openAfter(Optional<Duration> wait) {
+        longestWait = wait;
     }
 
     /** Loses a host with all its content. Only {@link #restore} brings it back. */
@@ -129,7 +141,11 @@ public final class Hosts {
         world.resources().values().stream()
                 .filter(r -> r.isOn(node))
                 .forEach(r -> r.power(r.on(node), up));
+        Optional.ofNullable(startupTaints.remove(node)).ifPresent(StartupTaint::stop);
         if (agent != null && on) {
+            StartupTaint taint = new StartupTaint(world, node, agenda, longestWait);
+            startupTaints.put(node, taint);
+            taint.look();
             agent.start();
             kubeVirt.back(node);
         } else if (agent != null) {

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Keeps a returned node closed to new pods, with the decisions of the real node agent. */
-public final class StartupTaint {
+final class StartupTaint {
 
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
@@ -29,12 +29,12 @@ public final class StartupTaint {
     private final Optional<Duration> longestWait;
     private final Instant started;
     private final NodeReadiness readiness;
+    private boolean stopped;
 
     /**
      * @param longestWait after which a planted bug opens the node without a release
      */
-    public StartupTaint(
-            World world, String node, EventQueue agenda, Optional<Duration> longestWait) {
+    StartupTaint(World world, String node, EventQueue agenda, Optional<Duration> longestWait) {
         this.world = world;
         this.node = node;
         this.agenda = agenda;
@@ -63,8 +63,16 @@ public final class StartupTaint {
         readiness.expect(replicas().map(r -> r.resource.name()).collect(Collectors.toSet()));
     }
 
+    /** The node has lost power. */
+    void stop() {
+        stopped = true;
+    }
+
     /** Decides once a second until the node is open. */
-    public void look() {
+    void look() {
+        if (stopped) {
+            return;
+        }
         List<Replica> up = replicas().filter(replica -> replica.up).toList();
         readiness.look(
                 !up.isEmpty(),

@@ -49,7 +49,7 @@ public final class World {
         this.layout = layout;
         this.agenda = agenda;
         this.story = story;
-        this.hosts = new Hosts(this, story);
+        this.hosts = new Hosts(this, agenda, story);
         this.broker = new Broker(agenda);
         server(EAST, layout.eastPolicies());
         server(WEST, layout.westPolicies());
