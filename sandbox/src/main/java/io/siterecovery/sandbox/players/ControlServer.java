@@ -50,8 +50,8 @@ final class ControlServer implements AutoCloseable {
     }
 
     /**
-     * Writes the drbdsetup and drbdadm of a node. Only this user may read them, because they
-     * contain the secret.
+     * Writes the drbdsetup, drbdadm and linstor of a node. Only this user may read them, because
+     * they contain the secret.
      */
     Path install(String node, Path dir) {
         try (InputStream script =
@@ -65,7 +65,7 @@ final class ControlServer implements AutoCloseable {
                             .replace("@SECRET@", secret)
                             .replace("@NODE@", node);
             Path home = Files.createDirectories(dir.resolve(node)).toAbsolutePath();
-            for (String program : List.of("drbdsetup", "drbdadm")) {
+            for (String program : List.of("drbdsetup", "drbdadm", "linstor")) {
                 // A stand-in of the same node may be starting from the old file now.
                 Path fresh = Files.createTempFile(home, program, ".new");
                 Files.writeString(fresh, text);

@@ -37,6 +37,9 @@ final class DrbdCommand {
         if (program.equals("how-it-ended")) {
             return endOfStream(world, node);
         }
+        if (program.equals("linstor")) {
+            return world.linstor().run(arguments);
+        }
         if (program.equals("drbdadm")) {
             return command.equals("--version")
                     ? new Output(0, world.hasModule(node) ? VERSION : WITHOUT_MODULE, List.of())

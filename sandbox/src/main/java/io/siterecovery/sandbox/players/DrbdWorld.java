@@ -61,6 +61,11 @@ public final class DrbdWorld implements AutoCloseable {
         return admin;
     }
 
+    /** The hosts as LINSTOR manages them. */
+    public LinstorNodes linstor() {
+        return new LinstorNodes(kernels);
+    }
+
     /** The writes of the guests at both sites. */
     public DiskWrites writes() {
         return writes;

@@ -64,6 +64,9 @@ final class Replica {
 
     boolean inconsistentOnDisk;
 
+    /** Its host is gone for good. Only its peers' configuration still has it. */
+    boolean destroyed;
+
     /** It lost power as Primary, and has not been resynced since. */
     boolean crashedAsPrimary;
 

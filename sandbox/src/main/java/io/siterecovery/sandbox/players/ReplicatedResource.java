@@ -84,7 +84,7 @@ final class ReplicatedResource {
     }
 
     Optional<Replica> on(String node) {
-        return replicas.stream().filter(r -> r.node.equals(node)).findFirst();
+        return replicas.stream().filter(r -> r.node.equals(node) && !r.destroyed).findFirst();
     }
 
     long resyncKibPerSecond() {
