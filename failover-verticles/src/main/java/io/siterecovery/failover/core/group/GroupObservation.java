@@ -17,6 +17,7 @@ import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.ownership.Ownership.Meant;
 import io.siterecovery.failover.core.ownership.OwnershipSeen;
 import io.siterecovery.failover.core.proof.Replication;
+import io.siterecovery.failover.core.proof.Replication.Host;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ProtectionGroupSpec;
 import io.siterecovery.model.ProtectionGroupStatus;
@@ -102,6 +103,7 @@ public record GroupObservation(
      *     that is not known
      * @param unreleasedNodes nodes that returned after a loss, and stay closed to new pods until
      *     the control plane releases DRBD resources there
+     * @param replacement present if this cluster replaced a lost one: its nodes that have an agent
      */
     public record Site(
             ClusterId cluster,
@@ -111,7 +113,29 @@ public record GroupObservation(
             List<Member> members,
             Optional<FenceFact> fence,
             Optional<Boolean> fenceHolds,
-            Set<String> unreleasedNodes) {
+            Set<String> unreleasedNodes,
+            Optional<List<Host>> replacement) {
+
+        public Site(
+                ClusterId cluster,
+                boolean reachable,
+                boolean complete,
+                Optional<Copy> copy,
+                List<Member> members,
+                Optional<FenceFact> fence,
+                Optional<Boolean> fenceHolds,
+                Set<String> unreleasedNodes) {
+            this(
+                    cluster,
+                    reachable,
+                    complete,
+                    copy,
+                    members,
+                    fence,
+                    fenceHolds,
+                    unreleasedNodes,
+                    Optional.empty());
+        }
 
         public Site(
                 ClusterId cluster,
@@ -138,7 +162,8 @@ public record GroupObservation(
                     members.stream().filter(which).toList(),
                     fence,
                     fenceHolds,
-                    unreleasedNodes);
+                    unreleasedNodes,
+                    replacement);
         }
 
         public Optional<Claim> fencedBy(String vm) {

@@ -46,6 +46,12 @@ public final class ReplicaPlacement {
         return number("placementcount").or(() -> number("autoplace")).orElse(1);
     }
 
+    /** The first of the storage pools that the class names. */
+    Optional<String> pool() {
+        return Optional.of(parameters.getOrDefault("storagepool", "").strip().split("\\s+", 2)[0])
+                .filter(name -> !name.isEmpty());
+    }
+
     boolean isReplicated() {
         String layers = parameters.get("layerlist");
         return layers == null || layers.toLowerCase(Locale.ROOT).contains("drbd");
