@@ -15,6 +15,10 @@ case " ${*:2} " in
         cat "$dir/show" 2>/dev/null
         exit
         ;;
+    *' get-gi '*)
+        cat "$dir/gi" 2>/dev/null
+        exit
+        ;;
     *' --now '*)
         cat "$dir/now" 2>/dev/null || cat "$dir/dump"
         exit

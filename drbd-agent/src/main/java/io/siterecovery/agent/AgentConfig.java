@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param notReadyLimit maximum duration of the taint, except for resources that were Primary
  * @param goneAfter how long an agent must be silent before its records are deleted, if its Node no
  *     longer exists
+ * @param actions access for the ownership check of DRBD actions; absent: actions are switched off
  */
 public record AgentConfig(
         String node,
@@ -31,7 +32,8 @@ public record AgentConfig(
         Duration beatInterval,
         Optional<KubernetesAccess> kubernetes,
         Duration notReadyLimit,
-        Duration goneAfter) {
+        Duration goneAfter,
+        Optional<KubernetesAccess> actions) {
 
     public static final Duration NOT_READY_LIMIT = Duration.ofMinutes(2);
     public static final Duration GONE_AFTER = Duration.ofMinutes(10);
@@ -72,7 +74,8 @@ public record AgentConfig(
                 beatInterval,
                 Optional.empty(),
                 NOT_READY_LIMIT,
-                GONE_AFTER);
+                GONE_AFTER,
+                Optional.empty());
     }
 
     /** A copy with access to the cluster's API server. */
@@ -88,7 +91,25 @@ public record AgentConfig(
                 beatInterval,
                 Optional.of(access),
                 limit,
-                gone);
+                gone,
+                actions);
+    }
+
+    /** A copy that runs DRBD actions. */
+    public AgentConfig withActions(KubernetesAccess access) {
+        return new AgentConfig(
+                node,
+                cluster,
+                siteId,
+                drbdsetup,
+                drbdadm,
+                kafka,
+                statisticsInterval,
+                beatInterval,
+                kubernetes,
+                notReadyLimit,
+                goneAfter,
+                Optional.of(access));
     }
 
     /**

@@ -49,7 +49,11 @@ final class AgentEnvironment {
         List<String> drbdadm = drbdadm(environment, drbdsetup);
         Duration statistics = seconds(Setting.STATISTICS_INTERVAL, AgentConfig.STATISTICS_INTERVAL);
         Duration beat = seconds(Setting.BEAT_INTERVAL, AgentConfig.BEAT_INTERVAL);
-        Optional<KubernetesAccess> kubernetes = kubernetes();
+        String server = apiServer();
+        boolean taint = isOn(Setting.STARTUP_TAINT, !server.isEmpty(), server);
+        boolean actions = isOn(Setting.DRBD_ACTIONS, false, server);
+        Optional<KubernetesAccess> kubernetes =
+                taint || actions ? kubernetes(server) : Optional.empty();
         Duration limit = seconds(Setting.NOT_READY_TIMEOUT, AgentConfig.NOT_READY_LIMIT);
         Duration gone = seconds(Setting.NODE_GONE_AFTER, AgentConfig.GONE_AFTER);
         if (!faults.isEmpty()) {
@@ -64,13 +68,13 @@ final class AgentEnvironment {
                 kafka,
                 statistics,
                 beat,
-                kubernetes,
+                kubernetes.filter(_ -> taint),
                 limit,
-                gone);
+                gone,
+                kubernetes.filter(_ -> actions));
     }
 
-    /** Access to the API server. In a pod, all parts have defaults; elsewhere each can be set. */
-    private Optional<KubernetesAccess> kubernetes() {
+    private String apiServer() {
         String host = environment.getOrDefault("KUBERNETES_SERVICE_HOST", "");
         String inCluster =
                 host.isEmpty()
@@ -79,18 +83,23 @@ final class AgentEnvironment {
                                 .formatted(
                                         host.contains(":") ? "[" + host + "]" : host,
                                         environment.getOrDefault("KUBERNETES_SERVICE_PORT", "443"));
-        String server = optional(Setting.KUBERNETES_API_SERVER, inCluster);
-        String wish = optional(Setting.STARTUP_TAINT, server.isEmpty() ? "off" : "on");
-        if (!wish.equals("on") && !wish.equals("off")) {
-            faults.add("STARTUP_TAINT is neither on nor off: " + wish);
+        return optional(Setting.KUBERNETES_API_SERVER, inCluster);
+    }
+
+    /** Reads the switch of a feature that needs the API server. */
+    private boolean isOn(Setting name, boolean fallback, String server) {
+        String value = optional(name, fallback ? "on" : "off");
+        if (!value.equals("on") && !value.equals("off")) {
+            faults.add(name + " is neither on nor off: " + value);
         }
-        if (wish.equals("off")) {
-            return Optional.empty();
+        if (!value.equals("off") && server.isEmpty()) {
+            faults.add("KUBERNETES_API_SERVER is not set, and " + name + " is on");
         }
-        if (server.isEmpty()) {
-            faults.add("KUBERNETES_API_SERVER is not set, and STARTUP_TAINT is on");
-            return Optional.empty();
-        }
+        return value.equals("on") && !server.isEmpty();
+    }
+
+    /** Access to the API server. In a pod, all parts have defaults; elsewhere each can be set. */
+    private Optional<KubernetesAccess> kubernetes(String server) {
         try {
             return Optional.of(
                     new KubernetesAccess(

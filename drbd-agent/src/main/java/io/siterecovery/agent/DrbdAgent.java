@@ -4,7 +4,9 @@ import io.siterecovery.agent.core.HeartbeatSchedule;
 import io.siterecovery.agent.core.NodeView;
 import io.siterecovery.agent.core.RestartDelay;
 import io.siterecovery.agent.core.UnparsedLines;
+import io.siterecovery.events.drbd.ActionSupport;
 import io.siterecovery.events.drbd.AgentBeat;
+import io.siterecovery.events.drbd.DrbdResourceState;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -45,6 +47,9 @@ public final class DrbdAgent implements AutoCloseable {
     private final HeartbeatSchedule heartbeats;
     private final GoneNodes goneNodes;
     private final Optional<NodeGuard> guard;
+    private final GenerationPoller generations;
+    private final Optional<NodeActions> actions;
+    private final Optional<ActionTopic> requests;
 
     private boolean dumpPublished;
     private boolean guardPlanned;
@@ -70,7 +75,7 @@ public final class DrbdAgent implements AutoCloseable {
                         loop,
                         follower.incarnation(),
                         this::report,
-                        () -> follower.renew("Kafka has lost the states of this node"));
+                        this::statesLost);
         this.heartbeats =
                 new HeartbeatSchedule(
                         InstantSource.system(),
@@ -78,6 +83,16 @@ public final class DrbdAgent implements AutoCloseable {
                         publisher::mayBeAwaited,
                         loop::later,
                         publisher::beat);
+        this.generations = new GenerationPoller(config, commands, this::publish);
+        this.actions = config.actions().map(this::actions);
+        this.requests =
+                actions.map(
+                        target ->
+                                new ActionTopic(
+                                        config,
+                                        (request, backlog) ->
+                                                loop.execute(
+                                                        () -> target.received(request, backlog))));
         this.goneNodes = new GoneNodes(config, topic, loop);
         this.guard =
                 config.kubernetes()
@@ -90,6 +105,20 @@ public final class DrbdAgent implements AutoCloseable {
                                                 loop));
     }
 
+    private NodeActions actions(KubernetesAccess access) {
+        NodeActions made =
+                new NodeActions(
+                        config.node(),
+                        loop,
+                        new VolumeOwners(access)::confirm,
+                        new ActionRunner(
+                                config.drbdsetup(), config.node(), ActionRunner.Timeouts.DEFAULT),
+                        resource -> follower.view().given(resource),
+                        this::publishResult);
+        made.restarted(follower.incarnation());
+        return made;
+    }
+
     /** Starts the agent without waiting. It runs until it is closed. */
     public void start() {
         guard.ifPresentOrElse(
@@ -99,16 +128,24 @@ public final class DrbdAgent implements AutoCloseable {
         poller.start();
         loop.later(HISTORY_AFTER, this::readHistory);
         goneNodes.start();
+        requests.ifPresent(ActionTopic::start);
     }
 
     /** Stops the child process and discards records that Kafka has not accepted. */
     @Override
     public void close() {
         loop.execute(follower::stop);
+        requests.ifPresent(ActionTopic::close);
         loop.close();
+        actions.ifPresent(NodeActions::stop);
         commands.close();
         guard.ifPresent(NodeGuard::close);
         topic.close();
+    }
+
+    private void statesLost() {
+        requests.ifPresent(ActionTopic::reopen);
+        follower.renew("Kafka has lost the states of this node");
     }
 
     private void readHistory() {
@@ -160,6 +197,7 @@ public final class DrbdAgent implements AutoCloseable {
             dumpPublished = false;
             poller.restarted();
             publisher.restart(incarnation);
+            actions.ifPresent(target -> target.restarted(incarnation));
             guardSoon();
         }
 
@@ -175,7 +213,7 @@ public final class DrbdAgent implements AutoCloseable {
             return;
         }
         NodeView.Changes changes = view.takeChanges();
-        changes.states().forEach(publisher::put);
+        changes.states().forEach(this::put);
         heartbeats.changed();
         if (!dumpPublished) {
             dumpPublished = true;
@@ -184,11 +222,25 @@ public final class DrbdAgent implements AutoCloseable {
         publisher.send();
         guardSoon();
         poller.watch(changes.demoted());
+        generations.poll(view);
         if (changes.reconfigured()) {
             poller.options();
         }
         if (view.takeDoubt()) {
             poller.doubt();
+        }
+    }
+
+    private void put(String resource, Optional<DrbdResourceState> state) {
+        publisher.put(
+                resource, actions.isPresent() ? actions.get().observed(resource, state) : state);
+    }
+
+    private void publishResult(String resource) {
+        Optional<DrbdResourceState> state = follower.view().given(resource);
+        if (state.isPresent()) {
+            put(resource, state);
+            publisher.send();
         }
     }
 
@@ -217,7 +269,10 @@ public final class DrbdAgent implements AutoCloseable {
 
     private StatePublisher.Report report() {
         return new StatePublisher.Report(
-                follower.versions().words(), follower.health(), unparsed.total());
+                follower.versions().words(),
+                follower.health(),
+                unparsed.total(),
+                requests.map(ActionTopic::support).orElse(ActionSupport.DISABLED));
     }
 
     /**

@@ -37,6 +37,7 @@ final class KubernetesCalls {
 
     private static final Duration LONGEST = Duration.ofSeconds(5);
     private static final int MOST_BYTES = 4 << 20;
+    private static final String JSON_TYPE = "application/json";
     private static final JsonMapper JSON = new JsonMapper();
 
     /**
@@ -62,24 +63,38 @@ final class KubernetesCalls {
     }
 
     Answer get(String path) throws IOException, InterruptedException {
-        return call("GET", path, null, null);
+        return call("GET", path, JSON_TYPE, null, null);
+    }
+
+    /** Lists a collection without the specs of its items. */
+    Answer listMetadata(String path) throws IOException, InterruptedException {
+        return call(
+                "GET",
+                path,
+                JSON_TYPE + ";as=PartialObjectMetadataList;g=meta.k8s.io;v=v1",
+                null,
+                null);
     }
 
     Answer post(String path, JsonNode body) throws IOException, InterruptedException {
-        return call("POST", path, "application/json", body);
+        return call("POST", path, JSON_TYPE, JSON_TYPE, body);
     }
 
     Answer patch(String path, JsonNode operations) throws IOException, InterruptedException {
-        return call("PATCH", path, "application/json-patch+json", operations);
+        return call("PATCH", path, JSON_TYPE, "application/json-patch+json", operations);
     }
 
     private Answer call(
-            String method, String path, @Nullable String contentType, @Nullable JsonNode body)
+            String method,
+            String path,
+            String accept,
+            @Nullable String contentType,
+            @Nullable JsonNode body)
             throws IOException, InterruptedException {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(access.server().resolve(path))
                         .timeout(LONGEST)
-                        .header("Accept", "application/json")
+                        .header("Accept", accept)
                         .header("User-Agent", "drbd-agent")
                         .method(
                                 method,

@@ -10,8 +10,10 @@ import io.siterecovery.agent.core.TopicProgress;
 import io.siterecovery.events.EventHeaders;
 import io.siterecovery.events.EventType;
 import io.siterecovery.events.KafkaLogin;
+import io.siterecovery.events.drbd.ActionSupport;
 import io.siterecovery.events.drbd.AgentBeat;
 import io.siterecovery.events.drbd.DrbdResourceState;
+import io.siterecovery.events.drbd.Word;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -45,7 +47,11 @@ final class StatePublisher {
      *
      * @param stream state of the stream
      */
-    record Report(Map<String, String> versions, String stream, long unparsedLines) {}
+    record Report(
+            Map<String, String> versions,
+            String stream,
+            long unparsedLines,
+            ActionSupport actions) {}
 
     private final AgentConfig config;
     private final SiteTopic topic;
@@ -203,7 +209,8 @@ final class StatePublisher {
                         said.versions(),
                         progress.settled(),
                         said.stream(),
-                        said.unparsedLines());
+                        said.unparsedLines(),
+                        Word.of(said.actions()));
         EventHeaders headers =
                 new EventHeaders(
                         incarnation + "-beat-" + ++beats,

@@ -2,6 +2,7 @@ package io.siterecovery.agent.core;
 
 import static io.siterecovery.events.drbd.ConnectionState.CONNECTED;
 import static io.siterecovery.events.drbd.ConnectionState.STAND_ALONE;
+import static io.siterecovery.events.drbd.DiskState.CONSISTENT;
 import static io.siterecovery.events.drbd.DiskState.OUTDATED;
 import static io.siterecovery.events.drbd.DiskState.UP_TO_DATE;
 
@@ -152,7 +153,10 @@ public final class ActionGuard {
     private void regainQuorum(DrbdResourceState state) {
         requireRole(Check.IS_SECONDARY, state, Role.SECONDARY);
         requireClosed(state);
-        require(Check.NO_QUORUM, lacksQuorum(state), "DRBD does not report a loss of quorum");
+        require(
+                Check.NO_QUORUM,
+                lacksQuorum(state) || !allVolumes(state, volume -> volume.disk().is(UP_TO_DATE)),
+                "the disk is UpToDate, and DRBD does not report a loss of quorum");
         List<Integer> sources =
                 request.expected().sourceNodes().stream().map(PeerRef::nodeId).toList();
         requireNoConnection(
@@ -165,20 +169,24 @@ public final class ActionGuard {
                 state,
                 ActionGuard::mayBePrimary,
                 "%s is connected and is not Secondary");
-        // An UpToDate peer would be overwritten with the older data of an Outdated disk.
-        boolean outdatedAllowed =
-                request.expected().outdatedAllowed()
-                        && state.peers().stream()
-                                .filter(peer -> peer.connection().is(CONNECTED))
-                                .flatMap(peer -> peer.volumes().stream())
-                                .noneMatch(volume -> volume.peerDisk().is(UP_TO_DATE));
+        // A forced disk overwrites its peers. It is Consistent after a restart without them.
+        boolean noNewerPeer =
+                state.peers().stream()
+                        .filter(peer -> peer.connection().is(CONNECTED))
+                        .flatMap(peer -> peer.volumes().stream())
+                        .noneMatch(volume -> volume.peerDisk().is(UP_TO_DATE));
+        Predicate<Volume> mayBeStale =
+                volume ->
+                        volume.disk().is(CONSISTENT)
+                                || (request.expected().outdatedAllowed()
+                                        && volume.disk().is(OUTDATED));
         require(
                 Check.DISK_USABLE,
                 allVolumes(
                         state,
                         volume ->
                                 volume.disk().is(UP_TO_DATE)
-                                        || (outdatedAllowed && volume.disk().is(OUTDATED))),
+                                        || (noNewerPeer && mayBeStale.test(volume))),
                 "the disk is %s, not UpToDate"
                         .formatted(
                                 String.join(

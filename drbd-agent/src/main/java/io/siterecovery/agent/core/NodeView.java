@@ -18,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +65,7 @@ public final class NodeView {
     private final KernelEvent open = new KernelEvent();
     private final Map<String, ResourceMemory> memories = new HashMap<>();
     private final Map<String, DrbdResourceState> given = new HashMap<>();
+    private final SequencedSet<String> generationsDue = new LinkedHashSet<>();
     private Map<String, ResourceOptions> options = Map.of();
 
     public NodeView(String node, String incarnation, UnparsedLines unparsed) {
@@ -165,6 +167,31 @@ public final class NodeView {
                 table.touch(name);
                 look(name, null);
             }
+        }
+    }
+
+    /** The next generation that must be read, if there is one. */
+    public Optional<GenerationWatch.Query> generationDue() {
+        while (!generationsDue.isEmpty()) {
+            String name = generationsDue.removeFirst();
+            Optional<GenerationWatch.Query> due =
+                    Optional.ofNullable(memories.get(name))
+                            .flatMap(memory -> memory.generations().due(name));
+            if (due.isPresent()) {
+                // To the end of the queue, so that a busy resource does not starve the others.
+                generationsDue.add(name);
+                return due;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Takes the output of {@code drbdsetup get-gi}; it is empty if the command failed. */
+    public void generationRead(GenerationWatch.Query query, String output) {
+        ResourceMemory memory = memories.get(query.resource());
+        if (memory != null) {
+            memory.generations().answered(query, output);
+            table.touch(query.resource());
         }
     }
 
@@ -274,6 +301,9 @@ public final class NodeView {
             memories.remove(name);
         } else {
             memory(name).look(resource, options.get(name), at);
+            if (memory(name).generations().due(name).isPresent()) {
+                generationsDue.add(name);
+            }
         }
     }
 

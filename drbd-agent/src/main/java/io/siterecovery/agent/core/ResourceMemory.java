@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 final class ResourceMemory {
 
     private final QuorumWatch quorum = new QuorumWatch();
+    private final GenerationWatch generations = new GenerationWatch();
     private final Map<Integer, SyncWatch> peers = new HashMap<>();
 
     void look(
@@ -16,6 +17,7 @@ final class ResourceMemory {
             @Nullable ResourceOptions options,
             @Nullable Instant at) {
         quorum.look(resource);
+        generations.look(resource);
         peers.keySet().retainAll(resource.peers.keySet());
         resource.peers.forEach(
                 (nodeId, peer) ->
@@ -29,6 +31,10 @@ final class ResourceMemory {
 
     void sampled(Instant at) {
         peers.values().forEach(peer -> peer.sampled(at));
+    }
+
+    GenerationWatch generations() {
+        return generations;
     }
 
     QuorumWatch quorum() {

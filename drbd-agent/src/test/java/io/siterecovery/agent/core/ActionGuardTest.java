@@ -173,6 +173,18 @@ class ActionGuardTest {
                         DISK_USABLE),
                 row(
                         REGAIN_QUORUM,
+                        "Consistent after a restart",
+                        c -> c.device = "disk:Consistent quorum:yes"),
+                row(
+                        REGAIN_QUORUM,
+                        "Consistent beside newer data",
+                        c -> {
+                            c.device = "disk:Consistent quorum:no";
+                            c.nearVolume = "replication:Established peer-disk:UpToDate";
+                        },
+                        DISK_USABLE),
+                row(
+                        REGAIN_QUORUM,
                         "Diskless",
                         c -> c.device = "disk:Diskless quorum:no",
                         DISK_USABLE),

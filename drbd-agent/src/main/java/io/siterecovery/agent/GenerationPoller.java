@@ -1,0 +1,43 @@
+package io.siterecovery.agent;
+
+import io.siterecovery.agent.core.GenerationWatch.Query;
+import io.siterecovery.agent.core.NodeView;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Reads the generation UUIDs that the view asks for, one at a time. Belongs to the loop. */
+final class GenerationPoller {
+
+    private final AgentConfig config;
+    private final Commands commands;
+    private final Runnable answered;
+    private boolean running;
+
+    /**
+     * @param answered called when the view has new values; it must call {@link #poll} again
+     */
+    GenerationPoller(AgentConfig config, Commands commands, Runnable answered) {
+        this.config = config;
+        this.commands = commands;
+        this.answered = answered;
+    }
+
+    void poll(NodeView view) {
+        Optional<Query> due = running ? Optional.empty() : view.generationDue();
+        if (due.isEmpty()) {
+            return;
+        }
+        running = true;
+        commands.run(
+                Stream.concat(config.drbdsetup().stream(), due.get().arguments().stream()).toList(),
+                output -> {
+                    running = false;
+                    view.generationRead(
+                            due.get(),
+                            output.filter(Commands.Output::succeeded)
+                                    .map(Commands.Output::stdout)
+                                    .orElse(""));
+                    answered.run();
+                });
+    }
+}

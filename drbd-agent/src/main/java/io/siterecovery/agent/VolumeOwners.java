@@ -1,0 +1,138 @@
+package io.siterecovery.agent;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.agent.core.ActionGuard.Owner;
+import io.siterecovery.events.drbd.DrbdActionRequest;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/**
+ * Confirms on the node's own cluster that a resource belongs to the sender of a request: its
+ * PersistentVolume is bound in the request's namespace, and a VM there has the deployment's fencing
+ * token.
+ *
+ * <p>The control plane cannot establish that. It knows a cluster only through a tenant's
+ * kubeconfig, which may lead to an API server that reports another cluster's id and volumes.
+ *
+ * <p>Lookups run one at a time, so the hundreds of requests of a site loss share the same lists.
+ */
+final class VolumeOwners {
+
+    private static final String FENCING_TOKEN = "siterecovery.trilio.io/claim";
+    private static final String VOLUMES = "/api/v1/persistentvolumes";
+    private static final int PAGE_ITEMS = 50;
+    private static final int MAX_PAGES = 400;
+    private static final long CACHE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final KubernetesCalls calls;
+    private final Set<Owner> confirmed = new HashSet<>();
+    private final Map<String, Set<String>> namespacesByResource = new HashMap<>();
+    private long cachedAt = System.nanoTime();
+
+    VolumeOwners(KubernetesAccess access) {
+        this.calls = new KubernetesCalls(access);
+    }
+
+    /**
+     * The sender, if it owns the resource. The request's names must have been validated.
+     *
+     * @throws IOException if the API server is unreachable or denies a call
+     */
+    synchronized Optional<Owner> confirm(DrbdActionRequest request)
+            throws IOException, InterruptedException {
+        if (System.nanoTime() - cachedAt > CACHE_NANOS) {
+            confirmed.clear();
+            namespacesByResource.clear();
+            cachedAt = System.nanoTime();
+        }
+        Owner sender = new Owner(request.deployment(), request.namespace());
+        return namespaces(request.resource()).equals(Set.of(sender.namespace()))
+                        && protectsVms(sender)
+                ? Optional.of(sender)
+                : Optional.empty();
+    }
+
+    /** LINSTOR names a resource after its volume. Other volumes are found by their handles. */
+    private Set<String> namespaces(String resource) throws IOException, InterruptedException {
+        KubernetesCalls.Answer named = calls.get(VOLUMES + "/" + resource);
+        if (named.succeeded() && resourceOf(named.body()).equals(resource)) {
+            return Set.of(namespaceOf(named.body()));
+        }
+        if (!namespacesByResource.containsKey(resource)) {
+            Map<String, Set<String>> listed = new HashMap<>();
+            search(
+                    VOLUMES,
+                    false,
+                    volume -> {
+                        listed.computeIfAbsent(resourceOf(volume), _ -> new HashSet<>())
+                                .add(namespaceOf(volume));
+                        return false;
+                    });
+            namespacesByResource.putAll(listed);
+            cachedAt = System.nanoTime();
+        }
+        return namespacesByResource.getOrDefault(resource, Set.of());
+    }
+
+    private boolean protectsVms(Owner sender) throws IOException, InterruptedException {
+        if (!confirmed.contains(sender)
+                && search(
+                        "/apis/kubevirt.io/v1/namespaces/"
+                                + sender.namespace()
+                                + "/virtualmachines",
+                        true,
+                        vm ->
+                                vm.at("/metadata/annotations")
+                                        .path(FENCING_TOKEN)
+                                        .asText()
+                                        .startsWith(sender.deployment() + "/"))) {
+            confirmed.add(sender);
+        }
+        return confirmed.contains(sender);
+    }
+
+    /** Reads a collection page by page, until an item matches. */
+    private boolean search(String path, boolean metadataOnly, Predicate<JsonNode> matches)
+            throws IOException, InterruptedException {
+        String next = "";
+        for (int page = 0; page < MAX_PAGES; page++) {
+            String query =
+                    path
+                            + "?limit="
+                            + PAGE_ITEMS
+                            + (next.isEmpty()
+                                    ? ""
+                                    : "&continue="
+                                            + URLEncoder.encode(next, StandardCharsets.UTF_8));
+            KubernetesCalls.Answer answer =
+                    metadataOnly ? calls.listMetadata(query) : calls.get(query);
+            if (!answer.succeeded() || !answer.body().has("items")) {
+                throw new IOException("GET " + path + " returned " + answer.reason());
+            }
+            if (answer.body().path("items").valueStream().anyMatch(matches)) {
+                return true;
+            }
+            next = answer.body().at("/metadata/continue").asText();
+            if (next.isEmpty()) {
+                return false;
+            }
+        }
+        throw new IOException(path + " has more than " + MAX_PAGES * PAGE_ITEMS + " items");
+    }
+
+    private static String resourceOf(JsonNode volume) {
+        return volume.at("/spec/csi/volumeHandle").asText().split("/", 2)[0];
+    }
+
+    private static String namespaceOf(JsonNode volume) {
+        return volume.at("/spec/claimRef/namespace").asText();
+    }
+}
