@@ -272,6 +272,7 @@ components:
         failureResponse: {type: string, enum: [Manual, Automatic], default: Manual}
         automaticDelaySeconds: {type: integer, minimum: 60, maximum: 86400}
         taintPolicy: {type: string, enum: [Remove, Tolerate], default: Remove}
+        drbdActions: {type: string, enum: [Agent, Manual], description: Who runs the DRBD commands of a recovery. Absent means Manual.}
         isolation: {type: string, enum: [pooled, dedicated], default: pooled}
         namespaces: {$ref: '#/components/schemas/Namespaces'}
         storageClassMappings: {$ref: '#/components/schemas/Mappings'}
@@ -287,6 +288,7 @@ components:
         failureResponse: {type: string, enum: [Manual, Automatic]}
         automaticDelaySeconds: {type: integer, minimum: 60, maximum: 86400}
         taintPolicy: {type: string, enum: [Remove, Tolerate]}
+        drbdActions: {type: string, enum: [Agent, Manual]}
         namespaces: {$ref: '#/components/schemas/Namespaces'}
         storageClassMappings: {$ref: '#/components/schemas/Mappings'}
         timeouts: {$ref: '#/components/schemas/Timeouts'}
@@ -339,6 +341,7 @@ components:
         protocol: {type: string}
         failureResponse: {type: string}
         taintPolicy: {type: string}
+        drbdActions: {type: string, description: Absent means Manual.}
         isolation: {type: string}
         namespaces: {type: array, items: {type: string}}
         allowedCidrs: {type: array, items: {type: string}}

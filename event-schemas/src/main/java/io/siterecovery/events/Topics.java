@@ -12,6 +12,12 @@ public final class Topics {
     /** Consumer group of the instances that run all deployments without instances of their own. */
     public static final String POOLED_INSTANCES = "site-recovery.control-plane";
 
+    /**
+     * Prefix of the action topics. Every installation lets the control plane write {@code dr-}, and
+     * no deployment's name can begin with an underscore.
+     */
+    public static final String SITE_ACTIONS = "dr-_actions.";
+
     public static String clusters(String deployment) {
         return TenantTopic.CLUSTERS.of(deployment);
     }
@@ -42,7 +48,7 @@ public final class Topics {
      * it.
      */
     public static String siteActions(String siteId) {
-        return "site-" + siteId + ".actions";
+        return SITE_ACTIONS + siteId;
     }
 
     /** Consumer group of the instances that run this deployment alone. */

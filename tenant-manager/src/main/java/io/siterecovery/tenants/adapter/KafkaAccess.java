@@ -1,5 +1,6 @@
 package io.siterecovery.tenants.adapter;
 
+import io.siterecovery.events.Topics;
 import io.siterecovery.platform.Configuration;
 import io.siterecovery.platform.Setting;
 import io.siterecovery.platform.kafka.KafkaSettings;
@@ -226,12 +227,28 @@ public final class KafkaAccess implements AutoCloseable {
             principals.add("User:" + right.user());
             right.verbs().forEach(verb -> missing.add(binding(right, verb)));
         }
+        List<AclBindingFilter> revoked = new ArrayList<>();
         for (String principal : principals) {
-            missing.removeAll(result(admin.describeAcls(ofPrincipal(principal)).values()));
+            for (AclBinding present : result(admin.describeAcls(ofPrincipal(principal)).values())) {
+                if (!missing.remove(present) && writesActions(present)) {
+                    revoked.add(present.toFilter());
+                }
+            }
+        }
+        if (!revoked.isEmpty()) {
+            result(admin.deleteAcls(revoked).all());
         }
         if (!missing.isEmpty()) {
             result(admin.createAcls(missing).all());
         }
+    }
+
+    /** The one right that is revoked when a deployment leaves a site or its dedicated instances. */
+    private static boolean writesActions(AclBinding binding) {
+        return binding.pattern().patternType() == PatternType.LITERAL
+                && binding.pattern().name().startsWith(Topics.SITE_ACTIONS)
+                && binding.entry().operation() == AclOperation.WRITE
+                && binding.entry().permissionType() == AclPermissionType.ALLOW;
     }
 
     private static AclBinding binding(Right right, Verb verb) {

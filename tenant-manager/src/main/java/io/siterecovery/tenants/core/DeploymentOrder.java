@@ -31,7 +31,8 @@ public record DeploymentOrder(
         @Nullable Map<String, Integer> timeouts,
         @Nullable List<String> allowedCidrs,
         @Nullable Limits limits,
-        @Nullable Boolean platformSite) {
+        @Nullable Boolean platformSite,
+        @Nullable String drbdActions) {
 
     public record Clusters(Cluster primary, Cluster dr) {
 
@@ -71,7 +72,8 @@ public record DeploymentOrder(
                 timeouts,
                 allowedCidrs,
                 limits,
-                platformSite);
+                platformSite,
+                drbdActions);
     }
 
     /** The order as JSON with its kubeconfigs, for the Secret that stores it. */
@@ -95,7 +97,9 @@ public record DeploymentOrder(
                 taintPolicy == null ? "Remove" : taintPolicy,
                 null,
                 storageClassMappings,
-                timeouts);
+                timeouts,
+                null,
+                drbdActions);
     }
 
     private ProtectionZoneSpec.Site site(Role role, Map<Role, String> clusterIds) {

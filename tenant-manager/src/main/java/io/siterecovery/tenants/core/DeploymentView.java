@@ -77,6 +77,7 @@ public final class DeploymentView {
                     "failureResponse",
                     "automaticDelaySeconds",
                     "taintPolicy",
+                    "drbdActions",
                     "namespaces",
                     "storageClassMappings",
                     "timeouts"

@@ -3,6 +3,7 @@ package io.siterecovery.tenants.core;
 import io.siterecovery.events.TenantTopic;
 import io.siterecovery.events.Topics;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -16,6 +17,11 @@ public record KafkaPlan(List<Topic> topics, List<Right> rights, List<Quota> quot
 
     /** Instances of the control plane that can share the work at most. */
     private static final int TENANT_PARTITIONS = 16;
+
+    /**
+     * A request expires much sooner, but a restarted agent looks for a discard that it left armed.
+     */
+    private static final Duration ACTION_RETENTION = Duration.ofDays(1);
 
     /** Prefix of the deployment's topics, users and consumer groups; no other deployment has it. */
     public static String prefix(String deployment) {
@@ -94,6 +100,24 @@ public record KafkaPlan(List<Topic> topics, List<Right> rights, List<Quota> quot
                         .map(right -> new Right(theirs, right.on(), right.verbs()))
                         .toList(),
                 List.of());
+    }
+
+    /**
+     * Adds the right of a deployment's dedicated instances to send DRBD actions to its sites.
+     * Pooled instances use the platform's own user, so other deployments get no such right.
+     */
+    public KafkaPlan withActions(String deployment, Set<String> sites) {
+        List<Right> all = new ArrayList<>(rights);
+        for (Slot slot : Slot.values()) {
+            for (String site : sites) {
+                all.add(
+                        new Right(
+                                Party.CONTROLLER.user(deployment, slot),
+                                new Pattern.TopicNamed(Topics.siteActions(site)),
+                                Set.of(Verb.WRITE, Verb.DESCRIBE)));
+            }
+        }
+        return new KafkaPlan(topics, List.copyOf(all), quotas);
     }
 
     /**
@@ -231,21 +255,28 @@ public record KafkaPlan(List<Topic> topics, List<Right> rights, List<Quota> quot
 
     /**
      * The resources of a physical cluster's agents. Agents write DRBD states. They also read them,
-     * to delete the records of removed nodes.
+     * to delete the records of removed nodes. They read DRBD actions, and must not write them.
      */
     public static KafkaPlan ofSite(String siteId) {
         String topic = Topics.siteDrbd(siteId);
         List<String> agents = Stream.of(Slot.values()).map(slot -> agents(siteId, slot)).toList();
+        String actions = Topics.siteActions(siteId);
+        List<Right> rights = new ArrayList<>();
+        for (String user : agents) {
+            rights.add(
+                    new Right(
+                            user,
+                            new Pattern.TopicNamed(topic),
+                            Set.of(Verb.READ, Verb.WRITE, Verb.DESCRIBE)));
+            rights.add(
+                    new Right(
+                            user,
+                            new Pattern.TopicNamed(actions),
+                            Set.of(Verb.READ, Verb.DESCRIBE)));
+        }
         return new KafkaPlan(
-                List.of(new Topic.Compacted(topic)),
-                agents.stream()
-                        .map(
-                                user ->
-                                        new Right(
-                                                user,
-                                                new Pattern.TopicNamed(topic),
-                                                Set.of(Verb.READ, Verb.WRITE, Verb.DESCRIBE)))
-                        .toList(),
+                List.of(new Topic.Compacted(topic), new Topic.Kept(actions, ACTION_RETENTION)),
+                List.copyOf(rights),
                 agents.stream().map(user -> new Quota(user, 16 << 20, 16 << 20, 100)).toList());
     }
 

@@ -1,5 +1,6 @@
 package io.siterecovery.tenants.reconciler;
 
+import io.siterecovery.events.Topics;
 import io.siterecovery.tenants.adapter.KafkaAccess;
 import io.siterecovery.tenants.core.KafkaPlan;
 import java.time.Duration;
@@ -60,6 +61,7 @@ final class AgentKafkaResources {
             if (deployments.isUnused(site) && beingRemoved.add(site)) {
                 try {
                     kafka.remove(KafkaPlan.agents(site), List.of());
+                    kafka.remove(Topics.siteActions(site), List.of());
                     credentials.removeAgents(site);
                 } finally {
                     beingRemoved.remove(site);

@@ -57,9 +57,15 @@ class KafkaPlanTest {
     }
 
     @Test
-    void agents_have_their_own_topic_and_no_other() {
+    void agents_write_their_states_and_only_read_their_actions() {
         KafkaPlan site = KafkaPlan.ofSite(SITE);
         assertThat(site.rights())
+                .extracting(Right::on)
+                .containsOnly(
+                        new Pattern.TopicNamed("site-" + SITE + ".drbd"),
+                        new Pattern.TopicNamed("dr-_actions." + SITE));
+        assertThat(site.rights())
+                .filteredOn(right -> right.verbs().contains(Verb.WRITE))
                 .extracting(Right::on)
                 .containsOnly(new Pattern.TopicNamed("site-" + SITE + ".drbd"));
         assertThat(site.quotas()).isNotEmpty().allMatch(quota -> quota.producedBytes() > 0);
@@ -80,7 +86,11 @@ class KafkaPlanTest {
     void both_users_of_the_agents_may_do_the_same() {
         assertThat(KafkaPlan.ofSite(SITE).rights())
                 .extracting(Right::user)
-                .containsExactly("site-" + SITE, "site-" + SITE + "-b");
+                .containsExactly(
+                        "site-" + SITE,
+                        "site-" + SITE,
+                        "site-" + SITE + "-b",
+                        "site-" + SITE + "-b");
     }
 
     @Test

@@ -284,6 +284,7 @@ class InterruptedOnboardingIT {
                 null,
                 List.of("127.0.0.0/8"),
                 null,
+                null,
                 null);
     }
 
