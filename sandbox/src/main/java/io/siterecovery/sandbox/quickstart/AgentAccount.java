@@ -19,6 +19,7 @@ final class AgentAccount {
     static KubernetesAccess at(
             SiteApi site, EmbeddedClusters clusters, Path home, StateFolder state) {
         ManifestRoles.of(home.resolve("drbd-agent/deploy/rbac.yaml")).grant(site, AGENTS);
+        ManifestRoles.of(home.resolve("drbd-agent/deploy/rbac-actions.yaml")).grant(site, AGENTS);
         String kubeconfig = clusters.server(site.role()).kubeconfig("drbd-agent", AGENTS);
         try {
             JsonNode given = new YAMLMapper().readTree(kubeconfig);

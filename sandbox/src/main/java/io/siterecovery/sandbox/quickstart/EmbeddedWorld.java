@@ -78,14 +78,16 @@ public final class EmbeddedWorld implements AutoCloseable {
     }
 
     /**
-     * A world as the quickstart onboards it, with only the deployment {@code prod}.
+     * A world as the quickstart onboards it, with only the deployment {@code prod}. It has {@code
+     * drbdActions: Agent}; the other worlds have {@code Manual}.
      *
      * @param vms by name, in the namespace {@code production}
      */
     public static EmbeddedWorld withLayouts(
             Path folder, Path home, Duration vmStop, Duration vmBoot, Map<String, DiskLayout> vms) {
         QuickstartOptions options = documented(folder, vmStop, vmBoot);
-        return start(home, options, Replicas.DEFAULT, TenantLayout.onboarded(vms));
+        return start(
+                home, options, Replicas.DEFAULT, TenantLayout.onboarded(vms).withAgentActions());
     }
 
     /**
@@ -199,6 +201,15 @@ public final class EmbeddedWorld implements AutoCloseable {
                         List.of(
                                 new Machine(namespace, name, Machine.REPLICATED, true)
                                         .with(layout)));
+    }
+
+    /**
+     * Sets who runs a deployment's DRBD commands. The node agents are always able to.
+     *
+     * @param mode {@code Agent} or {@code Manual}
+     */
+    public void setDrbdActions(String deployment, String mode) {
+        world.setDrbdActions(deployment, mode);
     }
 
     public LinstorRest linstor() {

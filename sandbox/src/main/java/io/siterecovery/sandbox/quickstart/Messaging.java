@@ -125,7 +125,7 @@ final class Messaging {
     }
 
     /**
-     * Client settings for the agents of one physical cluster, which may use only their own topic.
+     * Client settings for the agents of one physical cluster, which may use only their own topics.
      */
     Map<String, String> agents(String siteId) {
         String topic = Topics.siteDrbd(siteId);
@@ -138,6 +138,13 @@ final class Messaging {
                 topics(topic, PatternType.LITERAL),
                 AclOperation.READ,
                 AclOperation.WRITE,
+                AclOperation.DESCRIBE);
+        String actions = Topics.siteActions(siteId);
+        kafka.createTopic(actions, false, 1);
+        kafka.allow(
+                user,
+                topics(actions, PatternType.LITERAL),
+                AclOperation.READ,
                 AclOperation.DESCRIBE);
         return kafka.clientProperties(user, password);
     }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Creates the objects of deployments, as onboarding does. */
-record Onboarding(SiteConnections ways, Map<Role, SiteApi> apis) {
+record Onboarding(SiteConnections ways, Map<Role, SiteApi> apis, boolean agentActions) {
 
     /** Installs the CRDs. They are first, because an API server serves them after a moment. */
     void installDefinitions() {
@@ -62,7 +62,9 @@ record Onboarding(SiteConnections ways, Map<Role, SiteApi> apis) {
                 "Remove",
                 null,
                 null,
-                null);
+                null,
+                null,
+                agentActions ? ProtectionZoneSpec.AGENT : null);
     }
 
     private ProtectionZoneSpec.Site site(Role role) {

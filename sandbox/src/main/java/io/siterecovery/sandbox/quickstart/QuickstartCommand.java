@@ -163,7 +163,13 @@ public final class QuickstartCommand implements Callable<Integer> {
         try {
             World world =
                     World.start(
-                            options, Replicas.DEFAULT, tenants, state, cleanup, progress, home());
+                            options,
+                            Replicas.DEFAULT,
+                            tenants.withAgentActions(),
+                            state,
+                            cleanup,
+                            progress,
+                            home());
             world.drbd().behave(drbd);
             WebPage page = world.processes().startWebPage();
             if (storage.equals(OPERATOR)) {

@@ -12,9 +12,26 @@ import java.util.function.Predicate;
  *     as from Git
  * @param relayed whether each deployment has connections of its own to its sites, which can be
  *     interrupted
+ * @param agentActions whether the deployments have {@code drbdActions: Agent}
  */
 record TenantLayout(
-        List<Deployment> deployments, List<Machine> machines, boolean relayed, boolean onboarded) {
+        List<Deployment> deployments,
+        List<Machine> machines,
+        boolean relayed,
+        boolean onboarded,
+        boolean agentActions) {
+
+    TenantLayout(
+            List<Deployment> deployments,
+            List<Machine> machines,
+            boolean relayed,
+            boolean onboarded) {
+        this(deployments, machines, relayed, onboarded, false);
+    }
+
+    TenantLayout withAgentActions() {
+        return new TenantLayout(deployments, machines, relayed, onboarded, true);
+    }
 
     static TenantLayout documented(QuickstartOptions options) {
         return new TenantLayout(Deployment.ALL, Plan.machines(options), false, false);
@@ -57,7 +74,8 @@ record TenantLayout(
                 deployments,
                 machines.stream().map(m -> selected.test(m) ? m.with(layout) : m).toList(),
                 relayed,
-                onboarded);
+                onboarded,
+                agentActions);
     }
 
     /** A deployment with VMs on ordinary disks, which the DRBD Operator can replicate. */

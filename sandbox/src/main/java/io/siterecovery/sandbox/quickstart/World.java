@@ -1,7 +1,9 @@
 package io.siterecovery.sandbox.quickstart;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.agent.AgentConfig;
 import io.siterecovery.agent.KubernetesAccess;
+import io.siterecovery.model.ResourceKind;
 import io.siterecovery.sandbox.kafka.EmbeddedKafka;
 import io.siterecovery.sandbox.players.Delays;
 import io.siterecovery.sandbox.players.DrbdOperator;
@@ -160,7 +162,7 @@ final class World {
             SiteConnections ways =
                     cleanup.hold(new SiteConnections(clusters, inhabitants.relayed()));
             this.ways = ways;
-            Onboarding onboarding = new Onboarding(ways, apis);
+            Onboarding onboarding = new Onboarding(ways, apis, inhabitants.agentActions());
             installDefinitions(clusters, onboarding);
             broker = kafkaStarts.join();
             progress.say("Kafka listens on %s", kafka().bootstrap());
@@ -298,7 +300,7 @@ final class World {
         estate.prepareClusters(more.deployments());
         estate.place(more.machines());
         startDrbdOperator(clusters(), drbd());
-        Onboarding onboarding = new Onboarding(ways(), apis);
+        Onboarding onboarding = new Onboarding(ways(), apis, inhabitants.agentActions());
         for (Deployment deployment : more.deployments()) {
             messaging().on(kafka()).createTopics(deployment);
             onboarding.onboard(deployment);
@@ -324,24 +326,28 @@ final class World {
             Optional<KubernetesAccess> account =
                     hardware()
                             .ownClusters()
-                            .filter(_ -> startupTaint)
                             .map(own -> AgentAccount.at(api(role), own, home, state));
             Path folder = state.subfolder("nodes");
             for (String node : role.nodes()) {
                 List<String> drbdsetup = drbd.drbdsetupCommand(node, folder);
                 AgentConfig agent = new AgentConfig(node, siteId, drbdsetup, kafka);
-                hardware()
-                        .employ(
-                                account.map(
-                                                access ->
-                                                        agent.in(
-                                                                access,
-                                                                NOT_READY_LIMIT,
-                                                                AgentConfig.GONE_AFTER))
-                                        .orElse(agent));
+                if (account.isPresent()) {
+                    agent = agent.withActions(account.get());
+                    if (startupTaint) {
+                        agent = agent.in(account.get(), NOT_READY_LIMIT, AgentConfig.GONE_AFTER);
+                    }
+                }
+                hardware().employ(agent);
             }
         }
         progress.say("node agents read drbdsetup on 6 nodes");
+    }
+
+    void setDrbdActions(String deployment, String mode) {
+        ObjectNode patch =
+                Definitions.object(ResourceKind.PROTECTION_ZONE, "dr-" + deployment, deployment);
+        patch.putObject("spec").put("drbdActions", mode);
+        api(Role.QUORUM).merge(ResourceKind.PROTECTION_ZONE, patch);
     }
 
     Hardware hardware() {
