@@ -38,6 +38,7 @@ record Advice(Severity severity, String reason, String message, Optional<NextSte
                         new SiteAdvice(),
                         new RunningFailoverAdvice(),
                         new GroupAdvice(),
+                        new ReplacementAdvice(),
                         new FailbackAdvice(),
                         new ProtectionAdvice());
         List<Advice> all = new ArrayList<>();

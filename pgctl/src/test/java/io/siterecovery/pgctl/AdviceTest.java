@@ -43,7 +43,8 @@ class AdviceTest {
         assertThat(advice(unreachable(PRIMARY), answers(DR, web), PRIMARY_DOWN))
                 .containsExactly(
                         "ERROR cluster1 is down: API unreachable\nNot recovered: 1 VM in 1 group: staging/web | "
-                                + RECOVER);
+                                + RECOVER,
+                        "INFO Only if cluster1 never returns: \"pgctl deployment replace-site\" replaces it after the recovery. | ");
     }
 
     @Test
@@ -139,6 +140,7 @@ class AdviceTest {
         assertThat(advice(unreachable(PRIMARY), answers(DR, web), PRIMARY_DOWN))
                 .containsExactly(
                         "ERROR cluster1 is down: API unreachable\nNo group depends on it. | ",
+                        "INFO Only if cluster1 never returns: \"pgctl deployment replace-site\" replaces it after the recovery. | ",
                         "INFO Failback pending: 1 VM in 1 group: staging/web | ",
                         "ERROR No up-to-date replica at the other site for 1 group: staging/web | ");
     }

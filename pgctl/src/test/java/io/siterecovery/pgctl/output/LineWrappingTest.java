@@ -7,6 +7,13 @@ import org.junit.jupiter.api.Test;
 class LineWrappingTest {
 
     @Test
+    void keeps_a_linstor_command_on_one_line() {
+        String command = "linstor resource create node1 pvc-1 --storage-pool fast";
+
+        assertThat(LineWrapping.lines("", "", command, 20)).containsExactly(command);
+    }
+
+    @Test
     void breaks_between_words_and_counts_no_colours() {
         assertThat(LineWrapping.lines("\u001b[31m✗\u001b[0m ", "  ", "one two three four", 12))
                 .containsExactly("\u001b[31m✗\u001b[0m one two", "  three four");

@@ -278,6 +278,10 @@ public final class DeploymentReconciler {
         JsonNode namespace = deployments.namespace(deployment).orElseThrow();
         GrantedTerms terms = termsOf(namespace);
         zones.hold(zone);
+        if (zones.pinSites(zone, SiteReplacements.replacedIn(namespace))) {
+            // The change of the zone starts the next reconciliation.
+            return Optional.empty();
+        }
         Set<String> used = new TreeSet<>(Deployments.sites(zone));
         if (sites.anyBeingRemoved(used)) {
             return Optional.of(RETRY_AFTER_REMOVAL);
