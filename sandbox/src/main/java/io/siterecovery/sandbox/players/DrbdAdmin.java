@@ -101,6 +101,10 @@ public final class DrbdAdmin {
         throw new IllegalStateException(why);
     }
 
+    public DrbdBehavior behavior() {
+        return kernels.behavior;
+    }
+
     /** Lets all nodes notice their lost peers now, without waiting for DRBD's timeout. */
     public void expireTimeouts() {
         List<String> names;

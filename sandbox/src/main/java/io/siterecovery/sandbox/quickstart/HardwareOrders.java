@@ -1,6 +1,7 @@
 package io.siterecovery.sandbox.quickstart;
 
 import io.siterecovery.sandbox.players.DrbdWorld;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -165,7 +166,17 @@ final class HardwareOrders {
         String now = cut ? "cut" : "up";
         return changed == 0
                 ? Answer.done("replication %s is %s already; nothing was changed", where, now)
-                : Answer.done("replication %s is %s (links: %d)", where, now, changed);
+                : Answer.done(
+                        "replication %s is %s (links: %d)%s",
+                        where, now, changed, cut ? delay() : "");
+    }
+
+    private String delay() {
+        Duration timeout = drbd.admin().behavior().peerTimeout();
+        return timeout.isZero()
+                ? ""
+                : ". DRBD reports Connected until its timeout, for another %d s"
+                        .formatted(Math.ceilDiv(timeout.toMillis(), 1000));
     }
 
     // --- API servers ---

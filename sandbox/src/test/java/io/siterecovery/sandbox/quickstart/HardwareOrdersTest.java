@@ -3,6 +3,7 @@ package io.siterecovery.sandbox.quickstart;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.siterecovery.sandbox.players.DrbdBehavior;
 import io.siterecovery.sandbox.players.DrbdWorld;
 import io.siterecovery.sandbox.players.ResourceDefinition.Options;
 import io.siterecovery.sandbox.players.ResourceDefinition.Protocol;
@@ -63,7 +64,9 @@ class HardwareOrdersTest {
     @Test
     void links_are_cut_and_healed_one_by_one_or_all_between_the_sites() {
         assertThat(done("link cut " + HERE + " " + THERE)).contains("is cut (links: 1)");
-        assertThat(done("link cut")).contains("between the sites is cut (links: 8)");
+        drbd.behave(DrbdBehavior.RECORDED);
+        assertThat(done("link cut"))
+                .contains("between the sites is cut (links: 8)", "another 10 s");
         assertThat(done("link cut")).contains("is cut already; nothing was changed");
         assertThat(done("link heal")).contains("is up (links: 9)");
         assertThat(drbd.healLinks(List.of(HERE), List.of(THERE)))
