@@ -32,7 +32,7 @@ public final class FencePolicy {
     public static List<PolicyObject> of(
             String deployment, List<String> namespaces, String account) {
         String fence = fenceName(deployment);
-        String guard = GUARD + deployment;
+        String guard = guardName(deployment);
         String orderer = OrdererPolicy.name(deployment);
         String migration = MigrationPolicy.name(deployment);
         List<PolicyObject> all =
@@ -81,6 +81,11 @@ public final class FencePolicy {
     /** Name of the policy that enforces the fence of a deployment. */
     public static String fenceName(String deployment) {
         return "site-recovery-fence-" + deployment;
+    }
+
+    /** Name of the policy that lets only the control plane write the fence. */
+    public static String guardName(String deployment) {
+        return GUARD + deployment;
     }
 
     /** An object and its kind, which says where it is created. */

@@ -21,8 +21,10 @@ import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.definition.Tolerations;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesFailure.Reason;
+import io.siterecovery.platform.KubernetesJson;
 import io.vertx.core.Future;
 import java.util.Optional;
 
@@ -152,7 +154,11 @@ public final class GroupEffects {
                                         patchVm(
                                                 group,
                                                 e,
-                                                vm.map(v -> Tolerations.with(v, e.tolerates()))));
+                                                vm.map(
+                                                        v ->
+                                                                Tolerations.with(
+                                                                        KubernetesJson.tree(v),
+                                                                        e.tolerates()))));
     }
 
     private Future<?> patchVm(GroupId group, PatchVm e, Optional<ArrayNode> tolerations) {

@@ -4,9 +4,9 @@ import static io.vertx.core.Future.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
-import io.siterecovery.failover.core.group.BootOrder;
 import io.siterecovery.failover.core.testfailover.TestFailoverPolicy;
 import io.siterecovery.failover.core.testfailover.TestVerdict;
+import io.siterecovery.model.BootOrder;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.TestFailoverStatus;
 import io.siterecovery.model.TestFailoverStatus.Machine;

@@ -17,6 +17,7 @@ import io.siterecovery.failover.core.taint.Taints;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.definition.Tolerations;
 import io.siterecovery.platform.Tenant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,10 +30,6 @@ import java.util.stream.Collectors;
 /** Reads the taints of DRBD's high-availability agents, and finds the groups that they affect. */
 final class TaintViews {
 
-    /** Keys of the taints, which have the effect NoSchedule. */
-    private static final List<String> USUAL =
-            List.of("drbd.linbit.com/lost-quorum", "drbd.linbit.com/force-io-error");
-
     private static final String UNRELEASED =
             ApiGroups.NODE_NOT_READY + "=" + ApiGroups.UNRELEASED + ":NoSchedule";
 
@@ -44,7 +41,7 @@ final class TaintViews {
         this.view = view;
         this.tenant = tenant;
         List<String> given = tenant.zone().drbdTaints();
-        this.keys = Set.copyOf(given == null ? USUAL : given);
+        this.keys = given == null ? Tolerations.DRBD_TAINTS : Set.copyOf(given);
     }
 
     Set<String> keys() {

@@ -19,6 +19,7 @@ import io.siterecovery.failover.core.ownership.OwnershipSeen;
 import io.siterecovery.failover.core.proof.Replication;
 import io.siterecovery.failover.core.proof.Replication.Host;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.BootOrder;
 import io.siterecovery.model.ProtectionGroupSpec;
 import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ProtectionGroupStatus.LastTest;

@@ -15,6 +15,7 @@ import io.siterecovery.failover.core.group.GroupObservation.Site;
 import io.siterecovery.failover.core.ownership.Claim;
 import io.siterecovery.failover.core.ownership.Holder;
 import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.model.BootOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -8,6 +8,7 @@ import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.failover.core.group.GroupObservation.Site;
 import io.siterecovery.failover.core.group.Member.Disk;
+import io.siterecovery.model.BootOrder;
 import io.siterecovery.model.ResourceKind;
 import java.util.ArrayList;
 import java.util.List;

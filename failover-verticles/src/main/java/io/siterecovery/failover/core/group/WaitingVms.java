@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.toSet;
 
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.group.GroupObservation.Site;
+import io.siterecovery.model.BootOrder;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;

@@ -1,4 +1,4 @@
-package io.siterecovery.failover.core.group;
+package io.siterecovery.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

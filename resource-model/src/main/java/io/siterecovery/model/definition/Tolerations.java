@@ -1,24 +1,25 @@
-package io.siterecovery.failover.groups;
+package io.siterecovery.model.definition;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
-import io.siterecovery.model.ResourceJson;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The tolerations in a VM's template. A merge patch replaces the list, so the complete list is
  * written.
  */
-final class Tolerations {
+public final class Tolerations {
+    /** Keys of the taints that DRBD's high-availability agents set, with the effect NoSchedule. */
+    public static final Set<String> DRBD_TAINTS =
+            Set.of("drbd.linbit.com/lost-quorum", "drbd.linbit.com/force-io-error");
 
     /** The VM's tolerations, and one for each key that has none yet. */
-    static ArrayNode with(GenericKubernetesResource vm, Set<String> keys) {
+    public static ArrayNode with(JsonNode vm, Set<String> keys) {
         ArrayNode all = JsonNodeFactory.instance.arrayNode();
-        JsonNode tree = ResourceJson.mapper().valueToTree(vm);
-        tree.at("/spec/template/spec/tolerations").forEach(all::add);
-        for (String key : keys) {
+        vm.at("/spec/template/spec/tolerations").forEach(all::add);
+        for (String key : new TreeSet<>(keys)) {
             if (!tolerated(all, key)) {
                 all.addObject().put("key", key).put("operator", "Exists");
             }

@@ -1,4 +1,4 @@
-package io.siterecovery.failover.core.group;
+package io.siterecovery.model;
 
 import io.siterecovery.model.ProtectionGroupSpec.Member;
 import java.util.ArrayDeque;
@@ -76,7 +76,7 @@ public final class BootOrder {
     }
 
     /** Whether no VM has to wait for another one. */
-    boolean isFlat() {
+    public boolean isFlat() {
         return bootGroups.values().stream().distinct().count() < 2
                 && after.values().stream().allMatch(Set::isEmpty);
     }
@@ -90,12 +90,12 @@ public final class BootOrder {
     }
 
     /** The faults in the VM's {@code dependsOn}, each with its path in the spec. */
-    List<String> faultsOf(String vm) {
+    public List<String> faultsOf(String vm) {
         return faults.getOrDefault(vm, List.of());
     }
 
     /** Whether the VM is not part of any fault. */
-    boolean isSound(String vm) {
+    public boolean isSound(String vm) {
         return !unsound.contains(vm);
     }
 
@@ -113,7 +113,7 @@ public final class BootOrder {
      *
      * @return for each VM that waits, the VMs that have to be down next
      */
-    Map<String, Set<String>> waitingToStop(Predicate<String> down) {
+    public Map<String, Set<String>> waitingToStop(Predicate<String> down) {
         Map<String, Set<String>> before = new HashMap<>();
         after.forEach(
                 (vm, others) ->
