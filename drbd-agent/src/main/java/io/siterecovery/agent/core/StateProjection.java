@@ -85,7 +85,7 @@ public final class StateProjection {
                                     peer.said.word(ConnectionState.class, Key.CONNECTION),
                                     peer.said.word(Role.class, Key.ROLE),
                                     peer.said.amount(Key.AP_IN_FLIGHT),
-                                    peerVolumes(peer.volumes),
+                                    peerVolumes(nodeId, peer.volumes, memory.generations()),
                                     configured == null ? null : configured.protocol(),
                                     configured == null ? null : configured.allowTwoPrimaries(),
                                     sync.inSync(),
@@ -95,7 +95,8 @@ public final class StateProjection {
         return all;
     }
 
-    private static List<PeerVolume> peerVolumes(Map<Integer, Attributes> volumes) {
+    private static List<PeerVolume> peerVolumes(
+            int peer, Map<Integer, Attributes> volumes, GenerationWatch generations) {
         List<PeerVolume> all = new ArrayList<>(volumes.size());
         volumes.forEach(
                 (number, said) ->
@@ -110,7 +111,8 @@ public final class StateProjection {
                                         said.amount(Key.PENDING),
                                         said.amount(Key.UNACKED),
                                         said.truth(Key.PEER_CLIENT),
-                                        said.mebibytes(Key.DBDT1))));
+                                        said.mebibytes(Key.DBDT1),
+                                        generations.of(peer, number))));
         return all;
     }
 
