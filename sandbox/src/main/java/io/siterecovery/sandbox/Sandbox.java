@@ -17,6 +17,7 @@ import picocli.CommandLine.HelpCommand;
             HardwareCommand.Link.class,
             HardwareCommand.Api.class,
             HardwareCommand.Kafka.class,
+            HardwareCommand.Site.class,
             HardwareCommand.Module.class,
             HardwareCommand.Operator.class,
             HardwareCommand.Writes.class,

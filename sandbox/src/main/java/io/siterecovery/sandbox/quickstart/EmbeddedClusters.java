@@ -61,6 +61,14 @@ final class EmbeddedClusters implements Clusters {
         return server(Role.QUORUM).kubeconfig("tenant-manager", TENANT_MANAGER);
     }
 
+    /** Starts an empty API server in place of one that is stopped. */
+    void replace(Role role, Vertx vertx, Path folder) {
+        servers.put(
+                role,
+                KubernetesApiServer.start(
+                        vertx, new KubernetesApiServer.Options(role.cluster(), folder, 0)));
+    }
+
     /** Grants the rights of the manifest to the tenant-manager. */
     void grantTenantManager(SiteApi quorum, Path home) {
         ManifestRoles.of(home.resolve("deploy/rbac-tenant-manager.yaml"))

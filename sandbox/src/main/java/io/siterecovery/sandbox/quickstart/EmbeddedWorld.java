@@ -256,6 +256,11 @@ public final class EmbeddedWorld implements AutoCloseable {
         world.hardware().powerOn(role(cluster));
     }
 
+    /** As {@code bin/sandbox site rebuild}; returns what that prints. */
+    public String rebuild(String cluster) {
+        return world.rebuild().rebuild(cluster).text();
+    }
+
     /** Switches off a host and its agent. The API server still shows its VMs. */
     public void powerOffNode(String node) {
         world.hardware().powerOff(node);

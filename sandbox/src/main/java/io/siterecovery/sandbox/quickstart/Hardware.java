@@ -56,6 +56,17 @@ final class Hardware {
         dark.remove(site);
     }
 
+    /**
+     * Switches off a site for good. Hosts that start under its names have no disks and no agents.
+     */
+    synchronized void destroy(Role site) {
+        if (!isDark(site)) {
+            powerOff(site);
+        }
+        site.nodes().forEach(configs::remove);
+        drbd.linstor().destroy(site.nodes());
+    }
+
     synchronized boolean isDark(Role site) {
         return dark.contains(site);
     }

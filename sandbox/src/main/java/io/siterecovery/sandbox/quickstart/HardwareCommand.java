@@ -110,6 +110,29 @@ public abstract class HardwareCommand implements Callable<Integer> {
         }
     }
 
+    /** {@code bin/sandbox site}. */
+    @Command(
+            name = "site",
+            description = {
+                "Destroys a site of a running quickstart with all its disks, and starts an empty cluster in its place.",
+                "It prints the pgctl commands that give the new cluster its role."
+            })
+    public static final class Site extends HardwareCommand {
+        @Parameters(index = "0", paramLabel = "rebuild")
+        private String what = "";
+
+        @Parameters(
+                index = "1",
+                paramLabel = "NAME",
+                description = "cluster1 (primary) or cluster2 (dr)")
+        private String name = "";
+
+        @Override
+        List<String> order() {
+            return order("site", what, List.of("rebuild"), List.of(name));
+        }
+    }
+
     /** {@code bin/sandbox module}. */
     @Command(
             name = "module",

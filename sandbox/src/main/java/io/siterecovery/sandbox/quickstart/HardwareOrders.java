@@ -31,12 +31,14 @@ final class HardwareOrders {
     private final Hardware hardware;
     private final DrbdWorld drbd;
     private final Optional<KafkaBroker> kafka;
+    private final Optional<SiteRebuild> rebuild;
 
     HardwareOrders(Hardware hardware) {
-        this(hardware, Optional.empty());
+        this(hardware, Optional.empty(), Optional.empty());
     }
 
-    HardwareOrders(Hardware hardware, Optional<KafkaBroker> kafka) {
+    HardwareOrders(Hardware hardware, Optional<KafkaBroker> kafka, Optional<SiteRebuild> rebuild) {
+        this.rebuild = rebuild;
         this.kafka = kafka;
         this.hardware = hardware;
         this.drbd = hardware.drbd();
@@ -55,6 +57,9 @@ final class HardwareOrders {
             case "kafka stop" -> kafka(KafkaBroker::stop);
             case "kafka start" ->
                     kafka(names.isEmpty() ? KafkaBroker::start : KafkaBroker::startEmpty);
+            case "site rebuild" ->
+                    rebuild.map(sites -> sites.rebuild(String.join(" ", names)))
+                            .orElseGet(() -> Answer.refused("this world has no sites to rebuild"));
             case "module unload" -> module(names, this::unload);
             case "module load" -> module(names, this::load);
             case "writes count" -> writes();

@@ -22,18 +22,20 @@ record MachineSetup(SiteApi primary, SiteApi dr, DrbdWorld drbd, Replicas replic
     private static final int AT_ONCE = 16;
 
     void prepareClusters(List<Deployment> deployments) {
-        for (SiteApi site : List.of(primary, dr)) {
-            for (Deployment deployment : deployments) {
-                for (String namespace : deployment.namespaces()) {
-                    site.ensure(ResourceKind.NAMESPACE, Definitions.namespace(namespace));
-                }
+        List.of(primary, dr).forEach(site -> prepare(site, deployments));
+    }
+
+    static void prepare(SiteApi site, List<Deployment> deployments) {
+        for (Deployment deployment : deployments) {
+            for (String namespace : deployment.namespaces()) {
+                site.ensure(ResourceKind.NAMESPACE, Definitions.namespace(namespace));
             }
-            site.ensure(ResourceKind.STORAGE_CLASS, Definitions.replicatedClass());
-            site.ensure(ResourceKind.STORAGE_CLASS, Definitions.localClass());
-            if (deployments.stream().anyMatch(Deployment::usesDrbdOperator)) {
-                site.ensure(ResourceKind.STORAGE_CLASS, Definitions.plainClass());
-                site.ensure(ResourceKind.STORAGE_CLASS, Definitions.frontendClass());
-            }
+        }
+        site.ensure(ResourceKind.STORAGE_CLASS, Definitions.replicatedClass());
+        site.ensure(ResourceKind.STORAGE_CLASS, Definitions.localClass());
+        if (deployments.stream().anyMatch(Deployment::usesDrbdOperator)) {
+            site.ensure(ResourceKind.STORAGE_CLASS, Definitions.plainClass());
+            site.ensure(ResourceKind.STORAGE_CLASS, Definitions.frontendClass());
         }
     }
 

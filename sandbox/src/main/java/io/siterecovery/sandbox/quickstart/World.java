@@ -13,7 +13,6 @@ import io.siterecovery.sandbox.players.WorkloadPlayers;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -50,7 +49,7 @@ final class World {
     private final ProgressPrinter progress;
     private final boolean startupTaint;
     private final Map<Role, SiteApi> apis = new EnumMap<>(Role.class);
-    private final List<WorkloadPlayers> players = new ArrayList<>();
+    private final Map<Role, WorkloadPlayers> players = new EnumMap<>(Role.class);
     private @Nullable Clusters clusters;
     private @Nullable SiteConnections ways;
     private @Nullable KafkaBroker broker;
@@ -61,6 +60,7 @@ final class World {
     private @Nullable Hardware hardware;
     private @Nullable PlatformStaff staff;
     private @Nullable ProductProcesses processes;
+    private @Nullable SiteRebuild rebuild;
 
     private World(
             QuickstartOptions options,
@@ -199,10 +199,14 @@ final class World {
             if (inhabitants.deployments().stream().anyMatch(Deployment::usesDrbdOperator)) {
                 startDrbdOperator(clusters, drbd);
             }
-            startAgents(home, drbd, messaging);
+            List.of(Role.PRIMARY, Role.DR).forEach(role -> startAgents(home, role));
+            progress.say("node agents read drbdsetup on 6 nodes");
+            rebuild = cleanup.hold(new SiteRebuild(this, vertx, home, state, inhabitants));
             cleanup.hold(
                     ControlChannel.open(
-                            state, new HardwareOrders(hardware, Optional.of(broker()))));
+                            state,
+                            new HardwareOrders(
+                                    hardware, Optional.of(broker()), Optional.of(rebuild()))));
         }
     }
 
@@ -215,17 +219,7 @@ final class World {
                                 vertx, state.subfolder("clusters"), options.twoClusters());
         cleanup.hold(clusters);
         for (Role role : Role.values()) {
-            String kubeconfig = clusters.administrator(role);
-            Path file = state.write(role.cluster() + ".kubeconfig", kubeconfig);
-            state.write(role.word() + ".kubeconfig", kubeconfig);
-            SiteApi api = cleanup.hold(SiteApi.connect(vertx, role, file));
-            apis.put(role, api);
-            if (clusters instanceof EmbeddedClusters embedded) {
-                embedded.grant(api, home);
-            } else {
-                new EarlierRun(api).clear();
-            }
-            OrderPolicies.apply(api, home, progress);
+            connect(vertx, clusters, role, home);
         }
         progress.say(
                 "API servers %s: cluster1 (primary), cluster2 (%s",
@@ -236,6 +230,21 @@ final class World {
         return clusters;
     }
 
+    SiteApi connect(Vertx vertx, Clusters clusters, Role role, Path home) {
+        String kubeconfig = clusters.administrator(role);
+        Path file = state.write(role.cluster() + ".kubeconfig", kubeconfig);
+        state.write(role.word() + ".kubeconfig", kubeconfig);
+        SiteApi api = cleanup.hold(SiteApi.connect(vertx, role, file));
+        apis.put(role, api);
+        if (clusters instanceof EmbeddedClusters embedded) {
+            embedded.grant(api, home);
+        } else {
+            new EarlierRun(api).clear();
+        }
+        OrderPolicies.apply(api, home, progress);
+        return api;
+    }
+
     private void installDefinitions(Clusters clusters, Onboarding onboarding) {
         WorkloadPlayers.installCrds(clusters.administrator(Role.PRIMARY));
         WorkloadPlayers.installCrds(clusters.administrator(Role.DR));
@@ -243,19 +252,11 @@ final class World {
     }
 
     private void startMachines(Clusters clusters, DrbdWorld drbd) {
-        Delays delays = new Delays(options.vmStop(), options.vmBoot());
         MachineSetup estate = new MachineSetup(api(Role.PRIMARY), api(Role.DR), drbd, replicas);
         estate.prepareClusters(inhabitants.deployments());
         for (Role role : List.of(Role.PRIMARY, Role.DR)) {
             role.nodes().forEach(node -> drbd.addNode(role.cluster(), node));
-            players.add(
-                    cleanup.hold(
-                            WorkloadPlayers.start(
-                                    role.cluster(),
-                                    clusters.players(role),
-                                    drbd,
-                                    delays,
-                                    role.nodes())));
+            startPlayers(clusters, role);
         }
         List<Machine> machines = inhabitants.machines();
         estate.place(machines);
@@ -266,14 +267,32 @@ final class World {
                 machines.size());
     }
 
+    void startPlayers(Clusters clusters, Role site) {
+        Delays delays = new Delays(options.vmStop(), options.vmBoot());
+        WorkloadPlayers started =
+                cleanup.hold(
+                        WorkloadPlayers.start(
+                                site.cluster(),
+                                clusters.players(site),
+                                drbd(),
+                                delays,
+                                site.nodes()));
+        players.put(site, started);
+        if (clusters instanceof EmbeddedClusters embedded) {
+            embedded.server(site).serve(VIRT_API, started.virtApi());
+        }
+    }
+
+    void stopPlayers(Role site) {
+        Objects.requireNonNull(players.remove(site)).close();
+    }
+
     /** Starts LINSTOR's controller, which runs on the quorum cluster. */
     private void startLinstor(Clusters clusters, DrbdWorld drbd) {
         LinstorRest controller = new LinstorRest(drbd, SNAPSHOT);
         linstor = controller;
         if (clusters instanceof EmbeddedClusters embedded) {
             embedded.server(Role.QUORUM).serve(LINSTOR, controller);
-            embedded.server(Role.PRIMARY).serve(VIRT_API, players.getFirst().virtApi());
-            embedded.server(Role.DR).serve(VIRT_API, players.getLast().virtApi());
         }
     }
 
@@ -316,31 +335,26 @@ final class World {
         return Objects.requireNonNull(linstor);
     }
 
-    private void startAgents(Path home, DrbdWorld drbd, Messaging messaging) {
-        for (Role role : List.of(Role.PRIMARY, Role.DR)) {
-            String siteId = api(role).siteId();
-            Map<String, String> kafka =
-                    staff == null
-                            ? messaging.agents(siteId)
-                            : messaging.clientOf(staff.agents(siteId));
-            Optional<KubernetesAccess> account =
-                    hardware()
-                            .ownClusters()
-                            .map(own -> AgentAccount.at(api(role), own, home, state));
-            Path folder = state.subfolder("nodes");
-            for (String node : role.nodes()) {
-                List<String> drbdsetup = drbd.drbdsetupCommand(node, folder);
-                AgentConfig agent = new AgentConfig(node, siteId, drbdsetup, kafka);
-                if (account.isPresent()) {
-                    agent = agent.withActions(account.get());
-                    if (startupTaint) {
-                        agent = agent.in(account.get(), NOT_READY_LIMIT, AgentConfig.GONE_AFTER);
-                    }
+    void startAgents(Path home, Role role) {
+        String siteId = api(role).siteId();
+        Map<String, String> kafka =
+                staff == null
+                        ? messaging().agents(siteId)
+                        : messaging().clientOf(staff.agents(siteId));
+        Optional<KubernetesAccess> account =
+                hardware().ownClusters().map(own -> AgentAccount.at(api(role), own, home, state));
+        Path folder = state.subfolder("nodes");
+        for (String node : role.nodes()) {
+            List<String> drbdsetup = drbd().drbdsetupCommand(node, folder);
+            AgentConfig agent = new AgentConfig(node, siteId, drbdsetup, kafka);
+            if (account.isPresent()) {
+                agent = agent.withActions(account.get());
+                if (startupTaint) {
+                    agent = agent.in(account.get(), NOT_READY_LIMIT, AgentConfig.GONE_AFTER);
                 }
-                hardware().employ(agent);
             }
+            hardware().employ(agent);
         }
-        progress.say("node agents read drbdsetup on 6 nodes");
     }
 
     void setDrbdActions(String deployment, String mode) {
@@ -350,12 +364,16 @@ final class World {
         api(Role.QUORUM).merge(ResourceKind.PROTECTION_ZONE, patch);
     }
 
+    SiteRebuild rebuild() {
+        return Objects.requireNonNull(rebuild);
+    }
+
     Hardware hardware() {
         return Objects.requireNonNull(hardware);
     }
 
     void paceKubeVirt(int callsPerSecond, int burst) {
-        players.forEach(site -> site.pace(callsPerSecond, burst));
+        players.values().forEach(site -> site.pace(callsPerSecond, burst));
     }
 
     private void order(Onboarding onboarding, PlatformStaff ordering) {
