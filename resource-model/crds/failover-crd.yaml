@@ -116,6 +116,17 @@ spec:
                 - Refuse
                 - Allow
                 default: Refuse
+              reprotect:
+                description: "Reconnects DRBD replicas that are StandAlone, instead of failing the group over. targetCluster must be the group's active site, whose data is kept. Requires drbdActions: Agent."
+                type: object
+                properties:
+                  discard:
+                    description: "Approves discarding diverged data at the standby site: all values of status.virtualMachines[].divergence.ids in the ProtectionGroup."
+                    type: array
+                    items:
+                      type: string
+                      maxLength: 32
+                    maxItems: 2048
             required:
             - protectionGroup
             - targetCluster
@@ -136,6 +147,10 @@ spec:
               message: "dryRun is immutable: make another Failover"
             - rule: "(has(self.partial) ? self.partial : 'Refuse') == (has(oldSelf.partial) ? oldSelf.partial : 'Refuse')"
               message: "partial is immutable: make another Failover"
+            - rule: has(self.reprotect) == has(oldSelf.reprotect) && (!has(self.reprotect) || self.reprotect == oldSelf.reprotect)
+              message: "reprotect is immutable: create a new Failover"
+            - rule: '!has(self.reprotect) || (self.failoverType == ''planned'' && !self.force)'
+              message: "reprotect cannot be combined with force or failoverType: emergency"
             - rule: self.cancel || !oldSelf.cancel
               message: "cancel cannot be taken back: make another Failover"
           status:

@@ -450,6 +450,45 @@ spec:
                       x-kubernetes-list-type: map
                       x-kubernetes-list-map-keys:
                       - pvc
+                    divergence:
+                      description: "Set after a split brain: what the VM wrote that the active site does not have."
+                      type: object
+                      properties:
+                        cluster:
+                          description: The cluster that has these writes.
+                          type: string
+                          maxLength: 253
+                        bytes:
+                          description: Size of the changed blocks. Absent if DRBD did not report it.
+                          type: integer
+                          format: int64
+                          minimum: 0
+                        since:
+                          description: The writes were made after this time. Absent if unknown.
+                          type: string
+                          format: date-time
+                        until:
+                          description: The writes were made before this time. Absent while the VM can still write.
+                          type: string
+                          format: date-time
+                        nodes:
+                          description: The nodes that have these writes.
+                          type: array
+                          items:
+                            type: string
+                            maxLength: 253
+                          maxItems: 256
+                        ids:
+                          description: "To approve discarding the writes, list these ids in spec.reprotect.discard of a Failover. They change with each further write."
+                          type: array
+                          items:
+                            type: string
+                            maxLength: 32
+                          maxItems: 256
+                      required:
+                      - cluster
+                      - nodes
+                      - ids
                   required:
                   - name
                   - state

@@ -2,6 +2,8 @@ package io.siterecovery.failover;
 
 import static io.vertx.core.Future.await;
 
+import io.siterecovery.failover.adapter.DrbdActionLog;
+import io.siterecovery.failover.adapter.DrbdRequests;
 import io.siterecovery.failover.adapter.FencePolicies;
 import io.siterecovery.failover.adapter.FenceWrites;
 import io.siterecovery.failover.adapter.GroupObjects;
@@ -134,6 +136,7 @@ public final class TenantWork {
                         policies,
                         new FenceWrites(ports, view),
                         new GroupObjects(ports, view),
+                        new DrbdRequests(ports, new DrbdActionLog(ports, this::afterwards)),
                         this::afterwards,
                         place::enter,
                         this::everythingChanged);

@@ -1,5 +1,7 @@
 package io.siterecovery.failover;
 
+import io.siterecovery.failover.adapter.DrbdActionLog;
+import io.siterecovery.failover.adapter.DrbdRequests;
 import io.siterecovery.failover.adapter.FencePolicies;
 import io.siterecovery.failover.adapter.FenceWrites;
 import io.siterecovery.failover.adapter.GroupObjects;
@@ -58,6 +60,7 @@ public final class SampleServices {
                 new FencePolicies(tenant),
                 new FenceWrites(ports, view),
                 new GroupObjects(ports, view),
+                new DrbdRequests(ports, new DrbdActionLog(ports, Runnable::run)),
                 Runnable::run,
                 () -> true,
                 () -> {});

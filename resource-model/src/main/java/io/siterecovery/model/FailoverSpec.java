@@ -3,6 +3,7 @@ package io.siterecovery.model;
 import io.siterecovery.model.crd.Names;
 import io.siterecovery.model.crd.Rule;
 import io.siterecovery.model.crd.Schema;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The order to move a group. Everything but {@code cancel} is immutable. */
@@ -35,6 +36,13 @@ import org.jspecify.annotations.Nullable;
                 "(has(self.partial) ? self.partial : 'Refuse')"
                         + " == (has(oldSelf.partial) ? oldSelf.partial : 'Refuse')",
         message = "partial is immutable: make another Failover")
+@Rule(
+        value =
+                "has(self.reprotect) == has(oldSelf.reprotect) && (!has(self.reprotect) || self.reprotect == oldSelf.reprotect)",
+        message = "reprotect is immutable: create a new Failover")
+@Rule(
+        value = "!has(self.reprotect) || (self.failoverType == 'planned' && !self.force)",
+        message = "reprotect cannot be combined with force or failoverType: emergency")
 @Rule(
         value = "self.cancel || !oldSelf.cancel",
         message = "cancel cannot be taken back: make another Failover")
@@ -95,7 +103,42 @@ public record FailoverSpec(
                                         + "does so.",
                         words = {"Refuse", "Allow"},
                         byDefault = "\"Refuse\"")
-                @Nullable String partial) {
+                @Nullable String partial,
+        @Schema(
+                        "Reconnects DRBD replicas that are StandAlone, instead of failing the group over. targetCluster must be the group's active site, whose data is kept. Requires drbdActions: Agent.")
+                @Nullable Reprotect reprotect) {
+
+    /** The approval for a repair of the replication. */
+    public record Reprotect(
+            @Schema(
+                            value =
+                                    "Approves discarding diverged data at the standby site: all values of status.virtualMachines[].divergence.ids in the ProtectionGroup.",
+                            maxItems = 2048,
+                            maxLength = 32)
+                    @Nullable List<String> discard) {}
+
+    public FailoverSpec(
+            String protectionGroup,
+            @Nullable String protectionGroupNamespace,
+            String targetCluster,
+            @Nullable String failoverType,
+            @Nullable Boolean force,
+            @Nullable String reason,
+            @Nullable Boolean dryRun,
+            @Nullable Boolean cancel,
+            @Nullable String partial) {
+        this(
+                protectionGroup,
+                protectionGroupNamespace,
+                targetCluster,
+                failoverType,
+                force,
+                reason,
+                dryRun,
+                cancel,
+                partial,
+                null);
+    }
 
     public FailoverSpec(
             String protectionGroup,

@@ -149,7 +149,45 @@ public record ProtectionGroupStatus(
             @Schema(value = "The reason, if the state is not the desired one.", maxLength = 1024)
                     @Nullable String reason,
             @Schema(value = "Its volumes, one by one.", maxItems = 64, key = "pvc")
-                    @Nullable List<VolumeStatus> volumes) {}
+                    @Nullable List<VolumeStatus> volumes,
+            @Schema(
+                            "Set after a split brain: what the VM wrote that the active site does not have.")
+                    @Nullable DivergedData divergence) {
+
+        public MemberStatus(
+                String name,
+                String state,
+                @Nullable String reason,
+                @Nullable List<VolumeStatus> volumes) {
+            this(name, state, reason, volumes, null);
+        }
+    }
+
+    /** The writes that the repair of a split brain discards. */
+    public record DivergedData(
+            @Schema(
+                            value = "The cluster that has these writes.",
+                            maxLength = Names.SUBDOMAIN_LENGTH)
+                    String cluster,
+            @Schema(
+                            value = "Size of the changed blocks. Absent if DRBD did not report it.",
+                            min = 0)
+                    @Nullable Long bytes,
+            @Schema("The writes were made after this time. Absent if unknown.")
+                    @Nullable Instant since,
+            @Schema("The writes were made before this time. Absent while the VM can still write.")
+                    @Nullable Instant until,
+            @Schema(
+                            value = "The nodes that have these writes.",
+                            maxItems = 256,
+                            maxLength = Names.SUBDOMAIN_LENGTH)
+                    List<String> nodes,
+            @Schema(
+                            value =
+                                    "To approve discarding the writes, list these ids in spec.reprotect.discard of a Failover. They change with each further write.",
+                            maxItems = 256,
+                            maxLength = 32)
+                    List<String> ids) {}
 
     public record VolumeStatus(
             @Schema(value = "The PersistentVolumeClaim's name.", maxLength = Names.SUBDOMAIN_LENGTH)

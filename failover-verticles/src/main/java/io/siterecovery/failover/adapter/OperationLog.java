@@ -60,20 +60,7 @@ public final class OperationLog {
                         epoch,
                         at,
                         details);
-        String key = group.namespace() + "/" + group.name();
-        EventHeaders headers =
-                new EventHeaders(
-                        UUID.randomUUID().toString(),
-                        EventType.OPERATION_STEP,
-                        "/clusters/quorum",
-                        key,
-                        at,
-                        tenant.tenant().name(),
-                        null,
-                        failover.meta().uid());
-        tenant.writer()
-                .publish(Topics.operations(tenant.tenant().name()), key, record, headers)
-                .onFailure(e -> notSaid("operation record", step, e));
+        publish(record);
         boolean ended = step.equals("Completed") || step.equals("Failed");
         String said =
                 ended
@@ -82,9 +69,26 @@ public final class OperationLog {
         afterwards.run(() -> writeEvents(name, failover, step, said, at));
     }
 
+    void publish(OperationStep step) {
+        String key = step.groupNamespace() + "/" + step.group();
+        EventHeaders headers =
+                new EventHeaders(
+                        UUID.randomUUID().toString(),
+                        EventType.OPERATION_STEP,
+                        "/clusters/quorum",
+                        key,
+                        step.at(),
+                        tenant.tenant().name(),
+                        null,
+                        step.uid());
+        tenant.writer()
+                .publish(Topics.operations(tenant.tenant().name()), key, step, headers)
+                .onFailure(e -> notSaid("operation record", step.step(), e));
+    }
+
     private void writeEvents(
             String name, CustomResourceFact failover, String step, String message, Instant at) {
-        boolean warning = step.equals("Failed") || step.equals("RollingBack");
+        boolean warning = step.endsWith("Failed") || step.equals("RollingBack");
         events.write(
                 tenant.quorum(),
                 new About(

@@ -1,5 +1,6 @@
 package io.siterecovery.failover.capability;
 
+import io.siterecovery.failover.adapter.DrbdRequests;
 import io.siterecovery.failover.adapter.FencePolicies;
 import io.siterecovery.failover.adapter.FenceWrites;
 import io.siterecovery.failover.adapter.GroupObjects;
@@ -30,6 +31,7 @@ public record DeploymentServices(
         FencePolicies policies,
         FenceWrites fences,
         GroupObjects groupObjects,
+        DrbdRequests drbdRequests,
         DeferredWork afterwards,
         BooleanSupplier isAdmitted,
         Runnable everythingChanged) {

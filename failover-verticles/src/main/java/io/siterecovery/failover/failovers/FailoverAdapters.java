@@ -1,6 +1,7 @@
 package io.siterecovery.failover.failovers;
 
 import io.siterecovery.events.cluster.ReachabilityFact;
+import io.siterecovery.failover.adapter.DrbdRequests;
 import io.siterecovery.failover.adapter.GroupObjects;
 import io.siterecovery.failover.adapter.OperationLog;
 import io.siterecovery.failover.adapter.OwnershipStore;
@@ -20,7 +21,8 @@ record FailoverAdapters(
         OwnershipStore ownerships,
         LockLease leases,
         FieldManagerLookup fieldManagers,
-        OperationLog log) {
+        OperationLog log,
+        DrbdRequests drbdRequests) {
 
     static FailoverAdapters of(DeploymentServices services) {
         Ports ports = services.ports();
@@ -42,6 +44,7 @@ record FailoverAdapters(
                         services.everythingChanged(),
                         services.afterwards()),
                 new FieldManagerLookup(ports),
-                new OperationLog(ports, services.afterwards()));
+                new OperationLog(ports, services.afterwards()),
+                services.drbdRequests());
     }
 }

@@ -2,6 +2,8 @@ package io.siterecovery.failover.failovers;
 
 import static io.vertx.core.Future.await;
 
+import io.siterecovery.failover.adapter.ActionOrigin;
+import io.siterecovery.failover.adapter.DrbdRequests;
 import io.siterecovery.failover.adapter.GroupObjects;
 import io.siterecovery.failover.adapter.OperationLog;
 import io.siterecovery.failover.adapter.OwnershipStore;
@@ -13,6 +15,7 @@ import io.siterecovery.failover.core.group.GroupObservation.Site;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.OwnershipSeen;
+import io.siterecovery.failover.core.proof.DrbdCommand;
 import io.siterecovery.failover.core.proof.SourceInspection;
 import io.siterecovery.failover.core.taint.NodeTaint;
 import io.siterecovery.failover.failovers.TaintRemoval.Removal;
@@ -39,6 +42,7 @@ final class FailoverEffectExecutor {
     private final OwnershipStore ownerships;
     private final TaintRemoval taintRemoval;
     private final OperationLog log;
+    private final DrbdRequests drbdRequests;
 
     FailoverEffectExecutor(
             TenantRuntime runtime,
@@ -52,6 +56,7 @@ final class FailoverEffectExecutor {
         this.ownerships = adapters.ownerships();
         this.taintRemoval = taintRemoval;
         this.log = adapters.log();
+        this.drbdRequests = adapters.drbdRequests();
     }
 
     /**
@@ -91,6 +96,7 @@ final class FailoverEffectExecutor {
             case Effect.InspectSource _ ->
                     stopped && memory.inspection != null && memory.inspection.leftovers().isEmpty();
             case Effect.RemoveTaints _ -> memory.neighbours != null;
+            case Effect.RequestDrbdActions _ -> false;
             case Effect.WriteOwnership _, Effect.ReadTopicEnds _, Effect.SetDesiredState _ -> true;
         };
     }
@@ -101,9 +107,18 @@ final class FailoverEffectExecutor {
             GroupObservation seen,
             Effect effect,
             FailoverMemory memory) {
+        if (effect instanceof Effect.RequestDrbdActions(var commands)) {
+            request(stored, seen, commands);
+            return Future.succeededFuture();
+        }
         return effect instanceof Effect.RemoveTaints removal
                 ? removeTaints(stored, group, seen, removal, memory)
                 : carryOut(group, seen, effect, memory);
+    }
+
+    void request(Stored stored, GroupObservation seen, List<DrbdCommand> commands) {
+        drbdRequests.request(
+                seen, new ActionOrigin.Failover(stored.order().name(), stored.fact()), commands);
     }
 
     private Future<?> removeTaints(
@@ -157,8 +172,8 @@ final class FailoverEffectExecutor {
                             .onSuccess(found -> memory.inspection = found);
             case Effect.SetDesiredState(var cluster, var running) ->
                     showDesiredState(group, seen, cluster, running, memory);
-            case Effect.RemoveTaints _ ->
-                    throw new IllegalStateException("taints without a failover");
+            case Effect.RemoveTaints _, Effect.RequestDrbdActions _ ->
+                    throw new IllegalStateException("this effect needs a failover: " + effect);
         };
     }
 

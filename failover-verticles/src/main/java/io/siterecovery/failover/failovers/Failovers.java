@@ -21,11 +21,13 @@ import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.failover.FailoverState.Rehearsed;
 import io.siterecovery.failover.core.failover.Observation;
 import io.siterecovery.failover.core.failover.Preflight;
+import io.siterecovery.failover.core.failover.Reprotection;
 import io.siterecovery.failover.core.failover.StepScope;
 import io.siterecovery.failover.core.group.GroupObservation;
 import io.siterecovery.failover.core.group.GroupPolicy;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.OwnershipSeen;
+import io.siterecovery.failover.core.proof.DrbdCommand;
 import io.siterecovery.failover.failovers.store.FailoverRecords;
 import io.siterecovery.failover.failovers.store.FailoverRecords.Stored;
 import io.siterecovery.failover.failovers.store.FailoverStore;
@@ -244,6 +246,9 @@ public final class Failovers implements Capability {
         FailoverState next = orders.judge(pending, stored, seen);
         if (next instanceof Pending) {
             view.awaitBeats();
+            if (stored.order().isReprotect()) {
+                reprotect(stored, seen);
+            }
             if (seen.crowded().isPresent()) {
                 waitingForLimit.add(stored.order().name());
             }
@@ -274,6 +279,19 @@ public final class Failovers implements Capability {
                     });
         }
         return true;
+    }
+
+    /** Waits for the first stored status, which names the user who approved the repair. */
+    private void reprotect(Stored stored, Preflight.Seen seen) {
+        List<DrbdCommand> commands = Reprotection.commands(stored.order(), seen);
+        if (stored.status().step() != null
+                && !commands.isEmpty()
+                && seen.subject() instanceof Preflight.Subject.Known known) {
+            GroupObservation group = observer.group(known.group(), seen.now());
+            if (runtime.mayActFor(known.group(), group.ownership())) {
+                executor.request(stored, group, commands);
+            }
+        }
     }
 
     /** Writes Close while the first step is stored, if that is permitted. */
@@ -341,6 +359,8 @@ public final class Failovers implements Capability {
                         || (plan.isEmergency()
                                 && (state instanceof FailoverState.StoppingVms
                                         || state instanceof FailoverState.RollingBack))
+                        || decision.effects().stream()
+                                .anyMatch(Effect.RequestDrbdActions.class::isInstance)
                         || !seen.taints().isEmpty()
                         || !seen.source().reachable()
                         || !seen.target().reachable();

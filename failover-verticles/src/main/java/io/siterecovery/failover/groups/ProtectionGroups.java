@@ -63,6 +63,7 @@ public final class ProtectionGroups implements Capability {
     private final ReconcileQueue<GroupAt> calls;
     private final GroupStatuses statuses;
     private final ReturnedNodes returned;
+    private final ReplicaRepairs repairs;
     private final ReconcileLoop agents;
     private final NewGroupLimiter newGroups;
     private final ReconcileLoop slowGroups;
@@ -95,6 +96,7 @@ public final class ProtectionGroups implements Capability {
         this.calls = runtime.queue(at -> views.urgency(at.group()), this::call);
         this.statuses = new GroupStatuses(runtime, views, effects, decisions);
         this.returned = new ReturnedNodes(services);
+        this.repairs = new ReplicaRepairs(services, statuses::renew);
         this.agents = runtime.loop("agents", this::listen);
         this.newGroups =
                 new NewGroupLimiter(group -> calls.wake(new GroupAt(group, Optional.empty())));
@@ -108,6 +110,7 @@ public final class ProtectionGroups implements Capability {
         }
         for (GroupId group : batch.groups()) {
             actions.wake(group);
+            repairs.enqueue(group);
             tell(group);
         }
         for (Change change : batch.changes()) {
@@ -123,6 +126,7 @@ public final class ProtectionGroups implements Capability {
     public void lookAt(GroupId group) {
         actions.wake(group);
         returned.lookAt(group);
+        repairs.enqueue(group);
         if (!statusesWait.getAsBoolean()) {
             statuses.renewWithAll(group);
         }
@@ -156,6 +160,7 @@ public final class ProtectionGroups implements Capability {
         calls.close();
         statuses.close();
         returned.close();
+        repairs.close();
         agents.close();
         slowGroups.close();
     }
@@ -170,6 +175,7 @@ public final class ProtectionGroups implements Capability {
         if (!heard.equals(speaking) && !statusesWait.getAsBoolean() && isAdmitted.getAsBoolean()) {
             speaking = heard;
             views.groups().forEach(statuses::renewWithAll);
+            views.groups().forEach(repairs::enqueue);
         }
         return Optional.of(views.listenAgain(now));
     }

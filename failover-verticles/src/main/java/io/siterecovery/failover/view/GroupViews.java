@@ -264,7 +264,8 @@ public final class GroupViews {
                                         .isEmpty());
     }
 
-    private Optional<CustomResourceFact> operation(Ownership.Lock lock) {
+    /** The Failover in {@code dr-<d>} that has the lock. */
+    public Optional<CustomResourceFact> operation(Ownership.Lock lock) {
         return view.get(
                         CustomResourceFact.class,
                         FactKey.QUORUM,
@@ -402,7 +403,7 @@ public final class GroupViews {
                                         register.origin(d)));
         List<String> present = surplus.without(named);
         List<Site> sites = sites().stream().map(c -> site(c, group, present)).toList();
-        Replication replication = new Replications(view).of(sites, ownership);
+        Replication replication = new Replications(view, tenant).of(sites, ownership);
         Optional<Operation> operation =
                 ownership.flatMap(o -> o.ownership().lock()).flatMap(register::operation);
         DrbdTaints closed = taints.of(group, sites, replication);

@@ -16,6 +16,7 @@ import io.siterecovery.failover.core.group.Member;
 import io.siterecovery.failover.core.group.Member.Disk;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.OwnershipSeen;
+import io.siterecovery.failover.core.proof.AgentActions;
 import io.siterecovery.failover.core.proof.Replication;
 import io.siterecovery.failover.core.proof.Replication.Beat;
 import io.siterecovery.failover.core.proof.Replication.GroupVolume;
@@ -24,6 +25,7 @@ import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.core.proof.VolumeHandle;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.platform.Tenant;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,9 +40,11 @@ import java.util.stream.Stream;
 final class Replications {
 
     private final TenantView view;
+    private final boolean agentsRunActions;
 
-    Replications(TenantView view) {
+    Replications(TenantView view, Tenant tenant) {
         this.view = view;
+        this.agentsRunActions = tenant.zone().agentsRunDrbdActions();
     }
 
     /**
@@ -253,7 +257,26 @@ final class Replications {
                 node,
                 routed.state(),
                 beat(routed.cluster(), node),
-                view.seenThrough(routed.cluster(), node));
+                view.seenThrough(routed.cluster(), node),
+                routed.appendedAt(),
+                actions(routed.cluster(), node));
+    }
+
+    private AgentActions actions(String cluster, String node) {
+        if (!agentsRunActions) {
+            return AgentActions.MANUAL;
+        }
+        return view.beat(cluster, node)
+                .map(RoutedBeat::actions)
+                .flatMap(Word::known)
+                .map(
+                        support ->
+                                switch (support) {
+                                    case ENABLED -> AgentActions.ENABLED;
+                                    case DISABLED -> AgentActions.DISABLED;
+                                    case NO_ACCESS -> AgentActions.NO_ACCESS;
+                                })
+                .orElse(AgentActions.UNSUPPORTED);
     }
 
     static Beat.Heard heard(RoutedBeat beat) {

@@ -23,6 +23,7 @@ import io.siterecovery.events.drbd.ReplicationState;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.RoutedDrbdState;
 import io.siterecovery.events.drbd.Word;
+import io.siterecovery.failover.SampleTenant;
 import io.siterecovery.failover.core.group.GroupObservation.Site;
 import io.siterecovery.failover.core.group.Member;
 import io.siterecovery.failover.core.group.Member.Disk;
@@ -112,7 +113,8 @@ class ReplicationsTest {
     }
 
     private Replication replication() {
-        return new Replications(view).of(List.of(site(SOURCE), site(TARGET)), Optional.empty());
+        return new Replications(view, SampleTenant.between(SOURCE.name(), TARGET.name()))
+                .of(List.of(site(SOURCE), site(TARGET)), Optional.empty());
     }
 
     private static Site site(ClusterId cluster) {

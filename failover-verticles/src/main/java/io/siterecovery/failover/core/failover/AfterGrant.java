@@ -121,7 +121,7 @@ final class AfterGrant {
                                     plan.target()),
                             false));
         }
-        List<Effect> effects = new ArrayList<>();
+        List<Effect> effects = new ArrayList<>(PendingCommands.toStart(s, seen).effects());
         if (!seen.taints().isEmpty()) {
             if (s.work().isEmpty()) {
                 return Decision.of(removing());

@@ -15,12 +15,9 @@ import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.failover.Observation.Vm;
 import io.siterecovery.failover.core.proof.DrbdCommands;
-import io.siterecovery.failover.core.proof.EmergencyProof;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Says in words why a failover stays in its present step: the reason for which it would fail if its
@@ -41,10 +38,12 @@ public final class BlockingReason {
 
     public static String of(Active state, Observation seen, String deployment) {
         return switch (state) {
-            case StoppingVms _ -> namesOfVmsNot(Power.DOWN, seen.source());
+            case StoppingVms s ->
+                    namesOfVmsNot(Power.DOWN, seen.source())
+                            + PendingCommands.frozenSource(s.plan(), StepScope.of(s, seen));
             case StartingVms s ->
                     namesOfVmsNot(Power.UP, seen.target())
-                            + commandsToType(s.plan(), seen)
+                            + manualAction(PendingCommands.toStart(s, seen))
                             + NextStep.onAnotherHost(s.plan(), seen);
             case RollingBack _ -> namesOfVmsNot(Power.UP, seen.source());
             case Proving s -> {
@@ -56,43 +55,24 @@ public final class BlockingReason {
         };
     }
 
-    /**
-     * Names what is lacking besides the commands. The message keeps the commands after a user has
-     * typed them.
-     */
+    /** Says why the commands are manual, or what is still missing after they were run. */
     private static String besidesCommands(AwaitingOperator s, Observation seen, String deployment) {
+        Optional<PendingCommands> pending =
+                FailoverPolicy.pending(s, seen, deployment).filter(p -> !p.all().isEmpty());
+        if (pending.isPresent()) {
+            return pending.get().manual().isEmpty()
+                    ? ""
+                    : "no node agent runs them: " + pending.get().whyManual();
+        }
         AwaitingOperator late =
                 new AwaitingOperator(s.plan(), s.proofFrom(), s.commands(), Instant.MIN);
         return FailoverPolicy.decide(late, seen, deployment).next() instanceof RollingBack undone
-                        && Collections.disjoint(undone.why().seen(), s.commands())
                 ? "waiting: " + undone.why().soFar()
                 : "";
     }
 
-    /**
-     * DRBD refuses writes at a site that lost its quorum with the other site, even if the group was
-     * there all the time. The message has the command for a user who knows that the other site is
-     * off.
-     */
-    private static String commandsToType(FailoverPlan plan, Observation seen) {
-        List<String> commands =
-                seen.target().vms().stream()
-                        .filter(_ -> plan.isConfirmed() && seen.target().reachable())
-                        .filter(vm -> vm.power() != Power.UP)
-                        .flatMap(
-                                vm ->
-                                        EmergencyProof.commandsAt(
-                                                plan.target(),
-                                                seen.replication().of(Set.of(vm.name())),
-                                                vm.remains().hosts(),
-                                                seen.now())
-                                                .stream())
-                        .distinct()
-                        .toList();
-        return commands.isEmpty()
-                ? ""
-                : "; DRBD on %s waits for a command that only a person may give; type: %s"
-                        .formatted(plan.target(), DrbdCommands.shown(commands));
+    private static String manualAction(PendingCommands pending) {
+        return pending.manual().isEmpty() ? "" : "; " + DrbdCommands.manualAction(pending.manual());
     }
 
     private static String late(Proving now, FailoverState then) {

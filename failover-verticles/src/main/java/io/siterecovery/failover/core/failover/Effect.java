@@ -3,6 +3,7 @@ package io.siterecovery.failover.core.failover;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.ownership.OwnershipSeen;
+import io.siterecovery.failover.core.proof.DrbdCommand;
 import io.siterecovery.failover.core.taint.NodeTaint;
 import io.siterecovery.failover.core.taint.TaintRemovalPlan;
 import java.util.List;
@@ -37,6 +38,9 @@ public sealed interface Effect {
      */
     record RemoveTaints(ClusterId cluster, List<NodeTaint> taints, TaintRemovalPlan stored)
             implements Effect {}
+
+    /** Have node agents run DRBD commands that the user has confirmed. */
+    record RequestDrbdActions(List<DrbdCommand> commands) implements Effect {}
 
     /** Ask the source's API server directly what still runs there. */
     record InspectSource(ClusterId cluster) implements Effect {}

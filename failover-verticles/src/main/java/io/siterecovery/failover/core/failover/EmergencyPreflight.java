@@ -49,6 +49,11 @@ final class EmergencyPreflight {
         }
         Evidence evidence = EmergencyProof.judge(situation);
         Optional<Refusal> unread = unread(group, source);
+        if (!situation.confirmed()
+                && evidence.commands().stream()
+                        .anyMatch(c -> c.agentCanRun() && PendingCommands.isPromotion(c))) {
+            return new MoveCheck.Wrong(promotionUnconfirmed(group, situation.target(), seen));
+        }
         if (evidence.lacks().isEmpty()) {
             boolean certain =
                     evidence.rule() != Rule.F
@@ -196,6 +201,19 @@ final class EmergencyPreflight {
                                 + " network), then order again with force: true. To do so, %s",
                         from, NextStep.confirmed(group, to))
                 .seen(first(seen, missing));
+    }
+
+    /** Refused before the VMs are stopped, because they could not start at the target. */
+    private static Refusal promotionUnconfirmed(GroupId group, ClusterId to, String seen) {
+        return Refusal.of(
+                        "ConfirmationNeeded",
+                        "DRBD on %s has no quorum for disks of %s, and node agents force a promotion only after your confirmation",
+                        to,
+                        group)
+                .next(
+                        "to continue with the data on %s, run pgctl failover %s -n %s --emergency --force",
+                        to, group.name(), group.namespace())
+                .seen(List.of(seen));
     }
 
     private static List<String> first(String seen, List<String> faults) {

@@ -2,6 +2,8 @@ package io.siterecovery.failover.core.failover;
 
 import io.siterecovery.model.FailoverSpec;
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * A Failover as the user wrote it.
@@ -48,6 +50,18 @@ public record FailoverOrder(
         return isEmergency() || "Allow".equals(spec.partial());
     }
 
+    /** Whether it repairs the replication instead of failing the group over. */
+    public boolean isReprotect() {
+        return spec.reprotect() != null;
+    }
+
+    /** The ids of the diverged data that the user has approved for discarding. */
+    List<String> discards() {
+        return Optional.ofNullable(spec.reprotect())
+                .map(FailoverSpec.Reprotect::discard)
+                .orElse(List.of());
+    }
+
     public boolean isDryRun() {
         return Boolean.TRUE.equals(spec.dryRun());
     }
@@ -73,7 +87,8 @@ public record FailoverOrder(
                         spec.reason(),
                         spec.dryRun(),
                         true,
-                        spec.partial()),
+                        spec.partial(),
+                        spec.reprotect()),
                 restored);
     }
 

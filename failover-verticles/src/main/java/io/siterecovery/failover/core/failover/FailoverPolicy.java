@@ -23,6 +23,7 @@ import io.siterecovery.failover.core.proof.Evidence.Rule;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Decides the next step of one failover. Pure: no clock, no network, no log.
@@ -39,6 +40,14 @@ public final class FailoverPolicy {
     public static Decision decide(Active state, Observation seen, String deployment) {
         return new FailoverPolicy(state.plan(), StepScope.of(state, seen), deployment)
                 .decide(state);
+    }
+
+    /** The DRBD commands that the step waits for. */
+    static Optional<PendingCommands> pending(
+            AwaitingOperator state, Observation seen, String deployment) {
+        ProofSteps steps =
+                new FailoverPolicy(state.plan(), StepScope.of(state, seen), deployment).proofSteps;
+        return seen.ownership().map(current -> steps.pending(state, current.ownership()));
     }
 
     private final FailoverPlan plan;
@@ -91,7 +100,8 @@ public final class FailoverPolicy {
             case Closing s when !lockedByUs -> close(s, current);
             case Closing _, StoppingVms _, Proving _, AwaitingOperator _ when seen.cancelled() ->
                     rollback.begin(FailureRefusals.CANCELLED);
-            case Closing _, StoppingVms _, Proving _ when plan.hasLost(seen.source()) ->
+            case Closing _, StoppingVms _, Proving _, AwaitingOperator _
+                    when plan.hasLost(seen.source()) ->
                     rollback.begin(refusals.sourceLost());
             case Closing s -> fence(s, ownership);
             case StoppingVms s -> stop(s);
@@ -268,9 +278,10 @@ public final class FailoverPolicy {
             return rollback.begin(
                     Refusal.of(
                             "SourceDidNotStop",
-                            "not all VMs stopped on %s: %s",
+                            "not all VMs stopped on %s: %s%s",
                             plan.source(),
-                            seen.source().stillUp(plan.group())));
+                            seen.source().stillUp(plan.group()),
+                            PendingCommands.frozenSource(plan, seen)));
         }
         List<Effect> effects = new ArrayList<>();
         if (seen.topicEnds().isEmpty()) {

@@ -100,10 +100,10 @@ public sealed interface FailoverState {
             implements Active {}
 
     /**
-     * Everything else is proven, but DRBD at the target accepts writes only after a user has typed
-     * commands there.
+     * Everything else is verified, but DRBD commands have to run before a VM may start at the
+     * target.
      *
-     * @param commands one line per node
+     * @param commands those that an administrator has to run; empty while node agents run them all
      */
     record AwaitingOperator(
             FailoverPlan plan, Map<String, Long> proofFrom, List<String> commands, Instant deadline)

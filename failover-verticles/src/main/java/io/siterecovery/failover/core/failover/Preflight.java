@@ -204,6 +204,10 @@ public final class Preflight {
                     ? waitOrFail(pending, seen, held.get())
                     : failed(held.get());
         }
+        if (order.isReprotect()) {
+            return Reprotection.judge(
+                    pending, order, known, plan(order, seen, group, target, target));
+        }
         return switch (ownership.holder()) {
             case Holder.Unclaimed() -> waitOrFail(pending, seen, noHolder(group, at));
             case Holder.Moving(var from, _) when order.isEmergency() && !from.equals(target) ->

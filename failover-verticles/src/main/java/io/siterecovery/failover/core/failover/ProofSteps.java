@@ -9,9 +9,13 @@ import io.siterecovery.failover.core.failover.FailoverState.Proving;
 import io.siterecovery.failover.core.ownership.Claim;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.ownership.OwnershipSeen;
+import io.siterecovery.failover.core.proof.DrbdCommands;
 import io.siterecovery.failover.core.proof.Evidence;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -68,7 +72,25 @@ final class ProofSteps {
             return grantProvenOrUndo(tally, s.proofFrom(), evidence);
         }
         return Decision.of(
-                awaitingOperator(tally, s.proofFrom(), seen.now().plus(plan.limits().operator())));
+                awaitingOperator(tally, s.proofFrom(), seen.now().plus(operatorTimeout())));
+    }
+
+    /** The VMs of a planned failover are down meanwhile, and can start again at the source. */
+    private Duration operatorTimeout() {
+        Limits limits = plan.limits();
+        return plan.isEmergency() || limits.operator().compareTo(limits.failover()) < 0
+                ? limits.operator()
+                : limits.failover();
+    }
+
+    private PendingCommands pending(ProofsByVm tally, Instant deadline) {
+        return PendingCommands.since(
+                deadline.minus(operatorTimeout()), plan, tally.commands(), seen.now());
+    }
+
+    /** The commands that this step waits for now. */
+    PendingCommands pending(AwaitingOperator s, Ownership ownership) {
+        return pending(proofs(s.proofFrom(), ownership, true).each(), s.deadline());
     }
 
     private AwaitingOperator awaitingOperator(
@@ -76,7 +98,7 @@ final class ProofSteps {
         return new AwaitingOperator(
                 plan.mayPart() ? plan.leavingAlso(tally.lacking(plan.target())) : plan,
                 from,
-                tally.commands(),
+                DrbdCommands.texts(pending(tally, deadline).manual()),
                 deadline);
     }
 
@@ -97,7 +119,7 @@ final class ProofSteps {
                 : rollback.begin(
                         refusals.notProven(
                                 evidence.missing().isEmpty()
-                                        ? evidence.commands()
+                                        ? DrbdCommands.texts(evidence.commands())
                                         : evidence.missing()));
     }
 
@@ -131,17 +153,23 @@ final class ProofSteps {
         if (seen.isPast(s.deadline())) {
             return grantProvenOrUndo(tally, s.proofFrom(), evidence);
         }
-        boolean same = tally.commands().equals(s.commands());
+        PendingCommands pending = pending(tally, s.deadline());
+        boolean same = DrbdCommands.texts(pending.manual()).equals(s.commands());
         // While a user types the commands, VMs may join the group, and hosts may fail or return. If
         // no command is needed any more, the proof is repeated. It is also repeated if a VM lacks
         // something that may come by itself: otherwise that VM would be left behind.
-        if (tally.commands().isEmpty() ? tally.anyProven() : !same && tally.anyMayPass()) {
+        if (tally.commands().isEmpty()
+                ? tally.anyProven() || !plan.isEmergency()
+                : !same && tally.anyMayPass()) {
             Instant deadline = seen.now().plus(plan.limits().data());
             return Decision.of(new Proving(plan, s.proofFrom(), deadline));
         }
-        return tally.commands().isEmpty() || same
-                ? inspectSource(s)
-                : Decision.of(awaitingOperator(tally, s.proofFrom(), s.deadline()));
+        if (!tally.commands().isEmpty() && !same) {
+            return Decision.of(awaitingOperator(tally, s.proofFrom(), s.deadline()));
+        }
+        List<Effect> effects = new ArrayList<>(inspectSource(s).effects());
+        effects.addAll(pending.effects());
+        return new Decision(s, effects);
     }
 
     Decision grant(Granting s, OwnershipSeen current) {

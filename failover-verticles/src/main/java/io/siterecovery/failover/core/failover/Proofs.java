@@ -1,6 +1,7 @@
 package io.siterecovery.failover.core.failover;
 
 import io.siterecovery.failover.core.ownership.Claim;
+import io.siterecovery.failover.core.proof.DrbdCommand;
 import io.siterecovery.failover.core.proof.EmergencyProof;
 import io.siterecovery.failover.core.proof.EmergencyProof.Situation;
 import io.siterecovery.failover.core.proof.Evidence;
@@ -8,6 +9,7 @@ import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.proof.MismatchedVolumes;
 import io.siterecovery.failover.core.proof.PlannedProof;
 import io.siterecovery.failover.core.proof.ProofGap;
+import io.siterecovery.failover.core.proof.StuckReplicas;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -83,7 +85,21 @@ record Proofs(
                         ProofGap.forNow("not every VM is fenced and claimed on " + plan.source()));
     }
 
+    /**
+     * A leftover Primary causes several gaps that only its demotion closes. The other gaps are
+     * evaluated again afterwards.
+     */
     private Evidence of(Observation seen) {
+        Evidence evidence = byRule(seen);
+        if (evidence.lacks().isEmpty() || !seen.source().reachable() || !running(seen).isEmpty()) {
+            return evidence;
+        }
+        List<DrbdCommand> demotions =
+                new StuckReplicas(seen.replication(), seen.now()).leftoverPrimaries();
+        return demotions.isEmpty() ? evidence : new Evidence(evidence.rule(), List.of(), demotions);
+    }
+
+    private Evidence byRule(Observation seen) {
         List<ProofGap> lacks = new ArrayList<>(running(seen));
         lacks.addAll(MismatchedVolumes.of(seen.replication()));
         if (plan.isEmergency()) {
@@ -106,12 +122,14 @@ record Proofs(
     }
 
     /**
-     * A VM that stays off moves without a command. DRBD refuses its writes until a user types the
-     * command, so nothing starts from old data.
+     * No administrator is asked to run a command for a VM that stays off. DRBD refuses its writes
+     * until the command is run, so nothing starts from old data.
      */
-    private List<String> commandsToStart(Observation seen, Evidence evidence) {
+    private List<DrbdCommand> commandsToStart(Observation seen, Evidence evidence) {
         Set<String> resting = seen.resting();
-        return evidence.commands().isEmpty() || resting.isEmpty()
+        boolean automatic =
+                new PendingCommands(plan, evidence.commands(), false).manual().isEmpty();
+        return automatic || resting.isEmpty()
                 ? evidence.commands()
                 : EmergencyProof.judge(situation(seen.without(resting))).commands();
     }

@@ -1,6 +1,7 @@
 package io.siterecovery.failover.core.failover;
 
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.proof.DrbdCommand;
 import io.siterecovery.failover.core.proof.DrbdCommands;
 import io.siterecovery.failover.core.proof.Evidence;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
@@ -53,7 +54,7 @@ final class ProofsByVm {
     }
 
     /** Commands for VMs that need nothing else. */
-    List<String> commands() {
+    List<DrbdCommand> commands() {
         return others.values().stream()
                 .filter(ProofsByVm::onlyWaitsForPeople)
                 .flatMap(e -> e.commands().stream())
@@ -83,8 +84,8 @@ final class ProofsByVm {
 
     private static String why(Evidence evidence, ClusterId target) {
         return onlyWaitsForPeople(evidence)
-                ? "type %s; then order again to %s"
-                        .formatted(DrbdCommands.shown(evidence.commands()), target)
+                ? "%s; then fail over to %s again"
+                        .formatted(DrbdCommands.manualAction(evidence.commands()), target)
                 : "%s; when that is mended, order again to %s"
                         .formatted(Refusal.shown(evidence.missing()), target);
     }

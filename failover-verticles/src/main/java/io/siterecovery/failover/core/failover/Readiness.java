@@ -36,6 +36,7 @@ public record Readiness(List<Refusal> wrong, List<Refusal> notYet) {
                 .filter(site -> !answers(at, site))
                 .forEach(site -> notYet.add(notAnswering(group, site, target).seen(ofReplication)));
         at.stuck().locked(group, source).ifPresent(notYet::add);
+        at.stuck().leftoverPrimaries(group).ifPresent(wrong::add);
         // It is not known what a silent site lacks, and its replication may recover when it
         // returns.
         boolean silent = !answers(at, source) || !answers(at, target);

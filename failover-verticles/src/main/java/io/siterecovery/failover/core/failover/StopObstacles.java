@@ -2,6 +2,8 @@ package io.siterecovery.failover.core.failover;
 
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.proof.DrbdCommand;
+import io.siterecovery.failover.core.proof.DrbdCommands;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,12 +19,14 @@ import java.util.TreeSet;
  * @param attachments VolumeAttachments on nodes where no VM uses them, in words
  * @param locked VMs that must not be stopped until a snapshot, restore or migration of volumes has
  *     ended, in words
+ * @param primaries demotions of leftover Primaries that no node agent runs
  * @param hostsStayAway the hosts have been silent for so long that an order does not wait for them
  */
 public record StopObstacles(
         Map<String, Set<String>> hosts,
         List<String> attachments,
         List<String> locked,
+        List<DrbdCommand> primaries,
         boolean hostsStayAway) {
 
     public static final StopObstacles NOTHING = new StopObstacles(Map.of(), List.of(), List.of());
@@ -31,11 +35,12 @@ public record StopObstacles(
         hosts = new TreeMap<>(hosts);
         attachments = List.copyOf(attachments);
         locked = List.copyOf(locked);
+        primaries = List.copyOf(primaries);
     }
 
     public StopObstacles(
             Map<String, Set<String>> hosts, List<String> attachments, List<String> locked) {
-        this(hosts, attachments, locked, false);
+        this(hosts, attachments, locked, List.of(), false);
     }
 
     /** These end by themselves, so the failover waits for them. */
@@ -82,6 +87,17 @@ public record StopObstacles(
                                         + " To do so, %s",
                                 names, NextStep.confirmed(group, target))
                         .seen(seen));
+    }
+
+    Optional<Refusal> leftoverPrimaries(GroupId group) {
+        return primaries.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        Refusal.of(
+                                        "LeftoverPrimary",
+                                        "a node is DRBD Primary for a disk of %s although no VM uses it there, so no other node can open that disk",
+                                        group)
+                                .next("%s", DrbdCommands.manualAction(primaries)));
     }
 
     Optional<Refusal> attached(GroupId group, ClusterId source) {

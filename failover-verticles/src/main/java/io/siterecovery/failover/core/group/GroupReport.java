@@ -48,6 +48,7 @@ public final class GroupReport {
     private final UnmovedVms unmoved;
     private final RestingVms resting;
     private final ProofByTest tests;
+    private final DivergedVms diverged;
     private final MemberStatuses memberStatuses;
 
     /**
@@ -73,7 +74,8 @@ public final class GroupReport {
         this.tests = new ProofByTest(seen);
         this.startResources = new StartResources(seen);
         this.unmoved = UnmovedVms.of(seen, startResources);
-        this.memberStatuses = new MemberStatuses(seen, replication, unmoved);
+        this.diverged = new DivergedVms(seen);
+        this.memberStatuses = new MemberStatuses(seen, replication, unmoved, diverged);
     }
 
     /**
@@ -346,7 +348,7 @@ public final class GroupReport {
                                 "InvalidConfiguration",
                                 String.join("; ", validation.faults())));
         fresh.addAll(shared());
-        fresh.add(new EmergencyAftermath(seen, health()).splitBrain(old));
+        fresh.add(new EmergencyAftermath(seen, health(), diverged).splitBrain(old));
         return GroupConditions.merge(fresh, old, generation, seen.now());
     }
 
@@ -364,7 +366,7 @@ public final class GroupReport {
             known.add(readinessConditions().synced());
             known.add(readinessConditions().ready(to -> asOrderedTo(Optional.of(to), false)));
             known.add(replicated());
-            known.add(new EmergencyAftermath(seen, health()).reprotecting());
+            known.add(new EmergencyAftermath(seen, health(), diverged).reprotecting());
             tests.condition().ifPresent(known::add);
             shared = known;
         }

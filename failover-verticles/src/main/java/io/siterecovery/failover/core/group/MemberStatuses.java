@@ -5,6 +5,7 @@ import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.group.GroupObservation.Site;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.model.ProtectionGroupStatus;
+import io.siterecovery.model.ProtectionGroupStatus.DivergedData;
 import io.siterecovery.model.ProtectionGroupStatus.MemberStatus;
 import io.siterecovery.model.ProtectionGroupStatus.VolumeStatus;
 import java.util.List;
@@ -19,11 +20,17 @@ final class MemberStatuses {
     private final GroupObservation seen;
     private final ReplicationHealth replication;
     private final UnmovedVms unmoved;
+    private final DivergedVms diverged;
 
-    MemberStatuses(GroupObservation seen, ReplicationHealth replication, UnmovedVms unmoved) {
+    MemberStatuses(
+            GroupObservation seen,
+            ReplicationHealth replication,
+            UnmovedVms unmoved,
+            DivergedVms diverged) {
         this.seen = seen;
         this.replication = replication;
         this.unmoved = unmoved;
+        this.diverged = diverged;
     }
 
     /**
@@ -52,12 +59,19 @@ final class MemberStatuses {
                             case BETWEEN -> member.vm().get().halted() ? "Stopping" : "Starting";
                         };
         List<VolumeStatus> volumes = replication.volumes(site, member.name(), old);
+        DivergedData oldDivergence =
+                members(before)
+                        .filter(m -> m.name().equals(member.name()))
+                        .findFirst()
+                        .map(MemberStatus::divergence)
+                        .orElse(null);
         Optional<String> left = unmoved.why(member.name());
         return new MemberStatus(
                 member.name(),
                 left.isPresent() && member.power() == Power.DOWN ? "LeftBehind" : state,
                 left.or(() -> waiting.reason(member)).orElse(reason(member, state)),
-                volumes.isEmpty() ? null : volumes);
+                volumes.isEmpty() ? null : volumes,
+                diverged.of(member.name(), oldDivergence).orElse(null));
     }
 
     private static Stream<MemberStatus> members(ProtectionGroupStatus status) {

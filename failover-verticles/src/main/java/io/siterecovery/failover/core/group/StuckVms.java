@@ -45,6 +45,10 @@ final class StuckVms {
                 hosts,
                 attachments,
                 locked,
+                new DrbdRepairs(seen)
+                        .leftoverPrimaries().stream()
+                                .filter(command -> !command.agentCanRun() || command.hasFailed())
+                                .toList(),
                 !hosts.isEmpty()
                         && LostHosts.stayAway(seen.replication(), hosts.keySet(), seen.now()));
     }

@@ -30,7 +30,7 @@ record DataAge(List<NodeReport> sources, Instant now) {
      * With default settings DRBD notices a dead peer after 7 to 14 s, and each node at another
      * moment.
      */
-    private static final Duration NOTICED_WITHIN = Duration.ofSeconds(15);
+    static final Duration NOTICED_WITHIN = Duration.ofSeconds(15);
 
     /** Whether the first replica certainly lacks writes that the second one has. */
     boolean isOlder(NodeReport one, NodeReport other) {

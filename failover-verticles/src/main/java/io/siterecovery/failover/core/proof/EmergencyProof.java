@@ -3,6 +3,7 @@ package io.siterecovery.failover.core.proof;
 import static io.siterecovery.events.drbd.ConnectionState.CONNECTED;
 import static io.siterecovery.events.drbd.ConnectionState.STAND_ALONE;
 import static io.siterecovery.events.drbd.Role.PRIMARY;
+import static io.siterecovery.events.drbd.Role.SECONDARY;
 
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.failover.core.ownership.ClusterId;
@@ -145,7 +146,7 @@ public final class EmergencyProof {
      * @param hosts nodes on which KubeVirt has placed the VMs: a command on another node does not
      *     help them
      */
-    public static List<String> commandsAt(
+    public static List<DrbdCommand> commandsAt(
             ClusterId holder, Replication replication, Set<String> hosts, Instant now) {
         Optional<ClusterId> other =
                 replication.reports().stream()
@@ -205,7 +206,7 @@ public final class EmergencyProof {
                     resources.values().stream()
                             .map(TargetReplicas::lostPeers)
                             .anyMatch(LostPeers::lostAPrimary);
-            List<String> commands =
+            List<DrbdCommand> commands =
                     lacks.isEmpty() ? commands(TargetReplicas::needConfirmation) : List.of();
             return evidence(needsConfirmation ? Rule.F : Rule.R, commands);
         }
@@ -226,7 +227,7 @@ public final class EmergencyProof {
         return evidence(Rule.F, lacks.isEmpty() ? commands(_ -> true) : List.of());
     }
 
-    private Evidence evidence(Rule rule, List<String> commands) {
+    private Evidence evidence(Rule rule, List<DrbdCommand> commands) {
         return new Evidence(rule, lacks.toList(), commands, List.copyOf(passedOver));
     }
 
@@ -396,20 +397,28 @@ public final class EmergencyProof {
         }
     }
 
-    private List<String> commands(Predicate<TargetReplicas> which) {
-        List<String> commands = new ArrayList<>();
+    private List<DrbdCommand> commands(Predicate<TargetReplicas> which) {
+        List<DrbdCommand> commands = new ArrayList<>();
         Map<String, Instant> lostAt = lostAt();
-        resources.forEach(
-                (resource, replicas) -> {
-                    List<NodeReport> fit = onHostsOfVms(replicas.latest(lostAt));
-                    boolean promotable = fit.stream().anyMatch(replicas::acceptsWrites);
-                    fit.stream()
-                            .filter(_ -> !promotable && which.test(replicas))
-                            .findFirst()
-                            .ifPresent(r -> commands.add(DrbdCommands.force(r.node(), resource)));
-                    replicas.olderOnesThatStart()
-                            .forEach(r -> commands.add(DrbdCommands.disable(r.node(), resource)));
-                });
+        resources
+                .values()
+                .forEach(
+                        replicas -> {
+                            List<NodeReport> fit = onHostsOfVms(replicas.latest(lostAt));
+                            boolean promotable = fit.stream().anyMatch(replicas::acceptsWrites);
+                            fit.stream()
+                                    .filter(_ -> !promotable && which.test(replicas))
+                                    .findFirst()
+                                    .ifPresent(
+                                            r ->
+                                                    commands.add(
+                                                            DrbdCommand.regainQuorum(
+                                                                    r, replicas::isAtTarget)));
+                            replicas.olderOnesThatStart()
+                                    .forEach(r -> commands.add(DrbdCommand.disable(r)));
+                            replicas.stillPromoted()
+                                    .forEach(r -> commands.add(DrbdCommand.demote(r)));
+                        });
         return commands;
     }
 
@@ -446,10 +455,12 @@ public final class EmergencyProof {
         return start != null && report.seenThrough() >= start;
     }
 
-    /** Uses the node's last report, however old it is, because the question is about the past. */
+    /**
+     * Uses the node's last report, however old. A node whose role is unknown may have been Primary.
+     */
     private boolean wasPrimary(String resource, String node) {
         return at.replication().reportsOf(resource, at.source()).stream()
-                .anyMatch(r -> r.node().equals(node) && r.state().role().is(PRIMARY));
+                .anyMatch(r -> r.node().equals(node) && !r.state().role().is(SECONDARY));
     }
 
     private ProofGap lack(String resource, String what, boolean mayPass) {

@@ -6,13 +6,12 @@ import java.util.List;
  * The rule by which a target may start, and what its proof still lacks.
  *
  * @param lacks gaps in the proof, with the VMs that each gap concerns; empty if the rule holds
- * @param commands commands that a user has to type before DRBD at the target accepts writes, one
- *     line per node; empty if none is needed
+ * @param commands what has to run on nodes before a VM may start at the target
  * @param passedOver flaws of target hosts that {@code force: true} ignores, because other hosts
  *     there have the data
  */
 public record Evidence(
-        Rule rule, List<ProofGap> lacks, List<String> commands, List<String> passedOver) {
+        Rule rule, List<ProofGap> lacks, List<DrbdCommand> commands, List<String> passedOver) {
 
     public enum Rule {
         /** Planned: nothing at the source can write, and the target has all data. */
@@ -34,7 +33,7 @@ public record Evidence(
         passedOver = List.copyOf(passedOver);
     }
 
-    public Evidence(Rule rule, List<ProofGap> lacks, List<String> commands) {
+    public Evidence(Rule rule, List<ProofGap> lacks, List<DrbdCommand> commands) {
         this(rule, lacks, commands, List.of());
     }
 

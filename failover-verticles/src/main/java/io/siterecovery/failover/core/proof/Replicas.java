@@ -291,7 +291,18 @@ public final class Replicas {
         }
         return outOfSync == 0
                 ? Optional.empty()
-                : Optional.of(fault("data is out of sync" + between));
+                : Optional.of(
+                        fault("data is out of sync" + between + staleLinkRemedy(report, peer)));
+    }
+
+    private static String staleLinkRemedy(NodeReport report, Peer peer) {
+        if (!StuckReplicas.isStale(report, peer)) {
+            return "";
+        }
+        DrbdCommand reconnect = DrbdCommand.reconnect(report, peer);
+        return reconnect.agentCanRun() && !reconnect.hasFailed()
+                ? " (a reconnect by the node agent clears this)"
+                : " (to clear this, run " + reconnect.text() + ")";
     }
 
     /**
@@ -318,13 +329,15 @@ public final class Replicas {
 
     private boolean carriesData(Peer peer) {
         Optional<PeerVolume> at = volumeAt(peer);
-        if (at.isPresent() && !at.get().peerDisk().is(DUNKNOWN)) {
-            return !at.get().peerDisk().is(DISKLESS);
+        // After a forced promotion DRBD marks every unreachable peer Outdated, even one without a
+        // disk. So the disk state of a peer counts only while it is connected.
+        if (at.filter(v -> Boolean.TRUE.equals(v.client()) || v.peerDisk().is(DISKLESS))
+                .isPresent()) {
+            return false;
         }
-        // If a peer is not connected, DRBD may remember that it is a client without a disk.
-        // Otherwise the last report of the peer itself decides.
-        return at.filter(v -> Boolean.TRUE.equals(v.client())).isEmpty()
-                && reportOf(peer.name(), reports).map(r -> r.disk(number).isPresent()).orElse(true);
+        return (peer.connection().is(CONNECTED)
+                        && at.filter(v -> !v.peerDisk().is(DUNKNOWN)).isPresent())
+                || reportOf(peer.name(), reports).map(r -> r.disk(number).isPresent()).orElse(true);
     }
 
     Optional<PeerVolume> volumeAt(Peer peer) {

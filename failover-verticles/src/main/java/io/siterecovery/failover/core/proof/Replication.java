@@ -80,6 +80,7 @@ public record Replication(
      *
      * @param seenThrough the highest offset of {@code site-<id>.drbd} that was acknowledged to the
      *     node's agent before it sent this report
+     * @param reportedAt when Kafka appended the report
      */
     public record NodeReport(
             ClusterId cluster,
@@ -87,7 +88,27 @@ public record Replication(
             String node,
             DrbdResourceState state,
             Beat beat,
-            long seenThrough) {
+            long seenThrough,
+            Instant reportedAt,
+            AgentActions actions) {
+
+        public NodeReport(
+                ClusterId cluster,
+                String siteId,
+                String node,
+                DrbdResourceState state,
+                Beat beat,
+                long seenThrough) {
+            this(
+                    cluster,
+                    siteId,
+                    node,
+                    state,
+                    beat,
+                    seenThrough,
+                    state.observedAt(),
+                    AgentActions.MANUAL);
+        }
 
         /**
          * The node's disk of one volume; empty on a client without a disk, and if the disk has

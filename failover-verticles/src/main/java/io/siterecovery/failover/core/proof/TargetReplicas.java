@@ -328,6 +328,20 @@ final class TargetReplicas {
                 : new Flaw(node, node + ": has no disk that is UpToDate", true, false);
     }
 
+    /**
+     * Replicas between the two halves of a forced promotion. If a VM opened the disk now, the node
+     * could not be demoted, and would stay Primary after that VM has stopped.
+     */
+    List<NodeReport> stillPromoted() {
+        return heard.stream()
+                .filter(report -> at.from().isPresent() && report.state().role().is(PRIMARY))
+                .filter(
+                        report ->
+                                report.state().volumes().stream()
+                                        .noneMatch(v -> Boolean.TRUE.equals(v.open())))
+                .toList();
+    }
+
     /** Whether DRBD accepts writes on this node without a command from a user. */
     boolean acceptsWrites(NodeReport report) {
         return report.state().role().is(PRIMARY)

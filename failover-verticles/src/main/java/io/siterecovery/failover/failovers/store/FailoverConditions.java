@@ -101,6 +101,8 @@ final class FailoverConditions {
                     givenBack(source);
                 }
             }
+            case Completed _ when order.isReprotect() ->
+                    ended("True", "Completed", FailoverStatuses.message(order, next));
             case Completed c -> {
                 leftBehind(c.plan());
                 set("TargetRunning", "True", "Running", "on " + c.plan().target());

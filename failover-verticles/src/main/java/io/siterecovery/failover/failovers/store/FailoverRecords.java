@@ -49,6 +49,9 @@ public final class FailoverRecords {
     /** How long an order may wait for facts that are not known yet. */
     static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+    /** A node agent waits a minute for a connection before it gives up. */
+    private static final Duration REPROTECT_TIMEOUT = Duration.ofMinutes(2);
+
     /** An operation as stored. */
     public record Stored(
             CustomResourceFact fact,
@@ -102,7 +105,8 @@ public final class FailoverRecords {
                 spec.reason(),
                 spec.dryRun(),
                 deleting || Boolean.TRUE.equals(spec.cancel()),
-                spec.partial());
+                spec.partial(),
+                spec.reprotect());
     }
 
     private static FailoverState state(
@@ -115,13 +119,16 @@ public final class FailoverRecords {
                                     .anyMatch(c -> c.type().equals("RolledBack"));
             return new Failed(refusal(operation, status), undone);
         }
+        Pending pending =
+                new Pending(
+                        fact.meta()
+                                .createdAt()
+                                .plus(order.isReprotect() ? REPROTECT_TIMEOUT : TIMEOUT));
         if (operation == null || (status.step() == null && status.state() == null)) {
-            return new Pending(fact.meta().createdAt().plus(TIMEOUT));
+            return pending;
         }
         if ("CheckingSafety".equals(status.step())) {
-            return operation.deadline() == null
-                    ? new Pending(fact.meta().createdAt().plus(TIMEOUT))
-                    : new Pending(operation.deadline(), true);
+            return operation.deadline() == null ? pending : new Pending(operation.deadline(), true);
         }
         FailoverPlan plan = plan(order, status, operation, limits);
         if ("Completed".equals(status.state())) {

@@ -123,6 +123,7 @@ final class FailoverStatuses {
     private static @Nullable String result(
             FailoverOrder order, FailoverState next, @Nullable DataLoss loss) {
         return switch (next) {
+            case Completed _ when order.isReprotect() -> "Reprotected";
             case Completed c ->
                     (c.plan().isRetry() ? "Started" : "Moved")
                             + (loss == null || loss.verdict().equals("NoLoss")
@@ -222,6 +223,13 @@ final class FailoverStatuses {
     }
 
     static String message(FailoverOrder order, FailoverState state) {
+        if (order.isReprotect() && !(state instanceof Failed)) {
+            return state instanceof Completed
+                    ? "the replicas are connected; the group's condition Reprotecting shows the resync"
+                    : state instanceof Rehearsed
+                            ? DRY_RUN + "the replicas would be reconnected"
+                            : "node agents are reconnecting the replicas";
+        }
         return order.isDryRun() && state instanceof Failed(var why, _)
                 ? DRY_RUN + "it would be refused: " + why.message()
                 : message(state);
@@ -245,10 +253,10 @@ final class FailoverStatuses {
             case Proving(var plan, _, _) ->
                     "VMs stopped; proving that " + plan.target() + " has all data";
             case AwaitingOperator(var plan, _, var commands, _) ->
-                    "DRBD on "
-                            + plan.target()
-                            + " waits for a command that only a person may give; type: "
-                            + DrbdCommands.shown(commands);
+                    commands.isEmpty()
+                            ? "node agents are making the disks writable on " + plan.target()
+                            : "manual action required before VMs can start on %s; run %s"
+                                    .formatted(plan.target(), DrbdCommands.shown(commands));
             case Granting(var plan, _, _, _, _) -> "proven; granting the group to " + plan.target();
             case RemovingTaints(var plan, var work) ->
                     "DRBD's taints keep VMs from nodes of "

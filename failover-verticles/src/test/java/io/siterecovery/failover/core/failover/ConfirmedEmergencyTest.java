@@ -58,7 +58,8 @@ class ConfirmedEmergencyTest extends FailoverScene {
         assertThat(now.commands()).singleElement().asString().contains("primary --force");
         assertThat(now.deadline()).isEqualTo(LATER);
         assertThat(decide(now).next()).isEqualTo(now);
-        assertThat(BlockingReason.of(now, world.observe(), "prod")).isEmpty();
+        assertThat(BlockingReason.of(now, world.observe(), "prod"))
+                .isEqualTo("no node agent runs them: the deployment has spec.drbdActions: Manual");
         world.replication = replication(sourceReport());
         assertThat(decide(now).next()).isEqualTo(now);
         assertThat(BlockingReason.of(now, world.observe(), "prod"))

@@ -184,7 +184,8 @@ class PreflightWaitsTest extends PreflightScene {
     }
 
     private static StopObstacles lostHost(boolean staysAway) {
-        return new StopObstacles(Map.of("n1", Set.of("vm")), List.of(), List.of(), staysAway);
+        return new StopObstacles(
+                Map.of("n1", Set.of("vm")), List.of(), List.of(), List.of(), staysAway);
     }
 
     private String refusal() {

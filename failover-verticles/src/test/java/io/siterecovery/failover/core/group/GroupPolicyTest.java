@@ -293,6 +293,7 @@ class GroupPolicyTest extends GroupScene {
         settled();
         assertThat(decision().together()).isEmpty();
         target.up();
+        writesAt(TARGET);
         assertThat(decision().together())
                 .anyMatch(e -> e instanceof PatchVm p && p.power() == Power.STOP)
                 .filteredOn(WriteStatus.class::isInstance)

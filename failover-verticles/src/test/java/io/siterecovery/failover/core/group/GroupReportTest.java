@@ -307,6 +307,7 @@ class GroupReportTest extends GroupScene {
     void whoever_ran_elsewhere_stays_named_though_stopped_one_after_the_other() {
         ownership = Optional.of(AT_TARGET);
         source.up();
+        writesAt(SOURCE);
         target.copied = true;
         WriteStatus first = statuses().getLast();
         assertThat(condition(first, "SplitBrainSuspected").message()).startsWith("vm on " + SOURCE);

@@ -21,6 +21,8 @@ import io.siterecovery.events.cluster.StorageClassFact;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.events.cluster.VolumeAttachmentFact;
+import io.siterecovery.events.drbd.Role;
+import io.siterecovery.failover.core.Fixtures;
 import io.siterecovery.failover.core.definition.Findings;
 import io.siterecovery.failover.core.group.GroupEffect.Fence;
 import io.siterecovery.failover.core.group.GroupEffect.PatchVm;
@@ -85,6 +87,20 @@ abstract class GroupScene {
     void settled() {
         source.up().marked(AT_SOURCE);
         target.marked(AT_SOURCE).fenced(AT_SOURCE).copied = true;
+    }
+
+    void writesAt(ClusterId site) {
+        replication =
+                replication(
+                        Stream.of(sourceReport(), targetReport())
+                                .map(
+                                        r ->
+                                                r.cluster().equals(site)
+                                                        ? Fixtures.with(
+                                                                r,
+                                                                s -> Fixtures.role(s, Role.PRIMARY))
+                                                        : r)
+                                .toArray(Replication.NodeReport[]::new));
     }
 
     void moving(String step) {

@@ -63,6 +63,7 @@ class CutOffReplicasTest extends EmergencyScene {
         third.quorumOption = "off";
         assertThat(judge().rule()).isEqualTo(Rule.F);
         assertThat(judge().commands())
+                .extracting(DrbdCommand::text)
                 .containsExactly("on n2, which has older data: drbdadm down pvc-1");
         target.mayPromote = false;
         assertThat(judge().holds()).isTrue();

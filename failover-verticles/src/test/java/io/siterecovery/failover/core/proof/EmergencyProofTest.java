@@ -82,15 +82,16 @@ class EmergencyProofTest extends EmergencyScene {
         target.quorum = false;
         target.mayPromote = false;
         confirmed = true;
-        assertThat(judge())
-                .isEqualTo(
-                        new Evidence(
-                                Rule.F,
-                                List.of(),
-                                List.of(
-                                        "on n2: drbdadm primary --force pvc-1 && drbdadm"
-                                                + " secondary pvc-1")));
+        assertThat(judge().rule()).isEqualTo(Rule.F);
+        assertThat(judge().lacks()).isEmpty();
+        assertThat(DrbdCommands.texts(judge().commands()))
+                .containsExactly("on n2: drbdadm primary --force pvc-1 && drbdadm secondary pvc-1");
         target.role = Role.PRIMARY;
+        target.quorum = true;
+        assertThat(DrbdCommands.texts(judge().commands()))
+                .containsExactly("on n2: drbdadm secondary pvc-1");
+        target.role = Role.SECONDARY;
+        target.mayPromote = true;
         assertThat(judge().holds()).isTrue();
     }
 

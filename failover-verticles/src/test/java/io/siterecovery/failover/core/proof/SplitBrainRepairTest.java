@@ -1,4 +1,4 @@
-package io.siterecovery.failover.core.group;
+package io.siterecovery.failover.core.proof;
 
 import static io.siterecovery.events.drbd.ConnectionState.CONNECTED;
 import static io.siterecovery.events.drbd.ConnectionState.CONNECTING;
@@ -70,7 +70,7 @@ class SplitBrainRepairTest {
                         role(there.state(), Role.PRIMARY),
                         there.beat(),
                         there.seenThrough());
-        assertThat(SplitBrainRepair.commands(replication(source(), used), SOURCE, NOW))
+        assertThat(commands(replication(source(), used), SOURCE))
                 .containsExactly(N1_YIELDS, "on n2: drbdadm connect pvc-1:n1");
     }
 
@@ -81,13 +81,13 @@ class SplitBrainRepairTest {
         NodeReport follower =
                 node(TARGET, "n3", Role.SECONDARY, "n1", CONNECTED, "n2", STAND_ALONE);
         NodeReport used = node(SOURCE, "n1", Role.PRIMARY, "n2", STAND_ALONE, "n3", CONNECTED);
-        assertThat(SplitBrainRepair.commands(replication(used, former, follower), SOURCE, NOW))
+        assertThat(commands(replication(used, former, follower), SOURCE))
                 .containsExactly(
                         N1_YIELDS.replace("n1", "n2"),
                         "on n1: drbdadm connect pvc-1:n2",
                         "on n3: drbdadm connect pvc-1:n2");
         NodeReport idle = with(used, s -> role(s, Role.SECONDARY));
-        assertThat(SplitBrainRepair.commands(replication(idle, former, follower), SOURCE, NOW))
+        assertThat(commands(replication(idle, former, follower), SOURCE))
                 .as("while no VM runs, nothing tells which data count")
                 .noneMatch(command -> command.contains("discard"));
     }
@@ -96,14 +96,14 @@ class SplitBrainRepairTest {
     void a_node_without_a_disk_has_nothing_to_discard() {
         Volume none = new Volume(0, Word.of(DiskState.DISKLESS), true, false, 0L, 0L, true);
         NodeReport client = with(source(), s -> volume(s, none));
-        assertThat(SplitBrainRepair.commands(replication(client, target()), TARGET, NOW))
+        assertThat(commands(replication(client, target()), TARGET))
                 .containsExactly(
                         "on n1: drbdadm connect pvc-1:n2", "on n2: drbdadm connect pvc-1:n1");
     }
 
     @Test
     void nothing_can_be_typed_on_a_host_that_is_away() {
-        assertThat(SplitBrainRepair.commands(replication(target()), TARGET, NOW)).isEmpty();
+        assertThat(commands(replication(target()), TARGET)).isEmpty();
     }
 
     private static NodeReport node(
@@ -131,7 +131,11 @@ class SplitBrainRepairTest {
     }
 
     private List<String> commands(ClusterId holder) {
-        return SplitBrainRepair.commands(replication(source(), target()), holder, NOW);
+        return commands(replication(source(), target()), holder);
+    }
+
+    private static List<String> commands(Replication replication, ClusterId holder) {
+        return DrbdCommands.texts(new SplitBrainRepair(replication, holder, NOW).commands());
     }
 
     private NodeReport source() {

@@ -1,0 +1,225 @@
+package io.siterecovery.failover.adapter;
+
+import io.siterecovery.events.EventHeaders;
+import io.siterecovery.events.EventType;
+import io.siterecovery.events.Topics;
+import io.siterecovery.events.drbd.ActionOutcome;
+import io.siterecovery.events.drbd.DrbdAction;
+import io.siterecovery.events.drbd.DrbdActionRequest;
+import io.siterecovery.events.drbd.DrbdActionResult;
+import io.siterecovery.events.drbd.Word;
+import io.siterecovery.failover.core.group.GroupObservation;
+import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.proof.DrbdCommand;
+import io.siterecovery.failover.core.proof.Replication.NodeReport;
+import io.siterecovery.failover.runtime.Ports;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends DRBD actions to node agents. Callers ask for an action for as long as they observe the need
+ * for it; this class repeats lost requests and retries failed ones with a backoff.
+ *
+ * <p>A request is built from a routed report, so it can name only a resource of this deployment.
+ */
+public final class DrbdRequests {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DrbdRequests.class);
+
+    /** How long after the decision an agent may still start the action. */
+    private static final Duration VALID_FOR = Duration.ofSeconds(20);
+
+    private static final Duration RESEND_AFTER = Duration.ofSeconds(3);
+    private static final Duration MIN_BACKOFF = Duration.ofSeconds(2);
+    private static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
+
+    /** An attempt is forgotten when no caller has asked for it for this long. */
+    private static final Duration FORGET_AFTER = Duration.ofMinutes(1);
+
+    private record Target(String node, String resource) {}
+
+    /** The last request for one replica. An agent reports only one result for each. */
+    private static final class Attempt {
+        final DrbdActionRequest request;
+        final ActionOrigin origin;
+        final Duration backoff;
+        Instant wantedAt;
+        Instant sentAt;
+        @Nullable Instant endedAt;
+
+        Attempt(DrbdActionRequest request, ActionOrigin origin, Duration backoff) {
+            this.request = request;
+            this.origin = origin;
+            this.backoff = backoff;
+            this.wantedAt = request.issuedAt();
+            this.sentAt = request.issuedAt();
+        }
+    }
+
+    private final Ports ports;
+    private final DrbdActionLog log;
+    private final Map<GroupId, Map<Target, Attempt>> attempts = new HashMap<>();
+    private long issued;
+
+    public DrbdRequests(Ports ports, DrbdActionLog log) {
+        this.ports = ports;
+        this.log = log;
+    }
+
+    /** Requests those of the commands that a node agent can run. Nothing waits for Kafka. */
+    public void request(GroupObservation seen, ActionOrigin origin, List<DrbdCommand> commands) {
+        Map<Target, DrbdCommand> first = new LinkedHashMap<>();
+        commands.stream()
+                .filter(DrbdCommand::agentCanRun)
+                .forEach(command -> first.putIfAbsent(target(command.replica()), command));
+        if (first.isEmpty()) {
+            return;
+        }
+        collectResults(seen);
+        Map<Target, Attempt> ofGroup =
+                attempts.computeIfAbsent(seen.group(), _ -> new LinkedHashMap<>());
+        first.forEach(
+                (target, command) ->
+                        ofGroup.put(target, attempt(ofGroup.get(target), command, origin, seen)));
+    }
+
+    /**
+     * Publishes the outcomes that agents have reported since the last call.
+     *
+     * @return when to call again; empty if nothing is remembered about the group
+     */
+    public Optional<Instant> collectResults(GroupObservation seen) {
+        Map<Target, Attempt> ofGroup = attempts.get(seen.group());
+        if (ofGroup == null) {
+            return Optional.empty();
+        }
+        for (NodeReport replica : seen.replication().reports()) {
+            Attempt attempt = ofGroup.get(target(replica));
+            if (attempt != null && attempt.endedAt == null) {
+                result(attempt, replica)
+                        .filter(result -> !result.outcome().is(ActionOutcome.RUNNING))
+                        .ifPresent(
+                                result -> {
+                                    attempt.endedAt = seen.now();
+                                    log.ended(seen, attempt.origin, attempt.request, result);
+                                });
+            }
+        }
+        ofGroup.values().removeIf(a -> a.wantedAt.plus(FORGET_AFTER).isBefore(seen.now()));
+        if (ofGroup.isEmpty()) {
+            attempts.remove(seen.group());
+            return Optional.empty();
+        }
+        return Optional.of(seen.now().plus(FORGET_AFTER));
+    }
+
+    private Attempt attempt(
+            @Nullable Attempt last,
+            DrbdCommand command,
+            ActionOrigin origin,
+            GroupObservation seen) {
+        Instant now = seen.now();
+        if (last == null) {
+            return begin(command, origin, seen, MIN_BACKOFF);
+        }
+        last.wantedAt = now;
+        boolean isSame = isSame(last, command, origin);
+        boolean isRunning = last.endedAt == null && result(last, command.replica()).isPresent();
+        if (isRunning) {
+            return last;
+        }
+        if (!isSame) {
+            return begin(command, origin, seen, MIN_BACKOFF);
+        }
+        Instant ended = last.endedAt == null ? last.request.expiresAt() : last.endedAt;
+        if (now.isAfter(ended.plus(last.backoff))) {
+            Duration doubled = last.backoff.multipliedBy(2);
+            return begin(
+                    command,
+                    origin,
+                    seen,
+                    doubled.compareTo(MAX_BACKOFF) < 0 ? doubled : MAX_BACKOFF);
+        }
+        if (now.isBefore(ended) && now.isAfter(last.sentAt.plus(RESEND_AFTER))) {
+            last.sentAt = now;
+            publish(command.replica().siteId(), last.request);
+        }
+        return last;
+    }
+
+    private static boolean isSame(Attempt last, DrbdCommand command, ActionOrigin origin) {
+        DrbdActionRequest request = last.request;
+        return request.action().known().equals(command.action())
+                && command.peer().equals(Optional.ofNullable(request.peer()))
+                && request.expected().equals(command.expected())
+                && request.operation().equals(origin.uid())
+                && request.incarnation().equals(command.replica().state().incarnation());
+    }
+
+    private Attempt begin(
+            DrbdCommand command, ActionOrigin origin, GroupObservation seen, Duration backoff) {
+        NodeReport replica = command.replica();
+        Instant now = seen.now();
+        DrbdAction action = command.action().orElseThrow();
+        DrbdActionRequest request =
+                new DrbdActionRequest(
+                        "%s-%x-%x".formatted(origin.uid(), now.toEpochMilli(), issued++),
+                        Word.of(action),
+                        replica.node(),
+                        replica.state().resource(),
+                        command.peer().orElse(null),
+                        replica.state().incarnation(),
+                        ports.tenant().name(),
+                        seen.group().namespace(),
+                        seen.group().name(),
+                        origin.uid(),
+                        seen.ownership().map(o -> o.ownership().epoch()).orElse(0L),
+                        command.expected(),
+                        now,
+                        now.plus(VALID_FOR),
+                        origin.confirmedBy().orElse(null));
+        publish(replica.siteId(), request);
+        log.requested(seen, origin, request);
+        return new Attempt(request, origin, backoff);
+    }
+
+    private void publish(String siteId, DrbdActionRequest request) {
+        EventHeaders headers =
+                new EventHeaders(
+                        request.id(),
+                        EventType.DRBD_ACTION,
+                        "/clusters/quorum",
+                        request.key(),
+                        request.issuedAt(),
+                        request.deployment(),
+                        null,
+                        request.operation());
+        ports.writer()
+                .publish(Topics.siteActions(siteId), request.key(), request, headers)
+                .onFailure(
+                        e ->
+                                LOG.atWarn()
+                                        .addKeyValue("tenant", request.deployment())
+                                        .addKeyValue("correlationid", request.operation())
+                                        .addKeyValue("node", request.node())
+                                        .addKeyValue("reason", String.valueOf(e.getMessage()))
+                                        .log("could not send a DRBD action"));
+    }
+
+    private static Optional<DrbdActionResult> result(Attempt attempt, NodeReport replica) {
+        return Optional.ofNullable(replica.state().lastAction())
+                .filter(result -> result.id().equals(attempt.request.id()));
+    }
+
+    private static Target target(NodeReport replica) {
+        return new Target(replica.node(), replica.state().resource());
+    }
+}

@@ -1,0 +1,107 @@
+package io.siterecovery.failover.core.failover;
+
+import io.siterecovery.events.drbd.DrbdAction;
+import io.siterecovery.failover.core.failover.Observation.Power;
+import io.siterecovery.failover.core.proof.DrbdCommand;
+import io.siterecovery.failover.core.proof.DrbdCommands;
+import io.siterecovery.failover.core.proof.EmergencyProof;
+import io.siterecovery.failover.core.proof.StuckReplicas;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The DRBD commands that a failover waits for, divided between node agents and administrators.
+ *
+ * <p>A failover requests only the forced promotion, and only with {@code force: true}. The other
+ * actions need no confirmation, and are requested for the group by {@code DrbdRepairs}.
+ *
+ * @param overdue the agents have had their time, so administrators see all commands
+ */
+record PendingCommands(FailoverPlan plan, List<DrbdCommand> all, boolean overdue) {
+
+    /** Time for a request, its result and one retry. */
+    private static final Duration AGENT_TIMEOUT = Duration.ofSeconds(30);
+
+    static PendingCommands since(
+            Instant start, FailoverPlan plan, List<DrbdCommand> all, Instant now) {
+        return new PendingCommands(plan, all, start.plus(AGENT_TIMEOUT).isBefore(now));
+    }
+
+    /**
+     * DRBD refuses writes at a site that lost its quorum with the other site, even if the group was
+     * there all the time.
+     */
+    static PendingCommands toStart(FailoverState.StartingVms step, Observation seen) {
+        FailoverPlan plan = step.plan();
+        List<DrbdCommand> all =
+                seen.target().vms().stream()
+                        .filter(_ -> plan.isConfirmed() && seen.target().reachable())
+                        .filter(vm -> vm.power() != Power.UP)
+                        .flatMap(
+                                vm ->
+                                        EmergencyProof.commandsAt(
+                                                plan.target(),
+                                                seen.replication().of(Set.of(vm.name())),
+                                                vm.remains().hosts(),
+                                                seen.now())
+                                                .stream())
+                        .toList();
+        Instant start = step.deadline().minus(seen.target().startTakes(plan.limits().start()));
+        return since(start, plan, all, seen.now());
+    }
+
+    /** Names VMs that cannot stop at the source because DRBD has suspended their I/O. */
+    static String frozenSource(FailoverPlan plan, Observation seen) {
+        List<DrbdCommand> frozen =
+                new StuckReplicas(seen.replication(), seen.now()).frozenPrimaries(plan.source());
+        if (frozen.isEmpty()) {
+            return "";
+        }
+        String cause =
+                "; DRBD has lost quorum on %s and suspended I/O, so these VMs cannot stop"
+                        .formatted(plan.source());
+        if (!plan.isEmergency()) {
+            return cause
+                    + "; restore the replication link, or cancel and run an emergency failover";
+        }
+        List<DrbdCommand> manual =
+                frozen.stream().filter(c -> !c.agentCanRun() || c.hasFailed()).toList();
+        return manual.isEmpty()
+                ? cause + " until the node agents have released their disks"
+                : cause + "; " + DrbdCommands.manualAction(manual);
+    }
+
+    List<DrbdCommand> manual() {
+        return all.stream().filter(command -> overdue || !isForAgent(command)).toList();
+    }
+
+    List<Effect> effects() {
+        List<DrbdCommand> promotions =
+                all.stream().filter(c -> isPromotion(c) && isForAgent(c)).toList();
+        return promotions.isEmpty()
+                ? List.of()
+                : List.of(new Effect.RequestDrbdActions(promotions));
+    }
+
+    /** Why administrators have to run {@link #manual}. */
+    String whyManual() {
+        return manual().stream().anyMatch(c -> c.agentCanRun() && !isConfirmed(c))
+                ? "node agents force a promotion only for a Failover with force: true"
+                : DrbdCommands.whyManual(manual());
+    }
+
+    private boolean isForAgent(DrbdCommand command) {
+        return command.agentCanRun() && isConfirmed(command);
+    }
+
+    private boolean isConfirmed(DrbdCommand command) {
+        return plan.isConfirmed() || !isPromotion(command);
+    }
+
+    static boolean isPromotion(DrbdCommand command) {
+        return command.action().equals(Optional.of(DrbdAction.REGAIN_QUORUM));
+    }
+}

@@ -1,0 +1,138 @@
+package io.siterecovery.failover.core.proof;
+
+import static io.siterecovery.events.drbd.ConnectionState.CONNECTED;
+import static io.siterecovery.events.drbd.DiskState.UP_TO_DATE;
+import static io.siterecovery.events.drbd.ReplicationState.ESTABLISHED;
+import static io.siterecovery.events.drbd.Role.PRIMARY;
+import static io.siterecovery.events.drbd.Role.SECONDARY;
+
+import io.siterecovery.events.drbd.DrbdResourceState.Peer;
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.proof.Replication.NodeReport;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds states that DRBD does not leave automatically, with the command that ends each. */
+public record StuckReplicas(Replication replication, Instant now) {
+
+    /** Auto-promotion also passes through Primary without an open device, for milliseconds. */
+    private static final Duration AUTO_PROMOTION = Duration.ofSeconds(3);
+
+    /**
+     * Nodes that were promoted explicitly. Such a node stays Primary after its VM has stopped, and
+     * no other node can open the disk.
+     */
+    public List<DrbdCommand> leftoverPrimaries() {
+        return closedPrimaries()
+                .filter(replica -> !isLeftoverFrom(replica).isAfter(now))
+                .map(DrbdCommand::demote)
+                .toList();
+    }
+
+    /** When {@link #leftoverPrimaries} may grow without a new report. */
+    public Optional<Instant> nextChange() {
+        return closedPrimaries()
+                .map(StuckReplicas::isLeftoverFrom)
+                .filter(now::isBefore)
+                .min(Instant::compareTo);
+    }
+
+    /**
+     * Primaries at a site whose I/O is suspended for lack of quorum. Not even {@code kill -9} ends
+     * a process that waits for such I/O.
+     */
+    public List<DrbdCommand> frozenPrimaries(ClusterId site) {
+        return current()
+                .filter(replica -> replica.cluster().equals(site) && isPrimary(replica))
+                .filter(replica -> replica.state().suspended().contains("quorum"))
+                .map(DrbdCommand::release)
+                .toList();
+    }
+
+    /**
+     * Links between two Secondaries that keep blocks marked out of sync after both were resynced
+     * from a third node. At most one for each resource, so that only one link is down at a time.
+     */
+    public List<DrbdCommand> staleLinks() {
+        Map<String, DrbdCommand> byResource = new LinkedHashMap<>();
+        current()
+                .forEach(
+                        replica ->
+                                replica.state().peers().stream()
+                                        .filter(peer -> isStale(replica, peer))
+                                        .filter(peer -> isDispensable(replica, peer))
+                                        .forEach(
+                                                peer ->
+                                                        byResource.putIfAbsent(
+                                                                replica.state().resource(),
+                                                                DrbdCommand.reconnect(
+                                                                        replica, peer))));
+        return List.copyOf(byResource.values());
+    }
+
+    static boolean isStale(NodeReport replica, Peer peer) {
+        return replica.state().role().is(SECONDARY)
+                && peer.role().is(SECONDARY)
+                && replica.state().volumes().stream().allMatch(v -> v.disk().is(UP_TO_DATE))
+                && isReplicating(peer)
+                && peer.volumes().stream()
+                        .anyMatch(v -> v.outOfSyncBytes() != null && v.outOfSyncBytes() > 0);
+    }
+
+    /** Whether every write still reaches both ends while the link between them is down. */
+    private boolean isDispensable(NodeReport replica, Peer peer) {
+        List<NodeReport> replicas =
+                current()
+                        .filter(r -> r.state().resource().equals(replica.state().resource()))
+                        .toList();
+        return replica.state().peers().stream()
+                        .filter(p -> p.role().is(PRIMARY))
+                        .allMatch(p -> replicas.stream().anyMatch(r -> r.node().equals(p.name())))
+                && replicas.stream()
+                        .filter(StuckReplicas::isPrimary)
+                        .allMatch(p -> writesTo(p, replica.node()) && writesTo(p, peer.name()));
+    }
+
+    private static boolean writesTo(NodeReport primary, String node) {
+        return primary.state().peers().stream()
+                .anyMatch(peer -> peer.name().equals(node) && isReplicating(peer));
+    }
+
+    private static boolean isReplicating(Peer peer) {
+        return peer.connection().is(CONNECTED)
+                && peer.volumes().stream()
+                        .allMatch(
+                                v ->
+                                        v.replication().is(ESTABLISHED)
+                                                && v.peerDisk().is(UP_TO_DATE));
+    }
+
+    private Stream<NodeReport> closedPrimaries() {
+        return current()
+                .filter(StuckReplicas::isPrimary)
+                .filter(
+                        replica ->
+                                replica.state().volumes().stream()
+                                        .allMatch(v -> Boolean.FALSE.equals(v.open())));
+    }
+
+    private static Instant isLeftoverFrom(NodeReport replica) {
+        return replica.reportedAt().plus(AUTO_PROMOTION);
+    }
+
+    private static boolean isPrimary(NodeReport replica) {
+        return replica.state().role().is(PRIMARY);
+    }
+
+    /** A part of a group keeps the reports of the whole group, so they are filtered here. */
+    private Stream<NodeReport> current() {
+        return replication.reports().stream()
+                .filter(replica -> replica.countsAt(now, Freshness.PROOF))
+                .filter(replica -> !replication.vmsOf(replica.state().resource()).isEmpty());
+    }
+}

@@ -1,0 +1,112 @@
+package io.siterecovery.failover.groups;
+
+import io.siterecovery.events.drbd.DrbdAction;
+import io.siterecovery.failover.adapter.ActionOrigin;
+import io.siterecovery.failover.adapter.DrbdRequests;
+import io.siterecovery.failover.capability.DeploymentServices;
+import io.siterecovery.failover.core.group.DrbdRepairs;
+import io.siterecovery.failover.core.group.GroupObservation;
+import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.ownership.OwnershipSeen;
+import io.siterecovery.failover.core.proof.DrbdCommand;
+import io.siterecovery.failover.core.proof.StuckReplicas;
+import io.siterecovery.failover.runtime.ReconcileQueue;
+import io.siterecovery.failover.runtime.TenantRuntime;
+import io.siterecovery.failover.view.GroupViews;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Has node agents run the {@link DrbdRepairs} of each group, and records their outcomes. */
+final class ReplicaRepairs {
+
+    /** A lost request causes no event, so a group with a pending repair is reconciled again. */
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
+
+    /** The two ends of a link report the end of a resync at different times. */
+    private static final Duration BEFORE_RECONNECT = Duration.ofSeconds(3);
+
+    private final TenantRuntime runtime;
+    private final GroupViews views;
+    private final DrbdRequests requests;
+    private final Consumer<GroupId> renewStatus;
+    private final ReconcileQueue<GroupId> queue;
+
+    /** Since when each group has had repairs due. */
+    private final Map<GroupId, Instant> dueSince = new HashMap<>();
+
+    ReplicaRepairs(DeploymentServices services, Consumer<GroupId> renewStatus) {
+        this.runtime = services.runtime();
+        this.views = services.views();
+        this.requests = services.drbdRequests();
+        this.renewStatus = renewStatus;
+        this.queue = runtime.queue(views::urgency, this::reconcile);
+    }
+
+    void enqueue(GroupId group) {
+        queue.wake(group);
+    }
+
+    void close() {
+        queue.close();
+    }
+
+    private Optional<Instant> reconcile(GroupId group) {
+        GroupObservation seen = views.observe(group, runtime.instanceId(), runtime.now());
+        List<DrbdCommand> due = new DrbdRepairs(seen).due();
+        Optional<Instant> retry = Optional.empty();
+        if (due.isEmpty()) {
+            dueSince.remove(group);
+        } else {
+            if (dueSince.putIfAbsent(group, seen.now()) == null) {
+                // A Primary becomes a leftover with time, without a new fact.
+                renewStatus.accept(group);
+            }
+            retry = request(seen, due);
+        }
+        return Stream.of(
+                        retry,
+                        requests.collectResults(seen),
+                        new StuckReplicas(seen.replication(), seen.now()).nextChange())
+                .flatMap(Optional::stream)
+                .min(Instant::compareTo);
+    }
+
+    private Optional<Instant> request(GroupObservation seen, List<DrbdCommand> due) {
+        if (due.stream().noneMatch(DrbdCommand::agentCanRun)
+                || !runtime.mayActFor(seen.group(), seen.ownership())) {
+            return Optional.empty();
+        }
+        Instant since = dueSince.getOrDefault(seen.group(), seen.now());
+        boolean settled = since.plus(BEFORE_RECONNECT).isBefore(seen.now());
+        requests.request(
+                seen,
+                origin(seen.ownership().orElseThrow()),
+                due.stream()
+                        .filter(
+                                command ->
+                                        settled
+                                                || !command.action()
+                                                        .equals(Optional.of(DrbdAction.RECONNECT)))
+                        .toList());
+        return Optional.of(seen.now().plus(RETRY_INTERVAL));
+    }
+
+    private ActionOrigin origin(OwnershipSeen current) {
+        return current.ownership()
+                .lock()
+                .flatMap(
+                        lock ->
+                                views.operation(lock)
+                                        .<ActionOrigin>map(
+                                                fact ->
+                                                        new ActionOrigin.Failover(
+                                                                lock.failover(), fact)))
+                .orElseGet(() -> new ActionOrigin.Automatic(current.uid()));
+    }
+}

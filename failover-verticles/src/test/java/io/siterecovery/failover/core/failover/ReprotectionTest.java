@@ -1,0 +1,196 @@
+package io.siterecovery.failover.core.failover;
+
+import static io.siterecovery.events.drbd.ConnectionState.CONNECTING;
+import static io.siterecovery.events.drbd.ConnectionState.STAND_ALONE;
+import static io.siterecovery.failover.core.Fixtures.GROUP;
+import static io.siterecovery.failover.core.Fixtures.NOW;
+import static io.siterecovery.failover.core.Fixtures.SOURCE;
+import static io.siterecovery.failover.core.Fixtures.TARGET;
+import static io.siterecovery.failover.core.Fixtures.replication;
+import static io.siterecovery.failover.core.SampleReplica.WROTE_AFTER_FAILOVER;
+import static io.siterecovery.failover.core.SampleReplica.WROTE_ALONE;
+import static io.siterecovery.failover.core.SampleReplica.WROTE_NOTHING;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.siterecovery.events.drbd.ActionOutcome;
+import io.siterecovery.events.drbd.DrbdAction;
+import io.siterecovery.events.drbd.Generation;
+import io.siterecovery.events.drbd.Role;
+import io.siterecovery.failover.core.SampleReplica;
+import io.siterecovery.failover.core.failover.FailoverState.Completed;
+import io.siterecovery.failover.core.failover.FailoverState.Failed;
+import io.siterecovery.failover.core.failover.FailoverState.Pending;
+import io.siterecovery.failover.core.failover.FailoverState.Rehearsed;
+import io.siterecovery.failover.core.failover.GroupSeen.Health;
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.failover.core.proof.AgentActions;
+import io.siterecovery.failover.core.proof.DrbdCommand;
+import io.siterecovery.failover.core.proof.SplitBrainRepair;
+import io.siterecovery.failover.core.taint.Taints;
+import io.siterecovery.model.FailoverSpec;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** The repair of a split brain between n1, which wrote alone, and n2 at the active site. */
+class ReprotectionTest {
+
+    private static final Pending PENDING = new Pending(NOW.plusSeconds(60));
+
+    private SampleReplica loser = new SampleReplica(SOURCE, "n1", "n2");
+    private SampleReplica winner = new SampleReplica(TARGET, "n2", "n1");
+    private Ownership ownership = FailoverScene.GRANTED.release();
+    private ClusterId kept = TARGET;
+    private Optional<String> frozen = Optional.empty();
+    private boolean dryRun;
+    private List<String> approved;
+
+    ReprotectionTest() {
+        loser.to("n2").down(STAND_ALONE).generation = WROTE_ALONE;
+        winner.to("n1").down(STAND_ALONE).generation = WROTE_AFTER_FAILOVER;
+        winner.role = Role.PRIMARY;
+        approved =
+                List.of(
+                        new SplitBrainRepair(
+                                        replication(loser.report(), winner.report()), TARGET, NOW)
+                                .diverged()
+                                .getFirst()
+                                .id());
+    }
+
+    @Test
+    void the_winner_connects_only_after_the_loser_is_set_to_discard() {
+        assertThat(judge(PENDING)).isEqualTo(PENDING);
+        assertThat(commands())
+                .singleElement()
+                .satisfies(
+                        discard -> {
+                            assertThat(discard.action()).contains(DrbdAction.DISCARD_DIVERGED_DATA);
+                            assertThat(discard.replica().node()).isEqualTo("n1");
+                            assertThat(discard.expected().own()).isEqualTo(WROTE_ALONE);
+                            assertThat(discard.expected().peer()).isEqualTo(WROTE_AFTER_FAILOVER);
+                        });
+
+        loser.to("n2").connection = CONNECTING;
+        loser.answered("uid-1-a", DrbdAction.DISCARD_DIVERGED_DATA, ActionOutcome.RUNNING, "");
+        assertThat(commands())
+                .extracting(DrbdCommand::text)
+                .containsExactly("on n2: drbdadm connect pvc-1:n1");
+
+        winner.to("n1").connection = CONNECTING;
+        assertThat(judge(PENDING)).isEqualTo(PENDING);
+        assertRefused(new Pending(NOW.minusSeconds(1)), "NotConnected");
+
+        loser = new SampleReplica(SOURCE, "n1", "n2");
+        winner = new SampleReplica(TARGET, "n2", "n1");
+        assertThat(judge(PENDING)).isInstanceOf(Completed.class);
+    }
+
+    @Test
+    void nothing_is_discarded_without_an_approval() {
+        approved = List.of();
+        assertRefused(PENDING, "ApprovalNeeded");
+    }
+
+    @Test
+    void an_approval_does_not_cover_a_block_that_was_rewritten_after_it() {
+        loser.to("n2").generation =
+                new Generation(
+                        WROTE_ALONE.currentUuid(),
+                        WROTE_ALONE.bitmapUuid(),
+                        WROTE_ALONE.writtenKib() + 4);
+        assertRefused(PENDING, "ApprovalNeeded");
+    }
+
+    @Test
+    void without_a_split_brain_the_replicas_are_only_connected() {
+        loser.to("n2").generation = WROTE_NOTHING;
+        assertThat(commands())
+                .extracting(DrbdCommand::text)
+                .containsExactly(
+                        "on n1: drbdadm connect pvc-1:n2", "on n2: drbdadm connect pvc-1:n1");
+    }
+
+    @Test
+    void the_data_of_the_active_site_is_never_discarded() {
+        kept = SOURCE;
+        assertRefused(PENDING, "NotActiveSite");
+    }
+
+    @Test
+    void an_agent_that_cannot_act_or_reports_no_uuids_leaves_the_repair_to_an_administrator() {
+        winner.actions = AgentActions.DISABLED;
+        assertRefused(PENDING, "ManualActionRequired");
+        winner.actions = AgentActions.ENABLED;
+        winner.to("n1").generation = null;
+        assertRefused(PENDING, "ManualActionRequired");
+    }
+
+    @Test
+    void nothing_is_requested_in_a_dry_run_during_a_failover_or_for_a_frozen_group() {
+        dryRun = true;
+        assertThat(judge(PENDING)).isInstanceOf(Rehearsed.class);
+        assertThat(commands()).isEmpty();
+        dryRun = false;
+        frozen = Optional.of("vm carries a later fencing token");
+        assertThat(commands()).isEmpty();
+        frozen = Optional.empty();
+        ownership = FailoverScene.GRANTED;
+        assertThat(commands()).isEmpty();
+    }
+
+    private void assertRefused(Pending pending, String reason) {
+        assertThat(((Failed) judge(pending)).why().reason()).isEqualTo(reason);
+        assertThat(commands()).isEmpty();
+    }
+
+    private FailoverState judge(Pending pending) {
+        return Preflight.judge(pending, order(), seen());
+    }
+
+    private List<DrbdCommand> commands() {
+        return Reprotection.commands(order(), seen());
+    }
+
+    private FailoverOrder order() {
+        FailoverSpec spec =
+                new FailoverSpec(
+                        GROUP.name(),
+                        null,
+                        kept.name(),
+                        null,
+                        null,
+                        null,
+                        dryRun,
+                        null,
+                        null,
+                        new FailoverSpec.Reprotect(approved));
+        return new FailoverOrder("uid-1", "repair", "cluster2/production", "repair", NOW, spec);
+    }
+
+    private Preflight.Seen seen() {
+        GroupSeen group =
+                new GroupSeen(
+                        Optional.of(ownership),
+                        Optional.empty(),
+                        new Health(Health.Verdict.DEGRADED, ""),
+                        List.of(),
+                        Map.of(),
+                        replication(loser.report(), winner.report()),
+                        false,
+                        Optional.empty(),
+                        frozen,
+                        List.of(),
+                        StopObstacles.NOTHING);
+        return new Preflight.Seen(
+                NOW,
+                true,
+                new Preflight.Subject.Known(GROUP, group),
+                Optional.of(kept),
+                Map.of(),
+                Taints.NONE,
+                Limits.DEFAULT);
+    }
+}

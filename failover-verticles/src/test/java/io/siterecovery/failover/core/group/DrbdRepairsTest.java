@@ -1,0 +1,123 @@
+package io.siterecovery.failover.core.group;
+
+import static io.siterecovery.events.drbd.ConnectionState.CONNECTING;
+import static io.siterecovery.failover.core.Fixtures.NOW;
+import static io.siterecovery.failover.core.Fixtures.SOURCE;
+import static io.siterecovery.failover.core.Fixtures.TARGET;
+import static io.siterecovery.failover.core.Fixtures.replication;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.siterecovery.events.drbd.Role;
+import io.siterecovery.failover.core.SampleReplica;
+import io.siterecovery.failover.core.group.GroupObservation.Operation;
+import io.siterecovery.failover.core.proof.AgentActions;
+import io.siterecovery.failover.core.proof.DrbdCommand;
+import io.siterecovery.model.Condition;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** The DRBD actions that need no confirmation. */
+class DrbdRepairsTest extends GroupScene {
+
+    private final SampleReplica one = new SampleReplica(SOURCE, "n1", "n2", "n3");
+    private final SampleReplica two = new SampleReplica(TARGET, "n2", "n1", "n3");
+    private final SampleReplica three = new SampleReplica(TARGET, "n3", "n1", "n2");
+
+    DrbdRepairsTest() {
+        settled();
+    }
+
+    @Test
+    void a_primary_without_a_vm_is_demoted_unless_auto_promotion_explains_it() {
+        assertThat(due()).isEmpty();
+        two.role = Role.PRIMARY;
+        assertThat(due()).isEmpty();
+        two.reportedAt = NOW.minusSeconds(3);
+        assertThat(due()).containsExactly("on n2: drbdadm secondary pvc-1");
+        two.open = true;
+        assertThat(due()).isEmpty();
+    }
+
+    @Test
+    void a_primary_on_which_a_vm_is_starting_is_kept() {
+        one.role = Role.PRIMARY;
+        one.reportedAt = NOW.minusSeconds(60);
+        assertThat(due()).isEmpty();
+        source.down();
+        assertThat(due()).containsExactly("on n1: drbdadm secondary pvc-1");
+    }
+
+    @Test
+    void a_leftover_primary_that_no_agent_demotes_is_refused_in_advance() {
+        two.role = Role.PRIMARY;
+        two.reportedAt = NOW.minusSeconds(3);
+        assertThat(shown("ReadyForFailover").reason()).isNotEqualTo("LeftoverPrimary");
+        two.actions = AgentActions.MANUAL;
+        assertThat(shown("ReadyForFailover").reason()).isEqualTo("LeftoverPrimary");
+        assertThat(shown("ReadyForFailover").message()).contains("on n2: drbdadm secondary pvc-1");
+    }
+
+    @Test
+    void a_frozen_source_is_released_only_in_an_emergency_and_after_its_vm_was_told_to_stop() {
+        one.role = Role.PRIMARY;
+        one.open = true;
+        one.suspended = "quorum";
+        source.vmRuns = false;
+        assertThat(due()).as("the active site").isEmpty();
+        moving("StoppingVMs");
+        assertThat(due()).as("a planned failover").isEmpty();
+        operation = Optional.of(new Operation("uid-1", "StoppingVMs", true));
+        assertThat(due()).containsExactly("on n1: drbdadm secondary --force pvc-1");
+        source.vmRuns = true;
+        assertThat(due()).as("not told to stop").isEmpty();
+
+        source.vmRuns = false;
+        ownership = Optional.of(AT_TARGET.release());
+        operation = Optional.empty();
+        assertThat(due()).as("a site that returns").hasSize(1);
+        one.suspended = "user";
+        assertThat(due()).as("a snapshot").isEmpty();
+    }
+
+    @Test
+    void a_stale_link_between_secondaries_is_reconnected_if_no_write_depends_on_it() {
+        one.role = Role.PRIMARY;
+        one.open = true;
+        two.to("n1").role = Role.PRIMARY;
+        three.to("n1").role = Role.PRIMARY;
+        two.to("n3").outOfSync = 4096;
+        three.to("n2").outOfSync = 4096;
+        assertThat(due())
+                .containsExactly("on n2: drbdadm disconnect pvc-1:n3 && drbdadm connect pvc-1:n3");
+        assertThat(shown("Reprotecting").reason()).isEqualTo("Reconnecting");
+
+        two.actions = AgentActions.MANUAL;
+        assertThat(shown("Reprotecting").status()).isEqualTo("False");
+        assertThat(shown("ReadyForFailover").message()).contains("drbdadm disconnect pvc-1:n3");
+
+        one.to("n3").down(CONNECTING);
+        assertThat(due()).isEmpty();
+    }
+
+    @Test
+    void nothing_is_repaired_while_the_group_is_paused_or_frozen() {
+        two.to("n3").outOfSync = 4096;
+        assertThat(due()).hasSize(1);
+        paused = true;
+        assertThat(due()).isEmpty();
+        paused = false;
+        source.marked(AT_TARGET);
+        assertThat(due()).isEmpty();
+    }
+
+    private List<String> due() {
+        replication = replication(one.report(), two.report(), three.report());
+        return new DrbdRepairs(observe()).due().stream().map(DrbdCommand::text).toList();
+    }
+
+    private Condition shown(String type) {
+        replication = replication(one.report(), two.report(), three.report());
+        return condition(statuses().getFirst(), type);
+    }
+}

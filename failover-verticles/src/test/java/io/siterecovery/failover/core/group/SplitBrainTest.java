@@ -1,0 +1,116 @@
+package io.siterecovery.failover.core.group;
+
+import static io.siterecovery.events.drbd.ConnectionState.CONNECTING;
+import static io.siterecovery.events.drbd.ConnectionState.STAND_ALONE;
+import static io.siterecovery.failover.core.Fixtures.NOW;
+import static io.siterecovery.failover.core.Fixtures.SOURCE;
+import static io.siterecovery.failover.core.Fixtures.TARGET;
+import static io.siterecovery.failover.core.Fixtures.replication;
+import static io.siterecovery.failover.core.SampleReplica.WROTE_AFTER_FAILOVER;
+import static io.siterecovery.failover.core.SampleReplica.WROTE_ALONE;
+import static io.siterecovery.failover.core.SampleReplica.WROTE_NOTHING;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.siterecovery.events.drbd.Role;
+import io.siterecovery.failover.core.SampleReplica;
+import io.siterecovery.failover.core.proof.AgentActions;
+import io.siterecovery.model.Condition;
+import io.siterecovery.model.ProtectionGroupStatus;
+import io.siterecovery.model.ProtectionGroupStatus.DivergedData;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** What a group reports when its former site returns after an emergency. */
+class SplitBrainTest extends GroupScene {
+
+    private final SampleReplica returned = new SampleReplica(SOURCE, "n1", "n2");
+    private final SampleReplica active = new SampleReplica(TARGET, "n2", "n1");
+
+    SplitBrainTest() {
+        ownership = Optional.of(AT_TARGET.release());
+        target.up().marked(AT_TARGET).copied = true;
+        active.role = Role.PRIMARY;
+        active.open = true;
+        active.to("n1").down(CONNECTING).generation = WROTE_AFTER_FAILOVER;
+        active.to("n1").outOfSync = 64 * 1024;
+        returned.to("n2").down(STAND_ALONE).generation = WROTE_ALONE;
+        returned.to("n2").outOfSync = 968 * 1024;
+        returned.to("n2").lastInSync = NOW.minusSeconds(600);
+    }
+
+    @Test
+    void a_split_brain_is_shown_for_the_vm_with_what_the_returned_site_wrote_alone() {
+        assertThat(shown("SplitBrainSuspected").reason()).isEqualTo("Diverged");
+        assertThat(shown("SplitBrainSuspected").message()).contains("vm on cluster1 (968 KiB)");
+        assertThat(shown("Reprotecting").message())
+                .endsWith("pgctl reprotect web-tier -n production --discard");
+        DivergedData data = Objects.requireNonNull(divergence());
+        assertThat(data.cluster()).isEqualTo("cluster1");
+        assertThat(data.bytes()).isEqualTo(968 * 1024);
+        assertThat(data.since()).as("before DRBD noticed").isBefore(NOW.minusSeconds(614));
+        assertThat(data.until()).isAfter(NOW);
+        assertThat(data.nodes()).containsExactly("n1");
+
+        returned.role = Role.PRIMARY;
+        assertThat(Objects.requireNonNull(divergence()).until()).as("still writing").isNull();
+    }
+
+    @Test
+    void without_agent_actions_the_repair_is_printed() {
+        returned.actions = AgentActions.MANUAL;
+        assertThat(shown("Reprotecting").message())
+                .contains(
+                        "spec.drbdActions: Manual",
+                        "on n1: drbdadm secondary pvc-1",
+                        "--discard-my-data");
+    }
+
+    @Test
+    void standalone_without_diverged_uuids_is_no_split_brain_and_nothing_is_to_be_discarded() {
+        returned.to("n2").generation = WROTE_NOTHING;
+        returned.actions = AgentActions.MANUAL;
+        assertThat(shown("SplitBrainSuspected").status()).isEqualTo("False");
+        assertThat(shown("Reprotecting").message())
+                .contains("without a split brain", "on n1: drbdadm connect pvc-1:n2")
+                .doesNotContain("discard");
+        assertThat(divergence()).isNull();
+    }
+
+    @Test
+    void an_agent_that_reports_no_uuids_leaves_the_cause_open() {
+        returned.to("n2").generation = null;
+        assertThat(shown("SplitBrainSuspected").status()).isEqualTo("False");
+        assertThat(shown("Reprotecting").message()).contains("Only if DRBD's kernel log");
+    }
+
+    @Test
+    void a_vm_that_only_the_api_server_of_a_restarted_site_shows_has_not_run() {
+        source.up();
+        returned.to("n2").down(CONNECTING).generation = WROTE_NOTHING;
+        assertThat(shown("SplitBrainSuspected").status()).isEqualTo("False");
+
+        returned.role = Role.PRIMARY;
+        returned.heardAt = NOW.minusSeconds(60);
+        assertThat(shown("SplitBrainSuspected").status())
+                .as("from before the loss")
+                .isEqualTo("False");
+        assertThat(shown("Reprotecting").message())
+                .contains("when cluster1 reconnects, DRBD overwrites");
+
+        returned.heardAt = NOW;
+        assertThat(shown("SplitBrainSuspected").reason()).isEqualTo("RanElsewhere");
+    }
+
+    private @Nullable DivergedData divergence() {
+        replication = replication(returned.report(), active.report());
+        ProtectionGroupStatus status = statuses().getLast().status();
+        return Objects.requireNonNull(status.virtualMachines()).getFirst().divergence();
+    }
+
+    private Condition shown(String type) {
+        replication = replication(returned.report(), active.report());
+        return condition(statuses().getLast(), type);
+    }
+}
