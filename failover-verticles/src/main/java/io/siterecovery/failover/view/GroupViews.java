@@ -468,6 +468,7 @@ public final class GroupViews {
                         group.namespace(),
                         ApiGroups.FENCE),
                 fenceHolds.apply(cluster),
-                unreleasedNodes(cluster));
+                unreleasedNodes(cluster),
+                new Replications(view, tenant).ofReplacement(cluster));
     }
 }

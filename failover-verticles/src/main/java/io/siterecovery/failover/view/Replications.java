@@ -24,6 +24,7 @@ import io.siterecovery.failover.core.proof.Replication.Host;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.core.proof.VolumeHandle;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.model.ReplacedSites;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.Tenant;
 import java.time.Instant;
@@ -40,10 +41,12 @@ import java.util.stream.Stream;
 final class Replications {
 
     private final TenantView view;
+    private final Tenant tenant;
     private final boolean agentsRunActions;
 
     Replications(TenantView view, Tenant tenant) {
         this.view = view;
+        this.tenant = tenant;
         this.agentsRunActions = tenant.zone().agentsRunDrbdActions();
     }
 
@@ -144,6 +147,20 @@ final class Replications {
         return exists(cluster.name(), name)
                 ? Stream.of(new Host(cluster, name, beat(cluster.name(), name)))
                 : Stream.empty();
+    }
+
+    /** The hosts of a cluster that replaced a lost one; empty for any other cluster. */
+    Optional<List<Host>> ofReplacement(ClusterId cluster) {
+        String role =
+                cluster.name().equals(tenant.primary()) ? ReplacedSites.PRIMARY : ReplacedSites.DR;
+        if (!tenant.granted().replaced().wasReplaced(role)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                view.beats(cluster.name()).stream()
+                        .flatMap(all -> all.beats().entrySet().stream())
+                        .map(beat -> new Host(cluster, beat.getKey(), heard(beat.getValue())))
+                        .toList());
     }
 
     private Beat beat(String cluster, String node) {

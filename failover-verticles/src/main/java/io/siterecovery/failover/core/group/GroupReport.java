@@ -366,6 +366,7 @@ public final class GroupReport {
             known.add(readinessConditions().synced());
             known.add(readinessConditions().ready(to -> asOrderedTo(Optional.of(to), false)));
             known.add(replicated());
+            ReplicaRebuild.condition(seen).ifPresent(known::add);
             known.add(new EmergencyAftermath(seen, health(), diverged).reprotecting());
             tests.condition().ifPresent(known::add);
             shared = known;
