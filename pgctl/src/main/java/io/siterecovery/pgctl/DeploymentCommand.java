@@ -3,6 +3,7 @@ package io.siterecovery.pgctl;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.model.ProtectionZoneSpec;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.output.OutputFormat;
@@ -68,6 +69,7 @@ final class DeploymentCommand implements CommandSyntax.Command {
 
         private @Nullable String failureResponse;
 
+        private String drbdActions = ProtectionZoneSpec.AGENT;
         private @Nullable Path file;
 
         private boolean noWait;
@@ -107,6 +109,11 @@ final class DeploymentCommand implements CommandSyntax.Command {
                             "Manual|Automatic",
                             "What to do when a site is lost; default: Manual.",
                             value -> failureResponse = value)
+                    .text(
+                            "--drbd-actions",
+                            "Agent|Manual",
+                            "Who runs DRBD commands; default: Agent.",
+                            value -> drbdActions = value)
                     .option(
                             "-f, --file",
                             "FILE",
@@ -178,7 +185,7 @@ final class DeploymentCommand implements CommandSyntax.Command {
             if (failureResponse != null) {
                 order.put("failureResponse", failureResponse);
             }
-            return order;
+            return order.put("drbdActions", drbdActions);
         }
 
         private static ObjectNode cluster(Place cluster) {
