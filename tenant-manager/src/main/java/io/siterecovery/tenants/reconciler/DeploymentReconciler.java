@@ -321,7 +321,11 @@ public final class DeploymentReconciler {
      */
     private Optional<Duration> establish(String deployment, GrantedTerms terms, Set<String> used) {
         Manifests.guards(deployment).forEach(quorum::ensure);
-        KafkaPlan plan = KafkaPlan.ofDeployment(deployment, terms.limits(), used);
+        KafkaPlan plan =
+                KafkaPlan.ofDeployment(deployment, terms.limits(), used)
+                        .withActions(
+                                deployment,
+                                terms.isolation().equals("dedicated") ? used : Set.of());
         kafka.establish(plan);
         Optional<Duration> later = sites.establish(used);
         for (Party party : Party.values()) {

@@ -330,6 +330,7 @@ class InterruptedOnboardingIT {
         names(ResourceKind.SECRET, PLATFORM).forEach(one -> found.add("platform's " + one));
         found.addAll(kafka.remains("dr-" + name + "."));
         found.addAll(kafka.remains("site-"));
+        found.addAll(kafka.remains(Topics.SITE_ACTIONS));
         found.remove("topic " + Topics.TENANTS);
         return found.stream().map(one -> one.replace(name, "<d>")).sorted().toList();
     }
