@@ -38,7 +38,7 @@ final class ActionTopic implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 5000;
     private static final int FETCH_BYTES = 64 << 10;
     private static final Duration RETRY = Duration.ofSeconds(1);
-    private static final Duration RETRY_NO_ACCESS = Duration.ofSeconds(10);
+    private static final Duration RETRY_NO_ACCESS = Duration.ofSeconds(5);
 
     /** Topics and ACLs are created one after the other, so a single denial proves nothing. */
     private static final int DENIALS_UNTIL_NO_ACCESS = 3;

@@ -16,6 +16,7 @@ import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
 import io.siterecovery.agent.KubernetesAccess;
 import io.siterecovery.events.Topics;
 import io.siterecovery.sandbox.kubernetes.KubernetesApiServer;
+import io.siterecovery.sandbox.players.WorkloadPlayers;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.io.InputStream;
@@ -55,13 +56,17 @@ final class AgentCluster implements AutoCloseable {
                                 .endMetadata()
                                 .build())
                 .create();
-        for (String manifest : new String[] {"rbac.yaml", "own-node.yaml"}) {
+        for (String manifest : new String[] {"rbac.yaml", "rbac-actions.yaml", "own-node.yaml"}) {
             try (InputStream in = Files.newInputStream(MANIFESTS.resolve(manifest))) {
                 for (HasMetadata object : admin.load(in).items()) {
                     admin.resource(object).create();
                 }
             }
         }
+    }
+
+    void installKubeVirt() {
+        WorkloadPlayers.installCrds(server.kubeconfig("admin", "system:masters"));
     }
 
     /** Adds a Node with a taint of another program. */
