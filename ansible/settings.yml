@@ -17,6 +17,9 @@ deployment_namespaces: []
 storage_classes: {}
 primary_endpoint: ""
 dr_endpoint: ""
+# Who runs the DRBD commands of a recovery. Agent: the node agents, which then run as root with NET_ADMIN and SYS_ADMIN.
+# Manual: an administrator. Empty: Agent for what is newly installed; an existing site or deployment is not changed.
+drbd_actions: ""
 # Ranges where the API servers of the sites may be; without any: everywhere but this cluster.
 allowed_cidrs: []
 # true: makes new tokens for the control plane on both sites.

@@ -23,6 +23,15 @@
     loop_var: site
     label: "{{ site.name }}"
 
+- name: Look for the deployment
+  kubernetes.core.k8s_info:
+    kubeconfig: "{{ kubeconfigs.quorum }}"
+    api_version: siterecovery.trilio.io/v1alpha1
+    kind: ProtectionZone
+    name: "{{ deployment }}"
+    namespace: "dr-{{ deployment }}"
+  register: existing_zone
+
 - name: Order the deployment
   kubernetes.core.k8s:
     kubeconfig: "{{ kubeconfigs.quorum }}"
@@ -32,7 +41,9 @@
       metadata:
         name: "{{ deployment }}"
         namespace: "dr-{{ deployment }}"
-      spec: "{{ spec | combine({'namespaces': deployment_namespaces} if deployment_namespaces else {}) }}"
+      spec: >-
+        {{ spec | combine({'namespaces': deployment_namespaces} if deployment_namespaces else {})
+        | combine({'drbdActions': drbd_actions or 'Agent'} if drbd_actions or not existing_zone.resources else {}) }}
   register: ordered
   # Before the first installation, --check finds neither the definition nor the namespace.
   failed_when: ordered is failed and not (ansible_check_mode and ordered.msg is search('exact match|not found'))

@@ -20,6 +20,8 @@
         say: "helm is missing: install Helm 3 or later, or name it with -e helm_binary=PATH"
       - wrong: "{{ deployment_model not in ['linstor', 'drbd-operator'] }}"
         say: "deployment_model={{ deployment_model }} does not exist: it is linstor or drbd-operator"
+      - wrong: "{{ drbd_actions not in ['', 'Agent', 'Manual'] }}"
+        say: "drbd_actions={{ drbd_actions }} is not valid: use Agent or Manual"
       - wrong: "{{ storage_classes is not mapping }}"
         say: 'storage_classes is no list of pairs: write it as -e ''{"storage_classes": {"fast": "fast-dr"}}'''
       - wrong: "{{ mapped and deployment_model == 'linstor' }}"

@@ -9,7 +9,10 @@
     chart: "{{ playbook_dir }}/../helm/drbd-agent"
     release_values: "{{ kept | combine(values, drbd_agent_values, recursive=true) }}"
     kept: "{{ present_values | default({}) }}"
+    # adopt.yml sets "present" before the values are used.
+    acts_now: "{{ present.status is not defined or (present.status['values'] | default({}, true)).drbdActions | default(false) }}"
     values:
+      drbdActions: "{{ (drbd_actions == 'Agent') if drbd_actions else (acts_now | bool) }}"
       clusterName: "{{ cluster }}"
       global: {imageRegistry: "{{ image_registry }}"}
       kafka: {caSecret: "{{ kafka_ca_secret }}"}

@@ -25,6 +25,7 @@ image:
 memory: 128Mi
 cpu: 20m
 ownNodePolicy: IfPresent
+drbdActions: false
 hostNetwork: false
 seLinuxType: ""
 

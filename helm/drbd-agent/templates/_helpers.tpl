@@ -26,10 +26,11 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | 
 {{- $text | replace "namespace: site-recovery" (printf "namespace: %q" .root.Release.Namespace) | replace "serviceaccount:site-recovery:" (printf "serviceaccount:%s:" .root.Release.Namespace) }}
 {{- end }}
 
-{{/* The Restricted Pod Security Standard, with a read-only root; but for the type below, if there is one. */}}
+{{/* The Restricted Pod Security Standard, with a read-only root; except for the SELinux type and drbdActions. */}}
 {{- define "drbd-agent.podSecurity" -}}
-runAsNonRoot: true
-runAsUser: 65532
+{{- /* Kubernetes makes added capabilities effective only for root. */ -}}
+runAsNonRoot: {{ not .Values.drbdActions }}
+runAsUser: {{ if .Values.drbdActions }}0{{ else }}65532{{ end }}
 runAsGroup: 65532
 fsGroup: 65532
 seccompProfile:
@@ -48,10 +49,14 @@ seLinuxOptions:
 {{- end }}
 
 {{- define "drbd-agent.containerSecurity" -}}
-allowPrivilegeEscalation: false
+{{- /* Kubernetes does not accept SYS_ADMIN together with allowPrivilegeEscalation: false. */ -}}
+allowPrivilegeEscalation: {{ not (not .Values.drbdActions) }}
 readOnlyRootFilesystem: true
 capabilities:
   drop: [ALL]
+  {{- if .Values.drbdActions }}
+  add: [NET_ADMIN, SYS_ADMIN]
+  {{- end }}
 {{- end }}
 
 {{/* Identifies the physical cluster; the same as the control plane reads. */}}

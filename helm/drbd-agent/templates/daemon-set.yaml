@@ -46,6 +46,10 @@ spec:
             # Mounted, not copied into variables: so the Secret can be replaced without a restart.
             - name: KAFKA_LOGIN_DIR
               value: /etc/site-recovery/login
+            {{- if .Values.drbdActions }}
+            - name: DRBD_ACTIONS
+              value: "on"
+            {{- end }}
             {{- if .Values.kafka.bootstrapServers }}
             - name: KAFKA_BOOTSTRAP_SERVERS
               value: {{ .Values.kafka.bootstrapServers | quote }}

@@ -7,15 +7,15 @@ metadata:
   labels: {{- include "drbd-agent.labels" . | nindent 4 }}
 users: ["system:serviceaccount:{{ .Release.Namespace }}:drbd-agent"]
 seLinuxContext: {type: RunAsAny}
-runAsUser: {type: MustRunAsNonRoot}
+runAsUser: {type: {{ if .Values.drbdActions }}RunAsAny{{ else }}MustRunAsNonRoot{{ end }}}
 fsGroup: {type: RunAsAny}
 supplementalGroups: {type: RunAsAny}
 seccompProfiles: [runtime/default]
 requiredDropCapabilities: [ALL]
-allowedCapabilities: []
+allowedCapabilities: [{{ if .Values.drbdActions }}NET_ADMIN, SYS_ADMIN{{ end }}]
 defaultAddCapabilities: []
 allowPrivilegedContainer: false
-allowPrivilegeEscalation: false
+allowPrivilegeEscalation: {{ not (not .Values.drbdActions) }}
 readOnlyRootFilesystem: true
 allowHostNetwork: {{ .Values.hostNetwork }}
 allowHostPorts: false

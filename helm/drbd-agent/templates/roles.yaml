@@ -1,4 +1,8 @@
 {{ include "drbd-agent.roles" (dict "root" . "file" "files/agent/rbac.yaml") }}
+{{- if .Values.drbdActions }}
+---
+{{ include "drbd-agent.roles" (dict "root" . "file" "files/agent/rbac-actions.yaml") }}
+{{- end }}
 {{- if .Values.controlPlaneAccess.create }}
 ---
 {{ include "drbd-agent.roles" (dict "root" . "file" "files/roles/rbac-workload.yaml") }}

@@ -148,6 +148,33 @@ class ChartVariantsIT {
         }
     }
 
+    /** DRBD's kernel module refuses every change to a process without both capabilities. */
+    @Test
+    void agents_get_the_privileges_for_drbd_actions_only_on_request() throws Exception {
+        List<JsonNode> objects =
+                rendered("drbd-agent", " --set drbdActions=true -a security.openshift.io/v1");
+        JsonNode pod = ofKind(objects, "DaemonSet").at("/spec/template/spec");
+        JsonNode security = pod.at("/containers/0/securityContext");
+        assertThat(pod.at("/securityContext/runAsUser").asInt(-1)).isZero();
+        assertThat(pod.at("/securityContext/runAsNonRoot").asBoolean()).isFalse();
+        assertThat(security.path("allowPrivilegeEscalation").asBoolean()).isTrue();
+        assertThat(texts(security.at("/capabilities/add")))
+                .containsExactly("NET_ADMIN", "SYS_ADMIN");
+        assertThat(texts(ofKind(objects, "SecurityContextConstraints").path("allowedCapabilities")))
+                .containsExactly("NET_ADMIN", "SYS_ADMIN");
+        assertThat(objects.toString())
+                .contains("{\"name\":\"DRBD_ACTIONS\",\"value\":\"on\"}", "drbd-agent-actions");
+        assertThat(rendered("drbd-agent", " -a security.openshift.io/v1").toString())
+                .doesNotContain("DRBD_ACTIONS", "SYS_ADMIN", "drbd-agent-actions");
+    }
+
+    private static JsonNode ofKind(List<JsonNode> objects, String kind) {
+        return objects.stream()
+                .filter(object -> object.path("kind").asText().equals(kind))
+                .findFirst()
+                .orElseThrow();
+    }
+
     @Test
     void many_deployments_add_options_to_the_command_of_the_image() throws Exception {
         String image = Files.readString(Path.of("../images/control-plane/Containerfile"));
