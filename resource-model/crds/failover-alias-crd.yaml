@@ -252,6 +252,32 @@ spec:
                       description: "The reason why the VM is left behind, and the remedy."
                       type: string
                       maxLength: 2048
+                    forecast:
+                      description: What the failover would do with the VM. Only a dry run has it.
+                      type: object
+                      properties:
+                        outcome:
+                          description: "Ready: it fails over. NeedsConfirmation: it fails over only with force: true. Blocked: force does not help. AtTarget: nothing is left to do."
+                          type: string
+                          enum:
+                          - Ready
+                          - NeedsConfirmation
+                          - Blocked
+                          - AtTarget
+                        from:
+                          description: The site that it would leave.
+                          type: string
+                          maxLength: 253
+                        staysOff:
+                          description: "True if it is not started, because its owner switched it off or it has finished."
+                          type: boolean
+                        warning:
+                          description: What to know before confirming.
+                          type: string
+                          maxLength: 1024
+                      required:
+                      - outcome
+                      - from
                   required:
                   - name
                   - cluster

@@ -166,11 +166,48 @@ public record FailoverStatus(
             @Schema(
                             value = "The reason why the VM is left behind, and the remedy.",
                             maxLength = 2048)
-                    @Nullable String reason) {
+                    @Nullable String reason,
+            @Schema("What the failover would do with the VM. Only a dry run has it.")
+                    @Nullable Forecast forecast) {
+
+        public MemberProgress(
+                String name,
+                String cluster,
+                String state,
+                @Nullable Double seconds,
+                @Nullable String reason) {
+            this(name, cluster, state, seconds, reason, null);
+        }
 
         public MemberProgress(String name, String cluster, String state, @Nullable Double seconds) {
             this(name, cluster, state, seconds, null);
         }
+    }
+
+    /** The result of a dry run for one VM. */
+    public record Forecast(
+            @Schema(
+                            value =
+                                    "Ready: it fails over. NeedsConfirmation: it fails over only with force: true. Blocked: force does not help. AtTarget: nothing is left to do.",
+                            words = {
+                                Forecast.READY,
+                                Forecast.NEEDS_CONFIRMATION,
+                                Forecast.BLOCKED,
+                                Forecast.AT_TARGET
+                            })
+                    String outcome,
+            @Schema(value = "The site that it would leave.", maxLength = Names.SUBDOMAIN_LENGTH)
+                    String from,
+            @Schema(
+                            "True if it is not started, because its owner switched it off or it has finished.")
+                    @Nullable Boolean staysOff,
+            @Schema(value = "What to know before confirming.", maxLength = 1024)
+                    @Nullable String warning) {
+
+        public static final String READY = "Ready";
+        public static final String NEEDS_CONFIRMATION = "NeedsConfirmation";
+        public static final String BLOCKED = "Blocked";
+        public static final String AT_TARGET = "AtTarget";
     }
 
     public record DataLoss(

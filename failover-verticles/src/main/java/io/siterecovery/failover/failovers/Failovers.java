@@ -18,7 +18,6 @@ import io.siterecovery.failover.core.failover.FailoverState.AwaitingOperator;
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
 import io.siterecovery.failover.core.failover.FailoverState.Finished;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
-import io.siterecovery.failover.core.failover.FailoverState.Rehearsed;
 import io.siterecovery.failover.core.failover.Observation;
 import io.siterecovery.failover.core.failover.Preflight;
 import io.siterecovery.failover.core.failover.Reprotection;
@@ -262,7 +261,8 @@ public final class Failovers implements Capability {
             Progress progress =
                     switch (next) {
                         case Pending _ -> ProgressReports.waiting(stored, seen);
-                        case Rehearsed(var plan, _) -> progressReports.rehearsed(plan, now);
+                        case Finished _ when stored.order().isDryRun() ->
+                                progressReports.dryRun(stored.order(), seen, next);
                         case Active _, Finished _ -> Progress.NONE;
                     };
             if (next instanceof Finished) {

@@ -1,6 +1,7 @@
 package io.siterecovery.failover.failovers;
 
 import io.siterecovery.failover.core.failover.BlockingReason;
+import io.siterecovery.failover.core.failover.FailoverOrder;
 import io.siterecovery.failover.core.failover.FailoverPlan;
 import io.siterecovery.failover.core.failover.FailoverState;
 import io.siterecovery.failover.core.failover.FailoverState.Active;
@@ -10,6 +11,7 @@ import io.siterecovery.failover.core.failover.Observation;
 import io.siterecovery.failover.core.failover.Observation.Fence;
 import io.siterecovery.failover.core.failover.Preflight;
 import io.siterecovery.failover.core.failover.VmProgress;
+import io.siterecovery.failover.core.group.DryRunForecast;
 import io.siterecovery.failover.core.group.GroupObservation;
 import io.siterecovery.failover.core.ownership.Holder;
 import io.siterecovery.failover.core.proof.EmergencyProof;
@@ -21,7 +23,6 @@ import io.siterecovery.failover.failovers.store.FailoverRecords.Stored;
 import io.siterecovery.failover.failovers.store.Progress;
 import io.siterecovery.model.FailoverStatus.Operation;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -60,16 +61,25 @@ record ProgressReports(FailoverObserver observer, String tenant) {
                 null);
     }
 
-    /** The expected result of a dry run. */
-    Progress rehearsed(FailoverPlan plan, Instant now) {
-        return plan.isRetry()
-                ? Progress.NONE
-                : new Progress(
-                        List.of(),
-                        null,
-                        null,
-                        wouldLose(plan, observer.group(plan.group(), now)),
-                        "");
+    /** The expected result of a dry run, also of one that is refused. */
+    Progress dryRun(FailoverOrder order, Preflight.Seen seen, FailoverState result) {
+        if (order.isReprotect() || !(seen.subject() instanceof Preflight.Subject.Known known)) {
+            return Progress.NONE;
+        }
+        GroupObservation group = observer.group(known.group(), seen.now());
+        return DryRunForecast.of(order, seen, result, group)
+                .map(
+                        forecast ->
+                                new Progress(
+                                        forecast.members(),
+                                        null,
+                                        null,
+                                        forecast.widestPlan()
+                                                .filter(plan -> !plan.isRetry())
+                                                .map(plan -> wouldLose(plan, group))
+                                                .orElse(null),
+                                        ""))
+                .orElse(Progress.NONE);
     }
 
     /**

@@ -69,6 +69,19 @@ record RestingVms(GroupObservation seen) {
     }
 
     /**
+     * Whether a failover would leave the VM off at the site that does not hold the group yet. While
+     * the active site is unreachable, only the annotation on the copy tells.
+     */
+    boolean wouldStayOff(Site source, Member copy) {
+        Optional<Member> original = named(source, copy).filter(m -> m.vm().isPresent());
+        if (source.known() && original.isPresent()) {
+            return areMeantToRest(source, original.get());
+        }
+        String noted = note(copy, ApiGroups.POWER);
+        return noted.equals(FINISHED) || (areOwned() && noted.equals(OFF));
+    }
+
+    /**
      * Whether a VM with the run strategy {@code Once} has finished. A failover leaves it halted,
      * because KubeVirt would start it again at each site where it is defined with {@code Once}.
      */

@@ -100,7 +100,9 @@ final class FailoverStatuses {
     /** A dry run names the VMs that would be left behind, so that users know before the order. */
     private static @Nullable List<MemberProgress> members(
             FailoverStatus before, FailoverState next, Progress progress) {
-        if (next instanceof Rehearsed(var plan, _) && !plan.leftBehind().isEmpty()) {
+        if (progress.members().isEmpty()
+                && next instanceof Rehearsed(var plan, _)
+                && !plan.leftBehind().isEmpty()) {
             return VmProgress.leftBehind(plan);
         }
         return progress.members().isEmpty() ? before.virtualMachines() : progress.members();

@@ -1,0 +1,187 @@
+package io.siterecovery.failover.core.group;
+
+import io.siterecovery.failover.core.failover.FailoverOrder;
+import io.siterecovery.failover.core.failover.FailoverPlan;
+import io.siterecovery.failover.core.failover.FailoverState;
+import io.siterecovery.failover.core.failover.FailoverState.Pending;
+import io.siterecovery.failover.core.failover.FailoverState.Rehearsed;
+import io.siterecovery.failover.core.failover.LeftBehind;
+import io.siterecovery.failover.core.failover.Observation.Power;
+import io.siterecovery.failover.core.failover.Preflight;
+import io.siterecovery.failover.core.group.GroupObservation.Site;
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.model.FailoverSpec;
+import io.siterecovery.model.FailoverStatus.Forecast;
+import io.siterecovery.model.FailoverStatus.MemberProgress;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells for each VM what a dry run's request would do with it, and whether {@code force: true}
+ * would change that. Both answers come from {@link Preflight}, which also decides the real request.
+ */
+public final class DryRunForecast {
+
+    private final GroupObservation group;
+    private final Site source;
+    private final Site target;
+    private final Optional<FailoverPlan> requested;
+    private final Optional<FailoverPlan> confirmed;
+
+    private DryRunForecast(
+            GroupObservation group,
+            Site source,
+            Site target,
+            Optional<FailoverPlan> requested,
+            Optional<FailoverPlan> confirmed) {
+        this.group = group;
+        this.source = source;
+        this.target = target;
+        this.requested = requested;
+        this.confirmed = confirmed;
+    }
+
+    /**
+     * @param result how preflight ended the dry run
+     * @return empty if the request names no site of the deployment
+     */
+    public static Optional<DryRunForecast> of(
+            FailoverOrder order,
+            Preflight.Seen seen,
+            FailoverState result,
+            GroupObservation group) {
+        Optional<Site> target = seen.target().flatMap(group::site);
+        Optional<Site> source =
+                target.flatMap(
+                        to ->
+                                group.sites().stream()
+                                        .filter(s -> !s.cluster().equals(to.cluster()))
+                                        .findFirst());
+        Optional<FailoverPlan> requested = plan(result);
+        boolean complete = requested.filter(plan -> plan.leftBehind().isEmpty()).isPresent();
+        // The dry run has ended, so the second evaluation waits for nothing either.
+        Pending expired = new Pending(seen.now().minusSeconds(1));
+        Optional<FailoverPlan> confirmed =
+                complete || !order.isEmergency() || order.isForced()
+                        ? requested
+                        : plan(Preflight.judge(expired, forced(order), seen)).or(() -> requested);
+        return source.map(
+                from ->
+                        new DryRunForecast(
+                                group, from, target.orElseThrow(), requested, confirmed));
+    }
+
+    private static FailoverOrder forced(FailoverOrder order) {
+        FailoverSpec spec = order.spec();
+        return new FailoverOrder(
+                order.uid(),
+                order.name(),
+                order.origin(),
+                order.originName(),
+                order.orderedAt(),
+                new FailoverSpec(
+                        spec.protectionGroup(),
+                        spec.protectionGroupNamespace(),
+                        spec.targetCluster(),
+                        spec.failoverType(),
+                        true,
+                        spec.reason(),
+                        true,
+                        spec.cancel(),
+                        spec.partial()),
+                order.restored());
+    }
+
+    private static Optional<FailoverPlan> plan(FailoverState state) {
+        return state instanceof Rehearsed(var plan, _) ? Optional.of(plan) : Optional.empty();
+    }
+
+    /**
+     * The plan that includes the VMs that need confirmation. The reported data loss is that of this
+     * plan, because the user confirms on the basis of it.
+     */
+    public Optional<FailoverPlan> widestPlan() {
+        return confirmed;
+    }
+
+    public List<MemberProgress> members() {
+        return target.members().stream().map(this::member).toList();
+    }
+
+    private MemberProgress member(Member vm) {
+        boolean arrived = hasArrived(vm);
+        RestingVms resting = new RestingVms(group);
+        boolean staysOff =
+                arrived ? resting.areMeantToRest(target, vm) : resting.wouldStayOff(source, vm);
+        String outcome =
+                arrived && (staysOff || vm.power() == Power.UP)
+                        ? Forecast.AT_TARGET
+                        : outcome(vm.name());
+        Optional<String> skipped = whySkipped(requested, vm.name());
+        return new MemberProgress(
+                vm.name(),
+                target.cluster().name(),
+                skipped.isPresent() ? "LeftBehind" : vm.power() == Power.UP ? "Running" : "Stopped",
+                null,
+                whySkipped(confirmed, vm.name()).or(() -> skipped).orElse(null),
+                new Forecast(
+                        outcome,
+                        source.cluster().name(),
+                        staysOff ? true : null,
+                        arrived || staysOff || outcome.equals(Forecast.BLOCKED)
+                                ? null
+                                : warning(vm)));
+    }
+
+    private boolean hasArrived(Member vm) {
+        ClusterId site = target.cluster();
+        return group.holder().filter(site::equals).isPresent()
+                && !group.leftBehindAt(site).contains(vm.name());
+    }
+
+    private String outcome(String vm) {
+        if (takes(requested, vm)) {
+            return Forecast.READY;
+        }
+        return takes(confirmed, vm) ? Forecast.NEEDS_CONFIRMATION : Forecast.BLOCKED;
+    }
+
+    private static boolean takes(Optional<FailoverPlan> plan, String vm) {
+        return plan.isPresent() && whySkipped(plan, vm).isEmpty();
+    }
+
+    private static Optional<String> whySkipped(Optional<FailoverPlan> plan, String vm) {
+        return plan.stream()
+                .flatMap(one -> one.leftBehind().stream())
+                .filter(left -> left.vm().equals(vm))
+                .map(LeftBehind::why)
+                .findFirst();
+    }
+
+    /**
+     * Names a start that the user may not expect. If the group's own object at the source is not
+     * known, nothing else is known about that site, and a missing VM means nothing.
+     */
+    private @Nullable String warning(Member vm) {
+        if (source.copy().isEmpty() || vm.vm().isEmpty()) {
+            return null;
+        }
+        boolean deleted =
+                source.members().stream()
+                        .filter(original -> original.name().equals(vm.name()))
+                        .flatMap(original -> original.vm().stream())
+                        .allMatch(original -> original.meta().deleting());
+        if (deleted) {
+            return "was deleted on %s but is still a member, so it starts on %s. To prevent that, remove it from the group first"
+                    .formatted(source.cluster(), target.cluster());
+        }
+        boolean stopped =
+                group.holder().filter(source.cluster()::equals).isPresent()
+                        && "stopped".equals(source.copy().get().spec().desiredState());
+        return stopped
+                ? "is stopped on %s with its group (desiredState: stopped), but a failover starts it"
+                        .formatted(source.cluster())
+                : null;
+    }
+}
