@@ -193,13 +193,7 @@ final class Connection {
 
     /** The cluster of that name or role. */
     Optional<Site> site(String name) {
-        return sites().stream()
-                .filter(
-                        site ->
-                                site.name().equals(name)
-                                        || site.role().word().equals(name)
-                                        || (site.role().word() + "-cluster").equals(name))
-                .findFirst();
+        return sites().stream().filter(site -> site.isCalled(name)).findFirst();
     }
 
     /** The namespace in the options, or the default one. */

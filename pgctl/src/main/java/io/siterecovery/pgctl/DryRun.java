@@ -4,13 +4,11 @@ import io.siterecovery.model.Condition;
 import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.pgctl.OrderLocation.Wish;
 import io.siterecovery.pgctl.failover.Outcome;
-import io.siterecovery.pgctl.failover.Progress;
 import io.siterecovery.pgctl.output.Terminal;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /** {@code pgctl failover --dry-run}: says what would happen, and changes nothing. */
 final class DryRun {
@@ -21,22 +19,15 @@ final class DryRun {
     private final Terminal terminal;
     private final OrderLocation location;
     private final Wish wish;
-    private final @Nullable Integer timeout;
 
-    DryRun(Connection clusters, OrderLocation location, Wish wish, @Nullable Integer timeout) {
-        this.timeout = timeout;
+    DryRun(Connection clusters, OrderLocation location, Wish wish) {
         this.clusters = clusters;
         this.terminal = clusters.terminal();
         this.location = location;
         this.wish = wish;
     }
 
-    int run() {
-        terminal.good("Dry run mode - no changes will be made");
-        FailoverStatus verdict;
-        try (WaitingLine waitingLine = new WaitingLine(terminal, "checking")) {
-            verdict = location.ask(wish, clusters.settings(), waitingLine::now, timeout, true);
-        }
+    int report(FailoverStatus verdict) {
         terminal.say("Pre-flight checks:");
         boolean fit = Outcome.isCompleted(verdict);
         String reason = Outcome.reason(verdict);
@@ -62,12 +53,20 @@ final class DryRun {
                 seen.stream().anyMatch(group -> "Healthy".equals(group.word("replicationHealth")));
         check(healthy, "DRBD replication healthy", "");
         terminal.say("Estimated failover time: " + estimate(seen));
-        terminal.sentence("Cost: ", "  ", Progress.cost(verdict));
-        Outcome.leftBehind(verdict).forEach(vm -> FailoverSummary.behind(terminal, vm));
-        terminal.say("Ready for failover: " + (fit ? terminal.green("YES") : terminal.red("NO")));
+        FailoverSummary.forecast(terminal, location.name(), verdict);
+        terminal.say("Ready for failover: " + answer(verdict));
         return fit
                 ? Outcome.MOVED.code()
                 : new FailoverSummary(terminal, location.name(), wish, location).refused(verdict);
+    }
+
+    private String answer(FailoverStatus verdict) {
+        if (!Outcome.isCompleted(verdict)) {
+            return terminal.red("NO");
+        }
+        return Outcome.leftBehind(verdict).isEmpty()
+                ? terminal.green("YES")
+                : terminal.yellow("PARTLY");
     }
 
     private void check(boolean passed, String what, String detail) {

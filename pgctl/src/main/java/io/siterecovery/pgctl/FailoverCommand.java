@@ -36,7 +36,7 @@ final class FailoverCommand implements CommandSyntax.Command {
                 .text(
                         "--to, --to-cluster",
                         "CLUSTER",
-                        "Cluster to move to; default: the DR cluster.",
+                        "Cluster to move to; default: the DR cluster, or in an emergency the one that survived.",
                         value -> target = value)
                 .flag(
                         "--emergency",
@@ -44,7 +44,7 @@ final class FailoverCommand implements CommandSyntax.Command {
                         value -> emergency = value)
                 .flag(
                         "--all",
-                        "Move all groups of the cluster that --from names.",
+                        "Every VM that is left on the cluster that --from names. Can be repeated.",
                         value -> all = value)
                 .text(
                         "--from",
@@ -60,13 +60,8 @@ final class FailoverCommand implements CommandSyntax.Command {
             throw new UsageError("name either one GROUP, or --all and --from <cluster>");
         }
         if (from != null) {
-            return new Evacuation(options, from, target, emergency).run();
+            return new Evacuation(options, new Route.From(from, target, emergency)).run();
         }
-        return new Move(
-                        options,
-                        Objects.requireNonNull(group),
-                        target == null ? "dr" : target,
-                        emergency)
-                .run();
+        return new Move(options, Objects.requireNonNull(group), target, emergency).run();
     }
 }

@@ -1,13 +1,14 @@
 package io.siterecovery.pgctl;
 
+import io.siterecovery.model.DataLossText;
 import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.pgctl.OrderLocation.Wish;
 import io.siterecovery.pgctl.failover.Outcome;
 import io.siterecovery.pgctl.failover.Progress;
+import io.siterecovery.pgctl.failover.VmPlan;
 import io.siterecovery.pgctl.output.Terminal;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Collectors;
 
 /**
  * Prints the last lines of a failover: where the group runs, how much data was lost, and what to
@@ -53,9 +54,27 @@ final class FailoverSummary {
     private int moved(FailoverStatus status) {
         String target = Objects.requireNonNullElse(status.targetCluster(), wish.target());
         List<FailoverStatus.MemberProgress> left = Outcome.leftBehind(status);
-        terminal.good("Failover completed successfully!");
+        List<FailoverStatus.MemberProgress> all =
+                Objects.requireNonNullElse(status.virtualMachines(), List.of());
+        List<String> off =
+                all.stream()
+                        .filter(vm -> vm.state().equals("Stopped"))
+                        .map(FailoverStatus.MemberProgress::name)
+                        .toList();
+        if (left.isEmpty()) {
+            terminal.good("Failover completed successfully!");
+        } else {
+            terminal.warning(
+                    "Failover partly completed: %d of %d VMs not recovered"
+                            .formatted(left.size(), all.size()));
+        }
+        if (!off.isEmpty()) {
+            terminal.say("Switched off as before: " + Advice.names(off, name -> name));
+        }
         terminal.say(
-                (left.isEmpty() ? "All VMs now running on " : "All other VMs now running on ")
+                (left.isEmpty() && off.isEmpty()
+                                ? "All VMs now running on "
+                                : "All other VMs now running on ")
                         + target
                         + " ("
                         + Progress.seconds(status)
@@ -71,15 +90,26 @@ final class FailoverSummary {
         return Outcome.of(status).code();
     }
 
+    /** Prints what a dry run says about data loss and single VMs, before the user confirms. */
+    static void forecast(Terminal terminal, GroupName group, FailoverStatus dryRun) {
+        List<FailoverStatus.MemberProgress> left = Outcome.leftBehind(dryRun);
+        List<VmPlan> vms = VmPlan.of(dryRun, List.of());
+        boolean movesNoData = Outcome.isCompleted(dryRun) && dryRun.dataLoss() == null;
+        terminal.sentence(
+                "", "  ", movesNoData ? DataLossText.LABEL + "none" : Progress.cost(dryRun));
+        if (!left.isEmpty() && !vms.isEmpty()) {
+            terminal.bad("%d of %d VMs will not be recovered".formatted(left.size(), vms.size()));
+        }
+        left.forEach(vm -> behind(terminal, vm));
+        SitePlan.warn(terminal, group.namespace(), vms);
+    }
+
     /** Names a VM that does not come along, and what to do about it. */
     static void behind(Terminal terminal, FailoverStatus.MemberProgress vm) {
         terminal.warning(
                 vm.name()
                         + " stays behind, stopped on both sites: "
-                        + KubectlCommands.toPgctl(Objects.requireNonNullElse(vm.reason(), ""))
-                                .lines()
-                                .filter(line -> !line.startsWith("Seen: "))
-                                .collect(Collectors.joining("\n")));
+                        + KubectlCommands.toPgctl(Objects.requireNonNullElse(vm.reason(), "")));
     }
 
     /** Prints the reason of a refusal. */

@@ -2,6 +2,9 @@ package io.siterecovery.pgctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.Condition;
+import io.siterecovery.model.DataLossText;
+import io.siterecovery.model.ProtectionGroupStatus.DataAtRisk;
+import io.siterecovery.model.ResourceJson;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -165,10 +168,14 @@ record Group(String cluster, JsonNode resource) {
         return status(field).asText("-");
     }
 
-    /** Bytes that would be lost if the group's cluster failed now. */
-    Optional<Long> bytesAtRisk() {
-        JsonNode bytes = status("dataAtRisk").path("bytes");
-        return bytes.isNumber() ? Optional.of(bytes.asLong()) : Optional.empty();
+    /** What would be lost if the group's cluster failed now, in the words of every other view. */
+    String dataAtRisk() {
+        JsonNode risk = status("dataAtRisk");
+        return DataLossText.atRisk(
+                risk.isObject()
+                        ? ResourceJson.read("status.dataAtRisk", risk, DataAtRisk.class)
+                        : null,
+                Instant.now());
     }
 
     Optional<Condition> condition(String type) {

@@ -3,7 +3,6 @@ package io.siterecovery.pgctl;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.pgctl.cluster.Failure;
-import io.siterecovery.pgctl.failover.Progress;
 import io.siterecovery.pgctl.output.Table;
 import io.siterecovery.pgctl.output.Terminal;
 import java.util.ArrayList;
@@ -212,7 +211,7 @@ final class GroupLister {
         if (output.form.wide()) {
             cells.add(group.shallRun() ? "running" : "stopped");
             cells.add("" + group.priority());
-            cells.add(group.bytesAtRisk().map(Progress::bytes).orElse("-"));
+            cells.add(group.dataAtRisk());
         }
         if (namespaces) {
             cells.addFirst(group.namespace());

@@ -6,17 +6,26 @@ import io.siterecovery.pgctl.failover.Outcome;
 import io.siterecovery.pgctl.failover.Progress;
 import io.siterecovery.pgctl.output.Terminal;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Moves one group: makes a dry run, asks the user, creates the order, and prints its progress. */
 final class Move {
+
+    private static final String UNREACHABLE = "NotAnswering";
 
     private final MoveOptions options;
     private final Connection clusters;
     private final Terminal terminal;
     private final GroupName group;
-    private final Wish wish;
+    private final boolean choosesSurvivor;
+    private Wish wish;
 
-    Move(MoveOptions options, String group, String target, boolean emergency) {
+    /**
+     * @param to null for the DR site, or in an emergency the site that survived
+     */
+    Move(MoveOptions options, String group, @Nullable String to, boolean emergency) {
+        String target = to == null ? "dr" : to;
+        this.choosesSurvivor = to == null && emergency;
         this.options = options;
         this.clusters = options.clusters;
         this.terminal = clusters.terminal();
@@ -39,9 +48,12 @@ final class Move {
     int run() {
         OrderLocation location = OrderLocation.find(clusters, group, wish.target());
         if (options.dryRun) {
-            return new DryRun(clusters, location, wish, options.timeout).run();
+            terminal.good("Dry run mode - no changes will be made");
         }
-        FailoverStatus preflight = ask(location);
+        FailoverStatus preflight = check(location);
+        if (options.dryRun) {
+            return new DryRun(clusters, location, wish).report(preflight);
+        }
         FailoverSummary ending = new FailoverSummary(terminal, group, wish, location);
         if (!Outcome.isCompleted(preflight)) {
             return ending.refused(preflight);
@@ -63,10 +75,28 @@ final class Move {
         return new Follower(clusters, location, wish, options.timeout).follow(failover);
     }
 
-    private FailoverStatus ask(OrderLocation location) {
+    /** Only the control plane knows for certain that the DR site is the one that is lost. */
+    private FailoverStatus check(OrderLocation location) {
+        FailoverStatus toDr = ask(location, wish);
+        if (!choosesSurvivor || !Outcome.reason(toDr).equals(UNREACHABLE)) {
+            return toDr;
+        }
+        FailoverStatus toPrimary = ask(location, wish.to("primary"));
+        if (Outcome.reason(toPrimary).equals(UNREACHABLE)) {
+            return toDr;
+        }
+        wish = wish.to("primary");
+        return toPrimary;
+    }
+
+    private FailoverStatus ask(OrderLocation location, Wish request) {
         try (WaitingLine waitingLine = new WaitingLine(terminal, "checking")) {
             return location.ask(
-                    wish, clusters.settings(), waitingLine::now, options.timeout, false);
+                    request,
+                    clusters.settings(),
+                    waitingLine::now,
+                    options.timeout,
+                    options.dryRun);
         }
     }
 
@@ -78,8 +108,7 @@ final class Move {
                 "Protection Group: " + group.name() + " (namespace " + group.namespace() + ")");
         terminal.say("Source: " + source + running(location, source));
         terminal.say("Target: " + target);
-        terminal.sentence("Cost: ", "  ", Progress.cost(preflight));
-        Outcome.leftBehind(preflight).forEach(vm -> FailoverSummary.behind(terminal, vm));
+        FailoverSummary.forecast(terminal, group, preflight);
         terminal.say("This will:");
         terminal.say("1. Stop VMs on " + source);
         terminal.say("2. Wait for DRBD locks to release");

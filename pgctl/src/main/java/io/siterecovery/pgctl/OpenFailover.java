@@ -35,6 +35,11 @@ record OpenFailover(Site site, JsonNode resource) {
         return resource.at("/spec/dryRun").asBoolean();
     }
 
+    /** True if it repairs the replication, and moves nothing. */
+    boolean isRepair() {
+        return resource.path("spec").has("reprotect");
+    }
+
     boolean isEmergency() {
         return resource.at("/spec/failoverType").asText().equals("emergency");
     }

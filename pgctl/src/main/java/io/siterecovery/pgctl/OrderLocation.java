@@ -292,6 +292,14 @@ record OrderLocation(ApiServer api, String namespace, GroupName name, Optional<G
             return new Wish(target, emergency, force, partial, true, reason);
         }
 
+        Wish forced() {
+            return new Wish(target, emergency, true, partial, dryRun, reason);
+        }
+
+        Wish to(String other) {
+            return new Wish(other, emergency, force, partial, dryRun, reason);
+        }
+
         FailoverSpec spec(GroupName group, boolean central) {
             return new FailoverSpec(
                     group.name(),

@@ -30,7 +30,9 @@ final class RunningFailoverAdvice implements Advisor {
                 Advice.info(
                         "InOperation",
                         failover.group()
-                                + " is failing over: "
+                                + (failover.isRepair()
+                                        ? " is being repaired: "
+                                        : " is failing over: ")
                                 + failover.message()
                                         .lines()
                                         .findFirst()

@@ -48,6 +48,13 @@ final class Site {
         return name;
     }
 
+    /** True if a user's word means this cluster: its name or its role. */
+    boolean isCalled(String word) {
+        return name.equals(word)
+                || role.word().equals(word)
+                || (role.word() + "-cluster").equals(word);
+    }
+
     /** True if VMs run here. */
     boolean hasWorkloads() {
         return role != Role.QUORUM;

@@ -34,7 +34,11 @@ record Zone(JsonNode resource) {
 
     /** True if one of its sites has the name of this cluster. */
     boolean names(Site cluster) {
-        return cluster.name().equals(primary()) || cluster.name().equals(site("dr"));
+        return sites().contains(cluster.name());
+    }
+
+    List<String> sites() {
+        return List.of(primary(), site("dr"));
     }
 
     private String site(String role) {

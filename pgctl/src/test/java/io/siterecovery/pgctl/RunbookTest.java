@@ -36,11 +36,11 @@ class RunbookTest {
                         """);
         assertThat(page.sections("hand").getFirst().text())
                 .containsExactly("Type this:", "    # on the node", "    a | b `c`");
-        assertThat(runbook.sections("quorum"))
+        assertThat(runbook.sections("controller"))
                 .anySatisfy(
                         section ->
                                 assertThat(section.text())
-                                        .anyMatch(line -> line.startsWith("    NS=staging")));
+                                        .anyMatch(line -> line.startsWith("    kubectl get crds")));
     }
 
     @Test

@@ -1,0 +1,251 @@
+package io.siterecovery.pgctl;
+
+import io.siterecovery.model.FailoverStatus;
+import io.siterecovery.pgctl.ClusterSurvey.ClusterReply;
+import io.siterecovery.pgctl.GroupPlan.Basis;
+import io.siterecovery.pgctl.GroupResult.State;
+import io.siterecovery.pgctl.OrderLocation.Wish;
+import io.siterecovery.pgctl.SitePlan.Consent;
+import io.siterecovery.pgctl.cluster.Failure;
+import io.siterecovery.pgctl.failover.FailoverWatch;
+import io.siterecovery.pgctl.failover.Outcome;
+import io.siterecovery.pgctl.failover.Progress;
+import io.siterecovery.pgctl.failover.VmPlan.Kind;
+import io.siterecovery.pgctl.output.Terminal;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Carries out the plans of many groups side by side. No group waits for another. */
+final class PlanRun {
+
+    /** Dry runs of a group after the end of its resync, in case another resync has begun. */
+    private static final int MAX_RESYNCS = 5;
+
+    private final SitePlanner planner;
+    private final Consent consent;
+    private final MoveOptions options;
+    private final Terminal terminal;
+    private final long began = System.nanoTime();
+    private final WaitingLine line;
+    private final CommandPrompt prompt;
+
+    PlanRun(SitePlanner planner, Consent consent) {
+        this.planner = planner;
+        this.consent = consent;
+        this.options = planner.options();
+        this.terminal = options.clusters.terminal();
+        this.line = new WaitingLine(terminal, "requesting failovers");
+        this.prompt = new CommandPrompt(terminal);
+    }
+
+    List<GroupResult> run(List<GroupPlan> plans) {
+        AtomicInteger ended = new AtomicInteger();
+        try (line;
+                prompt) {
+            // All requests come first, so that they are created in the order of priority.
+            Attempts<Group, String> requests = request(plans);
+            return ClusterSurvey.together(
+                    plans.stream()
+                            .<Callable<GroupResult>>map(
+                                    plan ->
+                                            () -> {
+                                                GroupResult result = finish(plan, requests);
+                                                line.now(
+                                                        "%d of %d groups finished"
+                                                                .formatted(
+                                                                        ended.incrementAndGet(),
+                                                                        plans.size()));
+                                                return result;
+                                            })
+                            .toList());
+        }
+    }
+
+    private Attempts<Group, String> request(List<GroupPlan> plans) {
+        Map<Group, Wish> wishes = new LinkedHashMap<>();
+        plans.forEach(
+                plan ->
+                        plan.request(consent.confirmed())
+                                .ifPresent(wish -> wishes.put(plan.group(), wish)));
+        return Attempts.of(
+                List.copyOf(wishes.keySet()),
+                group -> request(group, Objects.requireNonNull(wishes.get(group))));
+    }
+
+    private String request(Group group, Wish wish) {
+        return location(group).order(wish, options.clusters.settings());
+    }
+
+    private GroupResult finish(GroupPlan plan, Attempts<Group, String> requests) {
+        Group group = plan.group();
+        String failover = requests.done().get(group);
+        Failure failure = requests.failed().get(group);
+        try {
+            if (failure != null) {
+                throw failure;
+            }
+            if (failover != null) {
+                return follow(plan, location(group), failover);
+            }
+            if (plan.basis() instanceof Basis.Running(var running)) {
+                return resume(plan, running);
+            }
+            return plan.has(Kind.WAITING) ? afterResync(plan) : GroupResult.untouched(plan);
+        } catch (Failure e) {
+            terminal.bad(group.id() + ": " + e.sentence());
+            return GroupResult.untouched(plan);
+        }
+    }
+
+    /** The earlier request may have lacked the confirmation that the user has given now. */
+    private GroupResult resume(GroupPlan plan, OpenFailover running) {
+        GroupResult result = follow(plan, running.location(), running.name());
+        if (result.isComplete() || result.count(State.IN_PROGRESS) > 0) {
+            return result;
+        }
+        Optional<GroupPlan> rest = planner.check(plan.group());
+        if (rest.filter(this::addsConfirmedVms).isPresent()) {
+            return start(rest.get());
+        }
+        return rest.map(
+                        now ->
+                                new GroupResult(
+                                        plan.group(),
+                                        result.outcome(),
+                                        GroupResult.untouched(now).vms()))
+                .orElse(result);
+    }
+
+    private boolean addsConfirmedVms(GroupPlan plan) {
+        return consent.confirmed()
+                && plan.has(Kind.NEEDS_CONFIRMATION)
+                && (consent.anyLoss() || !plan.mayLoseData(true));
+    }
+
+    private GroupResult afterResync(GroupPlan waiting) {
+        Group group = waiting.group();
+        Site site =
+                planner.overview().replies().stream()
+                        .map(ClusterReply::site)
+                        .filter(one -> one.name().equals(group.cluster()))
+                        .findFirst()
+                        .orElseThrow();
+        GroupPlan plan = waiting;
+        for (int round = 0; round < MAX_RESYNCS; round++) {
+            new ResyncWait(site, group, this::timeLeft, line::now).await();
+            plan = planner.check(group).orElse(plan);
+            if (!plan.reason().equals("Reprotecting") || isTimeUp()) {
+                break;
+            }
+        }
+        if (plan.request(false).isPresent() && !isTimeUp()) {
+            return start(plan);
+        }
+        if (!plan.isDone()) {
+            terminal.bad(
+                    group.id()
+                            + (isTimeUp() ? ": not ready within --timeout. " : ": ")
+                            + plan.refusal());
+        }
+        return GroupResult.untouched(plan);
+    }
+
+    private GroupResult start(GroupPlan plan) {
+        Group group = plan.group();
+        SitePlan.warn(terminal, group.namespace(), plan.vms());
+        return follow(
+                plan,
+                location(group),
+                request(group, plan.request(consent.confirmed()).orElseThrow()));
+    }
+
+    private GroupResult follow(GroupPlan planned, OrderLocation location, String failover) {
+        GroupPlan plan =
+                consent.confirmed() ? planned.with(Kind.NEEDS_CONFIRMATION, Kind.READY) : planned;
+        String group = plan.group().id();
+        if (options.noWait) {
+            terminal.good(group + ": requested as failover/" + failover);
+            return GroupResult.unfinished(plan, Outcome.MOVED);
+        }
+        Optional<FailoverStatus> end;
+        try {
+            end =
+                    location.watch(failover)
+                            .untilEnd(prompt::accept, _ -> {}, timeLeft().orElse(null));
+        } catch (Failure e) {
+            terminal.bad(group + " is no longer followed: " + e.sentence());
+            return GroupResult.unfinished(plan, Outcome.NO_ANSWER);
+        }
+        if (end.isEmpty()) {
+            terminal.bad(
+                    group
+                            + " did not finish within --timeout; failover/"
+                            + failover
+                            + " continues");
+            return GroupResult.unfinished(plan, Outcome.NO_ANSWER);
+        }
+        GroupResult result = GroupResult.ended(plan, end.get());
+        report(plan, result, end.get());
+        return result;
+    }
+
+    private void report(GroupPlan plan, GroupResult result, FailoverStatus end) {
+        String group = plan.group().id();
+        if (!Outcome.isCompleted(end)) {
+            terminal.bad(group + ": " + FailoverSummary.plain(end));
+            return;
+        }
+        String details =
+                " ("
+                        + FailoverWatch.secondsSince(began)
+                        + " s)"
+                        + (end.dataLoss() == null ? "" : ". " + Progress.cost(end));
+        if (result.isComplete()) {
+            terminal.good(
+                    group
+                            + (result.count(State.RUNNING) == 0
+                                    ? " is switched off on "
+                                    : " runs on ")
+                            + end.targetCluster()
+                            + details);
+            return;
+        }
+        terminal.warning(
+                "%s: %d of %d VMs are on %s%s"
+                        .formatted(
+                                group,
+                                result.arrived(),
+                                result.vms().size(),
+                                end.targetCluster(),
+                                details));
+        // The plan has explained the others.
+        Outcome.leftBehind(end).stream()
+                .filter(
+                        vm ->
+                                plan.vms().stream()
+                                        .noneMatch(
+                                                one ->
+                                                        one.name().equals(vm.name())
+                                                                && !one.why().isEmpty()))
+                .forEach(vm -> FailoverSummary.behind(terminal, vm));
+    }
+
+    private OrderLocation location(Group group) {
+        return SitePlanner.location(planner.overview(), group);
+    }
+
+    private Optional<Duration> timeLeft() {
+        return Optional.ofNullable(options.timeout)
+                .map(seconds -> Duration.ofSeconds(seconds).minusNanos(System.nanoTime() - began));
+    }
+
+    private boolean isTimeUp() {
+        return timeLeft().filter(left -> !left.isPositive()).isPresent();
+    }
+}

@@ -1,0 +1,131 @@
+package io.siterecovery.pgctl;
+
+import io.siterecovery.model.FailoverStatus;
+import io.siterecovery.pgctl.ClusterSurvey.ClusterReply;
+import io.siterecovery.pgctl.OrderLocation.Wish;
+import io.siterecovery.pgctl.cluster.Failure;
+import io.siterecovery.pgctl.failover.VmPlan;
+import io.siterecovery.pgctl.failover.VmPlan.Kind;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+
+/**
+ * Plans each group of a route from its dry runs.
+ *
+ * @param dryRun runs one, and may throw a {@link Failure}
+ */
+record SitePlanner(
+        Overview overview,
+        Route route,
+        MoveOptions options,
+        BiFunction<Group, Wish, FailoverStatus> dryRun) {
+
+    /** The groups to check, the most important first. */
+    List<Group> groups() {
+        String deployment = options.clusters.deployment;
+        if (deployment != null
+                && overview.zones().stream().noneMatch(z -> z.deployment().equals(deployment))) {
+            throw new Failure(
+                    Failure.Kind.NOT_FOUND,
+                    "the quorum cluster shows no deployment \"%s\" for these clusters. See pgctl status"
+                            .formatted(deployment));
+        }
+        return overview.groups().stream()
+                .filter(
+                        group ->
+                                deployment == null
+                                        || overview.deployment(group)
+                                                .filter(deployment::equals)
+                                                .isPresent())
+                .filter(group -> route.takes(overview, group))
+                .sorted(Comparator.comparingInt(Group::priority))
+                .toList();
+    }
+
+    /** Empty if nothing is left to do for the group on this route. */
+    Optional<GroupPlan> plan(Group group) {
+        Optional<OpenFailover> running =
+                overview.openFailover(group).filter(failover -> follows(group, failover));
+        if (running.isPresent()) {
+            return Optional.of(GroupPlan.running(group, running.get()));
+        }
+        if (group.holder() == null && !group.isBetweenSites()) {
+            String why = group.is(Group.INVALID) ? Group.INVALID : Group.OWNED;
+            return Optional.of(GroupPlan.blocked(group, "not protected: " + group.message(why)));
+        }
+        return check(group).map(this::waitingForResync).filter(plan -> !plan.isDone());
+    }
+
+    /** A planned failover cannot finish without its source, so an emergency does not rely on it. */
+    private boolean follows(Group group, OpenFailover failover) {
+        return !failover.isRepair()
+                && (failover.isEmergency() || !route.emergency())
+                && failover.target().filter(to -> route.reaches(overview, group, to)).isPresent();
+    }
+
+    /** Empty if the group's VMs come from another site than the route's. */
+    Optional<GroupPlan> check(Group group) {
+        String target = route.target(overview, group);
+        Wish wish =
+                new Wish(target, route.emergency(), false, options.partial, false, options.reason);
+        FailoverStatus answer = dryRun.apply(group, wish);
+        if (!goesTheRightWay(group, answer)
+                && route instanceof Route.From from
+                && from.to() == null
+                && target.equals("dr")) {
+            // With one kubeconfig, pgctl does not know which site is the primary.
+            wish = wish.to("primary");
+            answer = dryRun.apply(group, wish);
+        }
+        if (!goesTheRightWay(group, answer)) {
+            return Optional.empty();
+        }
+        GroupPlan plan = GroupPlan.checked(group, wish, answer);
+        boolean forceEvaluated = route.emergency() && VmPlan.source(answer).isPresent();
+        if (options.force && plan.has(Kind.BLOCKED) && !forceEvaluated) {
+            GroupPlan forced =
+                    GroupPlan.checked(group, wish.forced(), dryRun.apply(group, wish.forced()));
+            if (forced.vms(Kind.BLOCKED).size() < plan.vms(Kind.BLOCKED).size()) {
+                return Optional.of(forced);
+            }
+        }
+        return Optional.of(plan);
+    }
+
+    private boolean goesTheRightWay(Group group, FailoverStatus answer) {
+        return VmPlan.source(answer).map(site -> route.leaves(overview, group, site)).orElse(true);
+    }
+
+    /** Between healthy sites, replicas that are not connected yet are about to resync. */
+    private GroupPlan waitingForResync(GroupPlan plan) {
+        Group group = plan.group();
+        boolean catchesUp =
+                plan.reason().equals("Reprotecting")
+                        || (plan.reason().equals("ReplicationNotHealthy")
+                                && (group.isResyncing() || overview.allHealthy()));
+        return route instanceof Route.Home && !options.noWait && catchesUp && !group.hasDiverged()
+                ? plan.with(Kind.BLOCKED, Kind.WAITING)
+                : plan;
+    }
+
+    /** Requests are created at the site that does not run the group, since that one may be lost. */
+    static OrderLocation location(Overview overview, Group group) {
+        Site site =
+                overview.replies().stream()
+                        .filter(
+                                reply ->
+                                        reply.groups().stream()
+                                                .anyMatch(one -> one.id().equals(group.id())))
+                        .map(ClusterReply::site)
+                        .min(
+                                Comparator.comparing(
+                                        one ->
+                                                overview.activeSite(group)
+                                                        .filter(one::equals)
+                                                        .isPresent()))
+                        .orElseThrow();
+        return OrderLocation.of(site, group);
+    }
+}

@@ -1,0 +1,110 @@
+package io.siterecovery.pgctl;
+
+import static io.siterecovery.pgctl.StatusCommand.count;
+
+import io.siterecovery.pgctl.GroupResult.State;
+import io.siterecovery.pgctl.failover.Outcome;
+import io.siterecovery.pgctl.output.Terminal;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+
+/** The last lines and the exit code of a command with {@code --all}, counted in VMs. */
+record SiteSummary(SitePlan plan, List<GroupResult> results) {
+
+    /**
+     * @param scoped adds the options that select the same groups to a command
+     */
+    void print(Terminal terminal, UnaryOperator<String> scoped) {
+        int all = results.stream().mapToInt(result -> result.vms().size()).sum();
+        int arrived = vms(State.RUNNING) + vms(State.OFF);
+        String headline =
+                "%d of %s %s %s %s%s"
+                        .formatted(
+                                arrived,
+                                count(all, "VM"),
+                                plan.done(),
+                                plan.route().emergency() ? "on" : "to",
+                                plan.target(),
+                                vms(State.OFF) == 0
+                                        ? ""
+                                        : " (%d running, %d switched off as before)"
+                                                .formatted(vms(State.RUNNING), vms(State.OFF)));
+        if (arrived == all) {
+            terminal.good(headline);
+            return;
+        }
+        if (exitCode() == 0) {
+            terminal.good("Failover requested for " + count(vms(State.IN_PROGRESS), "VM"));
+        } else {
+            terminal.bad(headline);
+            terminal.say(
+                    "  Groups: %1$d %2$s, %3$d partly %2$s, %4$d not %2$s"
+                            .formatted(
+                                    groups(GroupResult::isComplete),
+                                    plan.done(),
+                                    groups(result -> !result.isComplete() && result.arrived() > 0),
+                                    groups(result -> result.arrived() == 0)));
+        }
+        list(terminal, "In progress", State.IN_PROGRESS);
+        list(terminal, "Waiting for your confirmation", State.UNCONFIRMED);
+        list(terminal, "Blocked", State.MISSING);
+        terminal.say("  " + next(scoped));
+    }
+
+    private String next(UnaryOperator<String> scoped) {
+        String again = plan.route().command();
+        if (vms(State.UNCONFIRMED) > 0) {
+            return "Make sure that "
+                    + plan.claim()
+                    + ", then run:  "
+                    + scoped.apply(again + " --force");
+        }
+        String when =
+                vms(State.IN_PROGRESS) > 0 ? "To follow them" : "When the causes above are fixed";
+        return when + ", run:  " + scoped.apply(again);
+    }
+
+    private void list(Terminal terminal, String label, State state) {
+        List<String> names =
+                results.stream()
+                        .flatMap(
+                                result ->
+                                        result.vms().stream()
+                                                .filter(vm -> vm.state() == state)
+                                                .map(
+                                                        vm ->
+                                                                result.group().namespace()
+                                                                        + "/"
+                                                                        + vm.name()))
+                        .toList();
+        if (!names.isEmpty()) {
+            terminal.sentence(
+                    "  ",
+                    "    ",
+                    "%s: %s: %s"
+                            .formatted(
+                                    label,
+                                    count(names.size(), "VM"),
+                                    Advice.names(names, name -> name)));
+        }
+    }
+
+    /** That of the worst group. But "refused" promises that nothing at all was changed. */
+    int exitCode() {
+        int worst = results.stream().mapToInt(result -> result.outcome().code()).max().orElse(0);
+        boolean incomplete = vms(State.MISSING) + vms(State.UNCONFIRMED) > 0;
+        boolean changed = groups(result -> result.outcome() == Outcome.MOVED) > 0;
+        return incomplete && changed && worst <= Outcome.REFUSED.code()
+                ? Outcome.NOT_ALL_RUN.code()
+                : worst;
+    }
+
+    private int vms(State state) {
+        return results.stream().mapToInt(result -> result.count(state)).sum();
+    }
+
+    private long groups(Predicate<GroupResult> which) {
+        return results.stream().filter(which).count();
+    }
+}

@@ -1,0 +1,121 @@
+package io.siterecovery.pgctl.failover;
+
+import io.siterecovery.model.FailoverStatus;
+import io.siterecovery.model.FailoverStatus.Forecast;
+import io.siterecovery.model.FailoverStatus.MemberProgress;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * What a failover will do with one VM.
+ *
+ * @param staysOff its owner switched it off, so it changes sites without being started
+ * @param why what keeps it from failing over; empty if nothing does, or the whole group is refused
+ * @param warning what to know before confirming; may be empty
+ */
+public record VmPlan(String name, Kind kind, boolean staysOff, String why, String warning) {
+
+    public enum Kind {
+        READY("ready"),
+        NEEDS_CONFIRMATION("to confirm"),
+        /** Ready when the replication to the target has caught up. */
+        WAITING("waiting for resync"),
+        IN_PROGRESS("in progress"),
+        BLOCKED("blocked"),
+        AT_TARGET("done");
+
+        private final String label;
+
+        Kind(String label) {
+            this.label = label;
+        }
+
+        public String label() {
+            return label;
+        }
+    }
+
+    public VmPlan(String name, Kind kind) {
+        this(name, kind, false, "", "");
+    }
+
+    /**
+     * Reads a dry run that has ended.
+     *
+     * @param members the group's VMs, for a dry run without a forecast: that of an older control
+     *     plane, or of a group that the control plane does not know
+     */
+    public static List<VmPlan> of(FailoverStatus dryRun, List<String> members) {
+        List<VmPlan> forecast =
+                reported(dryRun).stream()
+                        .flatMap(
+                                vm ->
+                                        Optional.ofNullable(vm.forecast())
+                                                .map(one -> of(vm, one))
+                                                .stream())
+                        .toList();
+        return forecast.isEmpty()
+                ? members.stream().map(vm -> derived(dryRun, vm)).toList()
+                : forecast;
+    }
+
+    /** The site that the VMs would leave; empty without a forecast. */
+    public static Optional<String> source(FailoverStatus dryRun) {
+        return reported(dryRun).stream()
+                .flatMap(vm -> Optional.ofNullable(vm.forecast()).stream())
+                .map(Forecast::from)
+                .findFirst();
+    }
+
+    /** The site that the VMs would go to, which a refused dry run names only in its forecast. */
+    public static Optional<String> target(FailoverStatus dryRun) {
+        return reported(dryRun).stream().map(MemberProgress::cluster).findFirst();
+    }
+
+    private static List<MemberProgress> reported(FailoverStatus status) {
+        return Objects.requireNonNullElse(status.virtualMachines(), List.of());
+    }
+
+    private static VmPlan of(MemberProgress vm, Forecast forecast) {
+        return new VmPlan(
+                vm.name(),
+                switch (forecast.outcome()) {
+                    case Forecast.READY -> Kind.READY;
+                    case Forecast.NEEDS_CONFIRMATION -> Kind.NEEDS_CONFIRMATION;
+                    case Forecast.AT_TARGET -> Kind.AT_TARGET;
+                    default -> Kind.BLOCKED;
+                },
+                Boolean.TRUE.equals(forecast.staysOff()),
+                Objects.requireNonNullElse(vm.reason(), ""),
+                Objects.requireNonNullElse(forecast.warning(), ""));
+    }
+
+    private static VmPlan derived(FailoverStatus dryRun, String name) {
+        if (Outcome.isCompleted(dryRun)) {
+            return Outcome.leftBehind(dryRun).stream()
+                    .filter(vm -> vm.name().equals(name))
+                    .map(
+                            vm ->
+                                    new VmPlan(
+                                            name,
+                                            Kind.BLOCKED,
+                                            false,
+                                            Objects.requireNonNullElse(vm.reason(), ""),
+                                            ""))
+                    .findFirst()
+                    .orElse(new VmPlan(name, Kind.READY));
+        }
+        return new VmPlan(
+                name,
+                switch (Outcome.reason(dryRun)) {
+                    case "AlreadyThere" -> Kind.AT_TARGET;
+                    case "ConfirmationNeeded" -> Kind.NEEDS_CONFIRMATION;
+                    default -> Kind.BLOCKED;
+                });
+    }
+
+    public VmPlan as(Kind other) {
+        return new VmPlan(name, other, staysOff, why, warning);
+    }
+}

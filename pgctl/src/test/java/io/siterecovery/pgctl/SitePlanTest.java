@@ -1,0 +1,331 @@
+package io.siterecovery.pgctl;
+
+import static io.siterecovery.model.FailoverStatus.Forecast.AT_TARGET;
+import static io.siterecovery.model.FailoverStatus.Forecast.BLOCKED;
+import static io.siterecovery.model.FailoverStatus.Forecast.NEEDS_CONFIRMATION;
+import static io.siterecovery.model.FailoverStatus.Forecast.READY;
+import static io.siterecovery.pgctl.Estate.DR;
+import static io.siterecovery.pgctl.Estate.PRIMARY;
+import static io.siterecovery.pgctl.Estate.answers;
+import static io.siterecovery.pgctl.Estate.failover;
+import static io.siterecovery.pgctl.Estate.group;
+import static io.siterecovery.pgctl.Estate.overview;
+import static io.siterecovery.pgctl.Estate.quorum;
+import static io.siterecovery.pgctl.Estate.unreachable;
+import static io.siterecovery.pgctl.Estate.zone;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.model.FailoverStatus;
+import io.siterecovery.model.ResourceJson;
+import io.siterecovery.pgctl.Estate.Draft;
+import io.siterecovery.pgctl.OrderLocation.Wish;
+import io.siterecovery.pgctl.SitePlan.Consent;
+import io.siterecovery.pgctl.failover.Outcome;
+import io.siterecovery.pgctl.failover.VmPlan.Kind;
+import io.siterecovery.pgctl.output.Terminal;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** What {@code failover --all} and {@code failback --all} take, show, ask and report. */
+class SitePlanTest {
+
+    private static final Route RECOVERY = new Route.From("cluster1", null, true);
+
+    private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    private final Terminal terminal =
+            Terminal.plain(
+                    new PrintStream(bytes, true, UTF_8), new PrintStream(bytes, true, UTF_8));
+    private final MoveOptions options = new MoveOptions();
+    private final Map<String, Status> dryRuns = new HashMap<>();
+    private final List<String> asked = new ArrayList<>();
+
+    /** The status of a Failover from cluster1 to cluster2. */
+    private record Status(ObjectNode json) {
+
+        static Status ended(String state, String reason) {
+            ObjectNode json =
+                    ResourceJson.mapper()
+                            .createObjectNode()
+                            .put("state", state)
+                            .put("message", reason + "\nNext: fix it\nSeen: disk is Inconsistent");
+            json.putArray("conditions")
+                    .addObject()
+                    .put("type", "Succeeded")
+                    .put("status", "False")
+                    .put("reason", reason)
+                    .put("message", "");
+            return new Status(json);
+        }
+
+        static Status passed() {
+            Status status = ended("Completed", "DryRun").loss("NoLoss");
+            status.json.put("targetCluster", "cluster2");
+            return status;
+        }
+
+        Status loss(String verdict) {
+            json.putObject("dataLoss").put("verdict", verdict);
+            return this;
+        }
+
+        Status is(String vm, String state) {
+            json.withArray("virtualMachines")
+                    .addObject()
+                    .put("name", vm)
+                    .put("cluster", "cluster2")
+                    .put("state", state);
+            return this;
+        }
+
+        Status vm(String vm, String outcome) {
+            is(vm, "Stopped")
+                    .last()
+                    .putObject("forecast")
+                    .put("outcome", outcome)
+                    .put("from", "cluster1");
+            return this;
+        }
+
+        ObjectNode last() {
+            return (ObjectNode)
+                    json.path("virtualMachines").get(json.path("virtualMachines").size() - 1);
+        }
+
+        FailoverStatus read() {
+            return ResourceJson.read("status", json, FailoverStatus.class);
+        }
+    }
+
+    @Test
+    void shows_in_vms_what_is_recovered_what_needs_confirmation_and_what_is_blocked() {
+        mixed().print(terminal);
+        assertThat(printed().replaceAll(" +", " "))
+                .contains("EMERGENCY FAILOVER from cluster1 to cluster2")
+                .contains("staging/shop prod 1 ready, 1 to confirm unknown")
+                .contains("✓ 2 VMs will be recovered (1 switched off, and not started)")
+                .contains(
+                        "1 VM can be recovered only after you confirm that cluster1 is off: staging/db")
+                .contains("✗ 1 VM cannot be recovered:\n - staging/torn (old): NeverSafe")
+                .contains("disk is Inconsistent")
+                .contains("staging/app was deleted");
+    }
+
+    @Test
+    void the_one_question_includes_the_confirmation() {
+        assertThat(mixed().consent(options, terminal, asked::add))
+                .contains(new Consent(true, false));
+        assertThat(asked)
+                .containsExactly("Confirm that cluster1 is off. Recover 3 VMs on cluster2?");
+    }
+
+    @Test
+    void an_answer_confirms_nothing_that_it_was_not_asked() {
+        dryRuns.put("web", Status.passed().vm("vm", READY));
+        SitePlan plan = plan(RECOVERY, lost(group("web", "cluster1").vm("Stopped")));
+        assertThat(plan.consent(options, terminal, asked::add)).contains(new Consent(false, false));
+        assertThat(asked).containsExactly("Recover 1 VM on cluster2?");
+    }
+
+    @Test
+    void only_force_confirms_in_a_script_and_only_accept_loss_accepts_a_loss() {
+        options.yes = true;
+        assertThat(mixed().consent(options, terminal, _ -> false)).isEmpty();
+        assertThat(printed())
+                .contains("Add --accept-loss, and --force to confirm that cluster1 is off");
+        options.acceptLoss = true;
+        assertThat(mixed().consent(options, terminal, _ -> false))
+                .contains(new Consent(false, true));
+        options.force = true;
+        assertThat(mixed().consent(options, terminal, _ -> false))
+                .contains(new Consent(true, true));
+    }
+
+    @Test
+    void only_groups_that_need_it_are_requested_with_force() {
+        options.force = true;
+        List<GroupPlan> groups = mixed().groups();
+        assertThat(groups.stream().map(plan -> plan.request(true).map(Wish::force)))
+                .containsExactly(Optional.of(true), Optional.empty(), Optional.of(false));
+        assertThat(groups.getFirst().request(false).map(Wish::force)).contains(false);
+    }
+
+    @Test
+    void a_repeat_takes_partly_recovered_groups_and_follows_running_failovers() {
+        dryRuns.put(
+                "part",
+                Status.ended("Failed", "ConfirmationNeeded")
+                        .vm("vm", AT_TARGET)
+                        .vm("db", NEEDS_CONFIRMATION));
+        Overview overview =
+                overview(
+                        unreachable(PRIMARY),
+                        answers(
+                                DR,
+                                List.of(failover("busy", "verifying")),
+                                group("busy", "")
+                                        .vm("Stopped")
+                                        .with(Group.OWNED, "False", "Moving"),
+                                group("done", "cluster2")
+                                        .vm("Running")
+                                        .vm("off", "Stopped", "UpToDate"),
+                                group("part", "cluster2")
+                                        .vm("Running")
+                                        .vm("db", "LeftBehind", "UpToDate")),
+                        quorum("SiteDown", "Healthy"));
+        List<GroupPlan> groups = plan(RECOVERY, overview).groups();
+        assertThat(groups).extracting(plan -> plan.group().name()).containsExactly("busy", "part");
+        assertThat(groups.getFirst().request(true)).isEmpty();
+        assertThat(groups.getLast().request(true).map(Wish::target)).contains("cluster2");
+    }
+
+    @Test
+    void never_confirms_for_vms_that_come_from_another_site() {
+        Status elsewhere = Status.passed().vm("db", NEEDS_CONFIRMATION);
+        elsewhere.last().withObject("/forecast").put("from", "east");
+        dryRuns.put("part", elsewhere);
+        assertThat(
+                        plan(
+                                        RECOVERY,
+                                        lost(
+                                                group("part", "cluster2")
+                                                        .vm("db", "LeftBehind", "UpToDate")))
+                                .groups())
+                .isEmpty();
+    }
+
+    @Test
+    void the_target_is_the_other_site_of_each_deployment() {
+        Overview reversed =
+                overview(
+                        unreachable(PRIMARY),
+                        answers(DR, group("web", "cluster1").vm("Stopped")),
+                        quorum(zone("back", "cluster2", "Healthy", "cluster1", "SiteDown")));
+        assertThat(RECOVERY.target(reversed, reversed.groups().getFirst())).isEqualTo("primary");
+    }
+
+    @Test
+    void a_mistyped_cluster_or_deployment_is_an_error_and_not_nothing_to_do() {
+        Overview overview = lost(group("web", "cluster1").vm("Stopped"));
+        assertThatThrownBy(() -> new Route.From("clustr1", null, true).resolved(overview))
+                .hasMessageContaining("Known clusters: cluster1, cluster2");
+        options.clusters.deployment = "prd";
+        assertThatThrownBy(() -> plan(RECOVERY, overview))
+                .hasMessageContaining("no deployment \"prd\"");
+    }
+
+    @Test
+    void a_failback_waits_for_a_resync_and_names_what_blocks_the_others() {
+        dryRuns.put("resync", Status.ended("Failed", "Reprotecting").vm("vm", BLOCKED));
+        dryRuns.put("split", Status.ended("Failed", "ReplicationNotHealthy").vm("vm", BLOCKED));
+        Overview overview =
+                overview(
+                        answers(PRIMARY, group("home", "cluster1").vm("Running")),
+                        answers(
+                                DR,
+                                group("resync", "cluster2").vm("Running"),
+                                group("split", "cluster2")
+                                        .vm("Running")
+                                        .with(Group.SPLIT_BRAIN, "True", "Diverged")),
+                        quorum("Healthy", "Healthy"));
+        assertThat(plan(new Route.Home(), overview).groups())
+                .extracting(plan -> plan.vms().getFirst().kind())
+                .containsExactly(Kind.WAITING, Kind.BLOCKED);
+    }
+
+    @Test
+    void the_summary_counts_vms_and_prints_the_command_for_the_rest() {
+        SitePlan plan = mixed();
+        List<GroupPlan> groups = plan.groups();
+        SiteSummary summary =
+                new SiteSummary(
+                        plan,
+                        List.of(
+                                GroupResult.ended(
+                                        groups.get(0),
+                                        Status.passed()
+                                                .is("app", "Running")
+                                                .is("db", "LeftBehind")
+                                                .read()),
+                                GroupResult.untouched(groups.get(1)),
+                                GroupResult.ended(
+                                        groups.get(2),
+                                        Status.passed().is("vm", "Stopped").read())));
+        summary.print(terminal, command -> command);
+        assertThat(printed())
+                .isEqualTo(
+                        """
+                        ✗ 2 of 4 VMs recovered on cluster2 (1 running, 1 switched off as before)
+                          Groups: 1 recovered, 1 partly recovered, 1 not recovered
+                          Waiting for your confirmation: 1 VM: staging/db
+                          Blocked: 1 VM: staging/old
+                          Make sure that cluster1 is off, then run:  pgctl failover --all --from cluster1 --emergency --force
+                        """);
+        assertThat(summary.exitCode()).isEqualTo(4);
+    }
+
+    @Test
+    void exit_code_1_still_means_that_nothing_was_changed() {
+        SitePlan plan = mixed();
+        GroupResult refused = GroupResult.untouched(plan.groups().get(1));
+        GroupPlan web = plan.groups().get(2);
+        GroupResult moved = GroupResult.ended(web, Status.passed().is("vm", "Running").read());
+        assertThat(new SiteSummary(plan, List.of(refused)).exitCode()).isEqualTo(1);
+        assertThat(new SiteSummary(plan, List.of(moved)).exitCode()).isZero();
+        assertThat(new SiteSummary(plan, List.of(refused, moved)).exitCode()).isEqualTo(4);
+        assertThat(
+                        new SiteSummary(
+                                        plan,
+                                        List.of(
+                                                moved,
+                                                GroupResult.unfinished(web, Outcome.NO_ANSWER)))
+                                .exitCode())
+                .isEqualTo(5);
+    }
+
+    private SitePlan mixed() {
+        Status shop = Status.passed().loss("Unknown").vm("app", READY);
+        shop.last().withObject("/forecast").put("warning", "was deleted");
+        dryRuns.put("shop", shop.vm("db", NEEDS_CONFIRMATION));
+        dryRuns.put("torn", Status.ended("Failed", "NeverSafe").vm("old", BLOCKED));
+        Status web = Status.passed().vm("vm", READY);
+        web.last().withObject("/forecast").put("staysOff", true);
+        dryRuns.put("web", web);
+        return plan(
+                RECOVERY,
+                lost(
+                        group("shop", "cluster1"),
+                        group("torn", "cluster1"),
+                        group("web", "cluster1")));
+    }
+
+    private static Overview lost(Draft... groups) {
+        return overview(unreachable(PRIMARY), answers(DR, groups), quorum("SiteDown", "Healthy"));
+    }
+
+    private SitePlan plan(Route route, Overview overview) {
+        SitePlanner planner =
+                new SitePlanner(
+                        overview,
+                        route,
+                        options,
+                        (group, _) -> Objects.requireNonNull(dryRuns.get(group.name())).read());
+        return new SitePlan(
+                overview,
+                route,
+                planner.groups().stream().flatMap(group -> planner.plan(group).stream()).toList());
+    }
+
+    private String printed() {
+        return bytes.toString(UTF_8);
+    }
+}
