@@ -81,7 +81,7 @@ const scenarios = {
   async recover(browser) {
     const page = await enter(await browser.newContext({colorScheme: 'dark'}), url, OPERATOR_TOKEN)
     const ordered = []
-    page.on('request', request => { if (request.method() === 'POST' && request.url().endsWith('/failovers')) ordered.push(request.postDataJSON().group) })
+    page.on('request', request => { if (request.method() === 'POST' && request.url().endsWith('/failovers') && !request.postDataJSON().dryRun) ordered.push(request.postDataJSON().group) })
     const lost = Date.now()
     await promisify(execFile)(LOSE.split(' ')[0], LOSE.split(' ').slice(1))
     await page.getByText('look', {exact: true}).waitFor()
@@ -100,24 +100,18 @@ const scenarios = {
     for (const row of (await rows.all()).slice(chosen.length)) await row.getByRole('checkbox').uncheck()
     await dialog.getByLabel('Type cluster1 to confirm').fill('cluster1')
     await dialog.getByLabel('Reason, for the record').fill('power cut')
+    await dialog.getByRole('heading', {name: /VMs: /}).waitFor()
+    // DRBD proves for some groups that the lost site has stopped them; the others need the confirmation.
+    const confirmation = dialog.getByLabel('I have made sure that cluster1 is off')
+    if (await confirmation.isVisible()) await confirmation.check()
+    faults.push(...await look(page, 'planned'))
     const begun = Date.now()
-    await dialog.getByRole('button', {name: `Move ${chosen.length} groups to cluster2`}).click()
-    await dialog.getByText(`${chosen.length} orders given`).waitFor()
-    console.log(`${chosen.length} orders were given after ${Date.now() - begun} ms`)
+    await dialog.getByRole('button', {name: /^Fail over \d+ VMs? to cluster2/}).click()
+    // Where node agents do not run DRBD's commands, the page shows them.
+    await page.waitForFunction(() => [...document.querySelectorAll('[role=dialog] li')].every(row => /completed|Wait for you/.test(row.innerText)))
     const rank = new Map(listed.map((row, index) => [row.split(/\s/)[0].split('/')[1], priorities[index]]))
     assert.deepEqual(ordered.map(group => rank.get(group)), priorities.slice(0, chosen.length))
-    // DRBD proves for some groups that the lost site has stopped them; others need the word of a person.
-    const ended = number => page.waitForFunction(([number]) => [...document.querySelectorAll('[role=dialog] li')].filter(row => /completed|failed/.test(row.innerText)).length === number, [number])
-    await ended(chosen.length)
     faults.push(...await look(page, 'ordered'))
-    const again = dialog.getByRole('button', {name: /^Order (it|these \d+) again/})
-    if (await again.isVisible()) {
-      await dialog.getByLabel('I have made sure that cluster1 is off').check()
-      await again.click()
-      await again.waitFor({state: 'detached'})
-      // Without a quorum DRBD waits for commands, which the page shows.
-      await page.waitForFunction(() => [...document.querySelectorAll('[role=dialog] li')].every(row => /completed|Wait for you/.test(row.innerText)))
-    }
     await dialog.getByRole('button', {name: 'Close', exact: true}).last().click()
     const commands = page.getByLabel(/^Command for/)
     if (await commands.count()) faults.push(...await look(page, 'commands'))

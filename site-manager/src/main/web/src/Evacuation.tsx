@@ -1,9 +1,11 @@
-import {useState} from 'react'
+import {useEffect, useRef, useState} from 'react'
 import {Alert, Button, Checkbox, Form, FormGroup, Modal, ModalBody, ModalFooter, ModalHeader, TextInput} from '@patternfly/react-core'
-import {order} from './api'
+import {forget, order} from './api'
 import {bytes, count} from './format'
 import {Label} from './Label'
-import {type Group, type Move, needsWord, type Site} from './model'
+import {Message} from './Message'
+import {cost, type Group, isOpen, type Move, type Site} from './model'
+import {arrived, described, type Plan, planOf, sum, variantOf} from './plan'
 import type {Surroundings} from './Shell'
 import {State} from './Timeline'
 
@@ -11,7 +13,7 @@ import {State} from './Timeline'
 const AT_ONCE = 5
 
 /** The name of a group's failover, or why there is none. */
-interface Outcome {failover?: string, fault?: string}
+interface Outcome {failover?: string, fault?: string, running?: boolean}
 
 export interface Departure {from: Site, to: Site, groups: Group[], reason?: string}
 
@@ -28,56 +30,95 @@ function waves(groups: Group[]): Group[][] {
   return all
 }
 
-/** Orders the move of many groups of one site, the most important first, and shows how each of them fares. */
-export function Evacuation({name, deployment: {moves, sites}, from, to, groups: found, reason: known = '', close}: Surroundings & Departure & {close: () => void}) {
+/** Shows in VMs what a failover of many groups would do, asks once, and requests it, the most important groups first. */
+export function Evacuation({name, deployment: {moves, dryRuns}, from, to, groups: found, reason: known = '', close}: Surroundings & Departure & {close: () => void}) {
   // Those of the moment when it was opened: groups leave the site while they are ordered.
-  const [groups] = useState(() => [...found].sort(inOrder))
+  const [groups, setGroups] = useState(() => [...found].sort(inOrder))
   const [emergency, setEmergency] = useState(from.verdict === 'SiteDown')
-  const [force, setForce] = useState(false)
+  const [confirmed, setConfirmed] = useState(false)
   const [left, setLeft] = useState<Set<string>>(new Set())
   const [typed, setTyped] = useState('')
   const [reason, setReason] = useState(known)
+  const [checks, setChecks] = useState<Record<string, Outcome>>({})
   const [outcomes, setOutcomes] = useState<Record<string, Outcome>>()
   const [busy, setBusy] = useState(false)
+  const open = useRef(moves)
+  open.current = moves
+  const request = (group: Group, more: object): Promise<Outcome> =>
+    order(name, {group: group.name, namespace: group.namespace, target: to.name, emergency, ...more}).then(made => ({failover: made.name}), (e: Error) => ({fault: e.message}))
+
+  useEffect(() => {
+    let current = true
+    const made: Outcome[] = []
+    setChecks({})
+    const checking = (async () => {
+      for (const wave of waves(groups)) if (current) await Promise.all(wave.map(async group => {
+        // A failover that is in progress is followed, not requested again.
+        const running = open.current.find(move => move.group === group.id && isOpen(move) && move.to === to.name && (move.emergency || !emergency))
+        const check = running ? {failover: running.name, running: true} : await request(group, {dryRun: true})
+        if (!running) made.push(check)
+        if (current) setChecks(all => ({...all, [group.id]: check}))
+      }))
+    })()
+    return () => {
+      current = false
+      void checking.then(async () => { for (const {failover} of made) if (failover) await forget(name, failover).catch(() => {}) })
+    }
+  }, [groups, emergency])
+
+  const answerOf = (group: Group) => dryRuns.find(run => run.name === checks[group.id]?.failover && !isOpen(run))
+  const planFor = (group: Group): Plan | undefined => {
+    const check = checks[group.id]
+    if (check?.running) return {...sum([]), ready: group.size}
+    if (check?.fault) return {...sum([]), blocked: group.size, notes: [check.fault]}
+    const answer = answerOf(group)
+    return answer && planOf(answer, group.size)
+  }
   const wanted = groups.filter(group => !left.has(group.id))
+  const checked = wanted.every(planFor)
+  const plan = sum(wanted.flatMap(group => planFor(group) ?? []))
+  const going = plan.ready + (confirmed ? plan.confirm : 0)
   const toggle = (id: string) => setLeft(known => { const next = new Set(known); if (!next.delete(id)) next.add(id); return next })
-  const go = async (some: Group[]) => {
+  const go = async () => {
     setBusy(true)
-    for (const wave of waves(some)) {
+    setOutcomes({})
+    for (const wave of waves(wanted)) {
       await Promise.all(wave.map(async group => {
-        const outcome = await order(name, {group: group.name, namespace: group.namespace, target: to.name, emergency, force: emergency && force, reason: reason.trim()})
-          .then(made => ({failover: made.name}), (e: Error) => ({fault: e.message}))
+        const {ready, confirm} = planFor(group)!
+        const force = confirmed && confirm > 0
+        const outcome = checks[group.id].running ? checks[group.id] : ready > 0 || force ? await request(group, {force, reason: reason.trim()}) : {}
         setOutcomes(known => ({...known, [group.id]: outcome}))
       }))
     }
     setBusy(false)
   }
-  const done = outcomes && !busy
-  const moveOf = (group: Group) => { const made = outcomes?.[group.id]?.failover; return made ? moves.find(move => move.name === made) : undefined }
-  const faulty = wanted.filter(group => outcomes?.[group.id]?.fault)
-  const doubtful = wanted.filter(group => { const move = moveOf(group); return move && needsWord(move, sites) })
-  const certain = <Checkbox id="all-force" isChecked={force} onChange={(_, value) => setForce(value)} label={`I have made sure that ${from.name} is off`}
-    description={`Needed by groups for which DRBD cannot prove it; without it they are refused and stay. If ${from.name} still runs, data is destroyed: power it off first.`}/>
+  const moveOf = (group: Group) => moves.find(move => move.name === outcomes?.[group.id]?.failover)
+  const there = (group: Group) => arrived(planFor(group) ?? sum([]), group.size, moveOf(group))
+  const ended = outcomes && !busy && wanted.every(group => { const move = moveOf(group); return move ? !isOpen(move) : !outcomes[group.id]?.failover })
+  const rest = wanted.filter(group => there(group) < group.size)
+  const total = (of: (group: Group) => number) => wanted.reduce((all, group) => all + of(group), 0)
+  const lossless = wanted.every(group => answerOf(group)?.loss?.verdict === 'NoLoss')
+  const off = from.verdict === 'SiteDown' ? `${from.name} is off` : 'the unreachable hosts are off'
   return <Modal isOpen variant="medium" onClose={close} aria-labelledby="evacuation-title">
-    <ModalHeader labelId="evacuation-title" title={`Move ${count(wanted.length, 'group')} from ${from.name} to ${to.name}`}/>
+    <ModalHeader labelId="evacuation-title" title={`Fail over from ${from.name} to ${to.name}`}/>
     <ModalBody>
-      {done && <Alert isInline isLiveRegion variant={faulty.length ? 'warning' : 'success'} component="h2"
-        title={faulty.length ? `${count(faulty.length, 'order')} could not be given` : `${count(wanted.length, 'order')} given; follow them here or on the page Moving now`}/>}
-      {done && doubtful.length > 0 && <Alert isInline isLiveRegion variant="danger" component="h2" title={`${count(doubtful.length, 'group')} of them ${doubtful.length === 1 ? 'needs' : 'need'} your word that ${from.name} is off`}>
-        {certain}
-        <Button className="options" variant="danger" isDisabled={!force} onClick={() => void go(doubtful)}>Order {doubtful.length === 1 ? 'it' : `these ${doubtful.length}`} again</Button>
-      </Alert>}
+      {!outcomes && wanted.length > 0 && <Alert isInline isLiveRegion component="h2" variant={checked ? variantOf(plan, lossless) : 'info'}
+        title={checked ? described(plan) : 'Checking each group. Nothing is changed yet.'}/>}
+      {outcomes && <Alert isInline isLiveRegion component="h2" variant={!ended ? 'info' : rest.length ? 'danger' : 'success'}
+        title={`${total(there)} of ${count(total(group => group.size), 'VM')} on ${to.name}${ended ? '' : ' so far'}`}/>}
       {!outcomes && groups.length > 1 && <Checkbox id="take-all" className="all" isChecked={left.size === 0 ? true : wanted.length ? null : false} label={`All ${groups.length} groups`}
         onChange={() => setLeft(new Set(left.size ? [] : groups.map(group => group.id)))}/>}
       <ul className="vms">{(outcomes ? wanted : groups).map(group => <li key={group.id}>
         {outcomes ? <bdi>{group.id}</bdi> : <Checkbox id={`take-${group.id}`} isChecked={!left.has(group.id)} onChange={() => toggle(group.id)} label={group.id}/>}
-        <span className="muted">priority {group.priority}, {count(group.size, 'VM')}, at risk: {group.atRisk ? bytes(group.atRisk.bytes) : 'not known'}</span>
+        <Planned group={group} plan={planFor(group)} answer={answerOf(group)}/>
         {outcomes && <Fate outcome={outcomes[group.id]} move={moveOf(group)}/>}
+        {planFor(group)?.notes.map(note => <span key={note} className="reason"><Message text={note}/></span>)}
       </li>)}</ul>
       {!outcomes && <Form onSubmit={event => event.preventDefault()}>
-        <Checkbox id="all-emergency" isChecked={emergency} onChange={(_, value) => setEmergency(value)} label={`Emergency: ${from.name} may be lost`}
+        <Checkbox id="all-emergency" isChecked={emergency} onChange={(_, value) => { setEmergency(value); setConfirmed(false) }} label={`Emergency: ${from.name} may be lost`}
           description="Moves groups also if their site does not answer. Data that has not arrived is lost. Without it, each group moves only if nothing is lost."/>
-        {emergency && certain}
+        {plan.confirm > 0 && <Checkbox id="all-force" isChecked={confirmed} onChange={(_, value) => setConfirmed(value)} label={`I have made sure that ${off}`}
+          description={`Needed for ${count(plan.confirm, 'VM')}. If they still run on ${from.name}, both sites write to their disks and the data diverges.`}/>}
         <FormGroup label={`Type ${from.name} to confirm`} fieldId="confirm-site" isRequired>
           <TextInput id="confirm-site" value={typed} autoComplete="off" onChange={(_, value) => setTyped(value)}/></FormGroup>
         <FormGroup label="Reason, for the record" fieldId="all-reason" isRequired>
@@ -85,16 +126,20 @@ export function Evacuation({name, deployment: {moves, sites}, from, to, groups: 
       </Form>}
     </ModalBody>
     <ModalFooter>
-      {!done && <Button variant={emergency ? 'danger' : 'primary'} isLoading={busy} onClick={() => void go(wanted)}
-        isDisabled={busy || wanted.length === 0 || typed !== from.name || !reason.trim()}>Move {count(wanted.length, 'group')} to {to.name}</Button>}
-      {done && faulty.length > 0 && <Button variant="secondary" onClick={() => void go(faulty)}>Try these again</Button>}
-      <Button variant="link" onClick={() => { close(); if (outcomes) location.hash = '#moving' }}>{outcomes ? 'Close' : 'Do nothing'}</Button>
+      {!outcomes && <Button variant={emergency ? 'danger' : 'primary'} onClick={() => void go()}
+        isDisabled={!checked || going === 0 || typed !== from.name || !reason.trim()}>Fail over {count(going, 'VM')} to {to.name}</Button>}
+      {ended && rest.length > 0 && <Button variant="secondary" onClick={() => { setGroups(rest); setChecks({}); setOutcomes(undefined) }}>Check the rest again</Button>}
+      <Button variant="link" onClick={() => { close(); if (outcomes) location.hash = '#moving' }}>{outcomes ? 'Close' : 'Cancel'}</Button>
     </ModalFooter>
   </Modal>
+}
+
+function Planned({group, plan, answer}: {group: Group, plan?: Plan, answer?: Move}) {
+  return <span className="muted">priority {group.priority}; {plan ? described(plan) : 'checking'}{answer?.loss && `; ${cost(answer.loss, bytes)}`}</span>
 }
 
 function Fate({outcome, move}: {outcome?: Outcome, move?: Move}) {
   if (outcome?.fault) return <><Label isCompact status="danger">not ordered</Label><span className="reason">{outcome.fault}</span></>
   if (move) return <State move={move}/>
-  return <Label isCompact>{outcome ? 'ordered' : 'waits'}</Label>
+  return <Label isCompact>{!outcome ? 'waits' : outcome.failover ? 'requested' : 'skipped'}</Label>
 }

@@ -8,6 +8,7 @@ import {bytes, duration} from './format'
 import {Label} from './Label'
 import {Message} from './Message'
 import {cost, isOpen} from './model'
+import {described, planOf, refusal, variantOf} from './plan'
 import type {Surroundings} from './Shell'
 
 const TIMEOUT_MS = 15_000
@@ -45,6 +46,7 @@ export function OrderDialog({name, deployment, now, wish, dryRunOnly, close}: Su
   }, [emergency, force, partial, tries])
 
   const answer = question && deployment.dryRuns.find(run => run.name === question.name && !isOpen(run))
+  const plan = answer && planOf(answer, deployment.groups.find(group => group.id === id)?.size ?? answer.vms.length)
   const lossless = answer?.loss?.verdict === 'NoLoss'
   const needsWord = emergency || !lossless
   const confirmed = !needsWord || (typed === wish.group && reason.trim() !== '')
@@ -67,10 +69,10 @@ export function OrderDialog({name, deployment, now, wish, dryRunOnly, close}: Su
       {fault && <Alert isInline isLiveRegion variant="danger" title={`Nothing was ordered: ${fault}`} component="h2"/>}
       {!answer && !fault && <p className="checking"><Spinner size="md" aria-label="Checking"/> {late
         ? `No control plane has answered for ${duration((at - question.at) / 1000)}. Nothing was changed.` : 'Asking what would happen. Nothing is changed by this.'}</p>}
-      {answer && <Alert isInline isLiveRegion component="h2" variant={answer.state === 'completed' ? lossless ? 'success' : 'warning' : 'danger'}
-        title={answer.state === 'completed' ? `It would go; ${cost(answer.loss, bytes)}` : 'It would be refused'}>
-        <Message text={answer.message.replace(/^dry run, nothing was changed: (it would be refused: )?/, '')}/>
-        {answer.vms.some(vm => vm.reason) && <ul>{answer.vms.filter(vm => vm.reason).map(vm => <li key={vm.name}><bdi>{vm.name}</bdi>: <Message text={vm.reason!}/></li>)}</ul>}
+      {answer && plan && <Alert isInline isLiveRegion component="h2" variant={answer.state === 'completed' ? variantOf(plan, lossless) : 'danger'}
+        title={answer.state === 'completed' ? `${described(plan)}. ${cost(answer.loss, bytes)}` : 'It would be refused'}>
+        <Message text={refusal(answer)}/>
+        {answer.state === 'completed' && plan.notes.length > 0 && <ul>{plan.notes.map(note => <li key={note}><Message text={note}/></li>)}</ul>}
       </Alert>}
       <Form className="options" onSubmit={event => event.preventDefault()}>
         {(answer?.state === 'failed' || emergency || partial) && <div>
@@ -93,7 +95,7 @@ export function OrderDialog({name, deployment, now, wish, dryRunOnly, close}: Su
       {answer?.state === 'completed' && !dryRunOnly &&
         <Button variant={needsWord ? 'danger' : 'primary'} isDisabled={!confirmed || busy} isLoading={busy} onClick={go}>Move {wish.group} to {wish.target}</Button>}
       {(answer?.state === 'failed' || fault) && <Button variant="secondary" onClick={() => setTries(tries + 1)}>Check again</Button>}
-      <Button variant="link" onClick={leave}>{dryRunOnly ? 'Close' : 'Do nothing'}</Button>
+      <Button variant="link" onClick={leave}>{dryRunOnly ? 'Close' : 'Cancel'}</Button>
     </ModalFooter>
   </Modal>
 }

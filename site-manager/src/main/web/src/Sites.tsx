@@ -5,6 +5,7 @@ import {Cordon} from './Cordon'
 import {ago, bytes, count, localTimes, moment} from './format'
 import {Label} from './Label'
 import {colour, type Group, isIll, type Site} from './model'
+import {leftOn} from './plan'
 import type {Surroundings} from './Shell'
 
 const MEANING: Record<string, string> = {
@@ -26,6 +27,7 @@ export function Sites(around: Surroundings) {
     <div className="sites">{sites.map(site => {
       const here = of(site)
       const atRisk = here.reduce((sum, group) => sum + (group.atRisk?.bytes ?? 0), 0)
+      const left = leftOn(site, groups)
       const lost = site.verdict === 'SiteDown'
       return <Card key={site.name}><CardBody>
         <div className="headline"><h2><bdi>{site.name}</bdi></h2><span className="muted">{site.role === 'primary' ? 'primary site' : 'DR site'}{detected(checks.found, site.name)}</span>
@@ -36,9 +38,9 @@ export function Sites(around: Surroundings) {
         <Credential finding={finding(checks.found, site.name, 'credential')}/>
         <h3>{count(here.length, 'group')} here</h3>
         {here.length > 0 && <p>{lost ? 'If they move now' : 'If the site failed now'}, {losses(here, atRisk)}.</p>}
-        {here.length > 0 && may.order && other(site).verdict !== 'SiteDown' && <Button variant={lost ? 'danger' : 'secondary'} onClick={() => leaveSite({from: site, to: other(site), groups: here})}>Move {count(here.length, 'group')} to {other(site).name}…</Button>}
-        {here.length > 0 && lost && <><p className="muted">The same as a command:</p>
-          <ClipboardCopy isReadOnly hoverTip="Copy" clickTip="Copied">{`pgctl failover --all --from ${site.name} --emergency`}</ClipboardCopy></>}
+        {left.length > 0 && may.order && other(site).verdict !== 'SiteDown' && <Button variant={lost ? 'danger' : 'secondary'} onClick={() => leaveSite({from: site, to: other(site), groups: left})}>Move {count(left.length, 'group')} to {other(site).name}…</Button>}
+        {left.length > 0 && lost && <><p className="muted">The same as a command:</p>
+          <ClipboardCopy isReadOnly hoverTip="Copy" clickTip="Copied">{`pgctl failover --all --from ${site.name} --emergency --deployment ${name}`}</ClipboardCopy></>}
       </CardBody></Card>
     })}</div>
     <Card><CardBody>
