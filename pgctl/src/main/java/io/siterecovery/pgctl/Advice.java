@@ -36,6 +36,7 @@ record Advice(Severity severity, String reason, String message, Optional<NextSte
         List<Advisor> advisors =
                 List.of(
                         new SiteAdvice(),
+                        new OutageAdvice(),
                         new RunningFailoverAdvice(),
                         new GroupAdvice(),
                         new ReplacementAdvice(),

@@ -44,6 +44,11 @@ final class ClusterSurvey {
             this(site, failure, groups, zones, failovers, List.of());
         }
 
+        /** Whether the cluster is alive, and rejects pgctl's own kubeconfig. */
+        boolean rejectsUs() {
+            return failure.filter(Failure::isRejection).isPresent();
+        }
+
         /** Whether pgctl could read the cluster, in one word. */
         String access() {
             return failure.map(
@@ -74,25 +79,31 @@ final class ClusterSurvey {
                 clusters,
                 site -> {
                     ClusterReply reply = look(site, clusters, namespace);
-                    return reply.failure().isPresent() || !site.hasWorkloads()
-                            ? reply
-                            : new ClusterReply(
-                                    site,
-                                    reply.failure(),
-                                    reply.groups(),
-                                    reply.zones(),
-                                    reply.failovers(),
-                                    vms(site, namespace));
+                    if (reply.failure().isPresent() || !site.hasWorkloads()) {
+                        return reply;
+                    }
+                    List<JsonNode> vms = vms(site, namespace);
+                    return new ClusterReply(
+                            site,
+                            reply.failure(),
+                            FrozenGroups.corrected(site, reply.groups(), vms),
+                            reply.zones(),
+                            reply.failovers(),
+                            ownNames(vms));
                 });
     }
 
-    private static List<String> vms(Site site, @Nullable String namespace) {
+    private static List<String> ownNames(List<JsonNode> vms) {
+        return vms.stream()
+                .filter(vm -> !vm.path("annotations").has(ApiGroups.COPY_OF))
+                .filter(vm -> !vm.path("labels").has(ApiGroups.TEST_LABEL))
+                .map(vm -> vm.path("namespace").asText() + "/" + vm.path("name").asText())
+                .toList();
+    }
+
+    private static List<JsonNode> vms(Site site, @Nullable String namespace) {
         try {
-            return site.api().listMetadata(ResourceKind.VIRTUAL_MACHINE, namespace).stream()
-                    .filter(vm -> !vm.path("annotations").has(ApiGroups.COPY_OF))
-                    .filter(vm -> !vm.path("labels").has(ApiGroups.TEST_LABEL))
-                    .map(vm -> vm.path("namespace").asText() + "/" + vm.path("name").asText())
-                    .toList();
+            return site.api().listMetadata(ResourceKind.VIRTUAL_MACHINE, namespace);
         } catch (Failure e) {
             // An account may read groups without reading VMs, and a quorum cluster has no KubeVirt.
             return List.of();

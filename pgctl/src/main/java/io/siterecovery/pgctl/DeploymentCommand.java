@@ -30,6 +30,7 @@ final class DeploymentCommand implements CommandSyntax.Command {
                 .subcommand("list", new Lister())
                 .subcommand("get", new Get())
                 .subcommand("preflight", new Preflight())
+                .subcommand("replace-credential", new ReplaceCredentialCommand())
                 .subcommand("replace-site", new ReplaceSiteCommand())
                 .subcommand("delete", new Delete());
     }
@@ -37,7 +38,7 @@ final class DeploymentCommand implements CommandSyntax.Command {
     @Override
     public Integer call() {
         throw new UsageError(
-                "say what to do: create, list, get, preflight, replace-site or delete");
+                "say what to do: create, list, get, preflight, replace-credential, replace-site or delete");
     }
 
     /** A cluster as it is typed: {@code <name>=<kubeconfig>}. */

@@ -28,7 +28,7 @@ final class GroupAdvice implements Advisor {
                             "ValidationFailed",
                             group.id() + ": Validation failed: " + group.message(Group.INVALID)));
         }
-        if (group.holder() != null && !group.reason(Group.OWNED).equals("Frozen")) {
+        if (group.holder() != null || FrozenGroups.isFrozen(group)) {
             return Optional.empty();
         }
         return Optional.of(

@@ -27,10 +27,19 @@ final class KubeconfigCommand implements CommandSyntax.Command {
     private static final String ACCOUNT = "siterecovery-control-plane";
     private static final String NAMESPACE = "site-recovery";
     private static final int HOUR = 3600;
+    static final int YEAR_HOURS = 8760;
+
+    /** A kubeconfig, and when its token expires. */
+    record Issued(String kubeconfig, String expires) {
+        @Override
+        public String toString() {
+            return "Issued[expires=" + expires + "]";
+        }
+    }
 
     private @Nullable String cluster;
 
-    private int hours = 8760;
+    private int hours = YEAR_HOURS;
 
     private Connection clusters = new Connection();
 
@@ -54,8 +63,18 @@ final class KubeconfigCommand implements CommandSyntax.Command {
 
     @Override
     public Integer call() {
-        ApiServer api = site().api();
+        Issued issued = issue(site().api(), hours);
         Terminal terminal = clusters.terminal();
+        terminal.say(issued.kubeconfig());
+        terminal.error(
+                "Good until "
+                        + issued.expires()
+                        + ". It is a secret: it gives the right to start and stop VMs there.");
+        return 0;
+    }
+
+    /** Creates the account and its permissions unless they exist, and a new token. */
+    static Issued issue(ApiServer api, int hours) {
         String authorities = api.access().trust().authorities();
         if (api.access().trust().insecure() || !"https".equals(api.address().getScheme())) {
             throw Failure.configuration(
@@ -75,12 +94,9 @@ final class KubeconfigCommand implements CommandSyntax.Command {
                                         + "/token",
                                 request)
                         .path("status");
-        terminal.say(kubeconfig(api, authorities, status.path("token").asText()));
-        terminal.error(
-                "Good until "
-                        + status.path("expirationTimestamp").asText()
-                        + ". It is a secret: it gives the right to start and stop VMs there.");
-        return 0;
+        return new Issued(
+                kubeconfig(api, authorities, status.path("token").asText()),
+                status.path("expirationTimestamp").asText());
     }
 
     private Site site() {

@@ -62,6 +62,10 @@ final class Onboarding {
         return DEPLOYMENTS + "/" + deployment;
     }
 
+    boolean isConfigured() {
+        return server != null || clusters.settings().value(Settings.ONBOARDING_SERVER) != null;
+    }
+
     ApiServer api() {
         if (api == null) {
             String address =

@@ -41,6 +41,8 @@ public final class Pgctl implements CommandSyntax.Command {
         all.put("status", StatusCommand::new);
         all.put("failover", FailoverCommand::new);
         all.put("failback", FailbackCommand::new);
+        all.put("force-start", ForceStartCommand::new);
+        all.put("unfreeze", UnfreezeCommand::new);
         all.put("watch", WatchCommand::new);
         all.put("cancel", CancelCommand::new);
         all.put("explain", ExplainCommand::new);

@@ -23,7 +23,11 @@ final class SiteAdvice implements Advisor {
             return Optional.of(site.hasWorkloads() ? lost(overview, reply) : quorumLost(reply));
         }
         return overview.verdict(site)
-                .filter(status -> !status.verdict().equals("Healthy"))
+                .filter(_ -> !reply.rejectsUs())
+                .filter(
+                        status ->
+                                !status.verdict().equals("Healthy")
+                                        && !OutageAdvice.explains(overview, status))
                 .map(status -> unhealthy(site, status))
                 .or(() -> reply.failure().map(why -> Advice.error(reply.access(), why.sentence())));
     }

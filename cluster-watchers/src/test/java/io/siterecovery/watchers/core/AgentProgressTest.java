@@ -55,6 +55,16 @@ class AgentProgressTest {
         assertThat(beat("i", 8, true, true)).isFalse();
     }
 
+    @Test
+    void an_offset_from_before_kafka_lost_the_topic_acknowledges_nothing() {
+        AgentBeat beat =
+                new AgentBeat("n", "i", 0, true, Instant.EPOCH, Map.of(), 5_000L, null, null);
+
+        assertThat(agent.beat(beat, 3, Instant.EPOCH, true).acknowledgedOffset()).isNull();
+        assertThat(agent.beat(beat, 5_001, Instant.EPOCH, true).acknowledgedOffset())
+                .isEqualTo(5_000L);
+    }
+
     private boolean beat(String incarnation, long sequence, boolean streamComplete, boolean live) {
         AgentBeat beat =
                 new AgentBeat("n", incarnation, sequence, streamComplete, Instant.EPOCH, Map.of());

@@ -97,6 +97,21 @@ class FencePoliciesTest {
         assertThat(policies.check(site).result()).isTrue();
     }
 
+    @Test
+    void a_missing_binding_is_created_again() {
+        FencePolicies policies = policies("production");
+        policies.install(site, List.of("production"));
+
+        site.delete(ResourceKind.ADMISSION_POLICY_BINDING, "", NAME, "");
+        assertThat(policies.check(site).result()).isFalse();
+        assertThat(policies.check(site).result()).isTrue();
+
+        site.delete(ResourceKind.ADMISSION_POLICY_BINDING, "", FencePolicy.guardName("prod"), "");
+        site.writes();
+        policies.repair(site);
+        assertThat(site.writes()).isEqualTo(1);
+    }
+
     /** The number of writes by a process that has just started. */
     private int install(String... namespaces) {
         site.writes();

@@ -105,6 +105,26 @@ class EditedCopiesTest {
         assertThat(observe().definition()).isEmpty();
     }
 
+    @Test
+    void the_copy_defines_a_group_only_while_nothing_is_known_of_its_original() throws Exception {
+        group(
+                "west",
+                "vm",
+                NOON.minusSeconds(98),
+                Map.of(ApiGroups.COPY_OF, "east", ApiGroups.COPIED_FROM, "east"));
+        view.apply(
+                new FactKey("east", ResourceKind.PROTECTION_GROUP.qualified(), "shop", "web"),
+                null);
+
+        view.apply(
+                FactKey.reachability("east"), new ReachabilityFact(false, false, NOON, "east", ""));
+        assertThat(observe().definition().orElseThrow().at().orElseThrow().name())
+                .isEqualTo("east");
+
+        reachable("east", true);
+        assertThat(observe().definition()).as("it was deleted").isEmpty();
+    }
+
     private List<String> members() {
         return observe().sites().getLast().members().stream().map(Member::name).toList();
     }

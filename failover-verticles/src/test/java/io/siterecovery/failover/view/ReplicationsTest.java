@@ -28,6 +28,7 @@ import io.siterecovery.failover.core.group.GroupObservation.Site;
 import io.siterecovery.failover.core.group.Member;
 import io.siterecovery.failover.core.group.Member.Disk;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.proof.Freshness;
 import io.siterecovery.failover.core.proof.Replication;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ResourceKind;
@@ -72,6 +73,53 @@ class ReplicationsTest {
         node(SOURCE, "n3");
         node(TARGET, "n2");
         assertThat(replication().removed()).isEmpty();
+    }
+
+    @Test
+    void a_lost_site_that_was_forgotten_with_kafka_is_unknown_and_not_empty() {
+        say(ConnectionState.CONNECTED);
+        node(TARGET, "n2");
+        Member unseen =
+                new Member(
+                        "vm",
+                        Optional.empty(),
+                        Optional.empty(),
+                        List.of(),
+                        List.of(
+                                new Disk(
+                                        "disk",
+                                        Optional.empty(),
+                                        Optional.empty(),
+                                        Optional.empty(),
+                                        Map.of(),
+                                        Optional.empty(),
+                                        true)),
+                        Optional.empty());
+        Site lost =
+                new Site(
+                        SOURCE,
+                        false,
+                        false,
+                        Optional.empty(),
+                        List.of(unseen),
+                        Optional.empty(),
+                        Optional.empty());
+
+        Replication seen =
+                new Replications(view, SampleTenant.between(SOURCE.name(), TARGET.name()))
+                        .of(List.of(lost, site(TARGET)), Optional.empty());
+
+        assertThat(seen.volumes())
+                .singleElement()
+                .satisfies(volume -> assertThat(volume.resource()).contains(RESOURCE));
+        assertThat(seen.reportsOf(RESOURCE, SOURCE))
+                .singleElement()
+                .satisfies(
+                        host -> {
+                            assertThat(host.node()).isEqualTo("n1");
+                            assertThat(host.countsAt(NOW, Freshness.REPORT)).isFalse();
+                            assertThat(host.state().role().is(Role.SECONDARY)).isFalse();
+                        });
     }
 
     private static Peer tieBreaker() {

@@ -91,6 +91,31 @@ class SiteLivenessTest {
         assertThat(diagnosed(SOURCE, now).verdict()).isEqualTo(Verdict.API_ONLY_DOWN);
     }
 
+    @Test
+    void a_site_whose_nodes_were_forgotten_with_kafka_is_judged_by_the_peers_of_the_other() {
+        reachable(SOURCE.name(), false);
+        reachable(TARGET.name(), true);
+
+        say(CONNECTED, NOW);
+        assertThat(diagnosis(NOW.plusSeconds(30)).isLost()).isFalse();
+
+        say(ConnectionState.CONNECTING, NOW.plusSeconds(31));
+        assertThat(diagnosis(NOW.plusSeconds(40)).isLost()).isTrue();
+    }
+
+    @Test
+    void a_site_that_rejects_the_credential_is_not_lost_and_cannot_be_confirmed_as_off() {
+        lost();
+        view.apply(
+                FactKey.reachability(SOURCE.name()),
+                new ReachabilityFact(false, false, NOW, "site", "HTTP 401", true));
+
+        Diagnosis diagnosis = diagnosis(NOW.plusSeconds(30));
+
+        assertThat(diagnosis.isLost()).isFalse();
+        assertThat(diagnosis.unread()).isEqualTo("HTTP 401");
+    }
+
     private void lost() {
         reachable(SOURCE.name(), false);
         reachable(TARGET.name(), true);

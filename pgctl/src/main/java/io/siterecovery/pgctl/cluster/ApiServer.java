@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
@@ -41,6 +42,10 @@ public final class ApiServer {
     private static final String JSON = "application/json";
     private static final String METADATA_ONLY =
             JSON + ";as=PartialObjectMetadataList;g=meta.k8s.io;v=v1," + JSON;
+
+    /** TLS alerts of a server, or a proxy, that is alive. */
+    private static final Pattern CLIENT_CERTIFICATE_REJECTED =
+            Pattern.compile("Received fatal alert: (certificate_|bad_certificate|unknown_ca)");
 
     private static final int TOO_MANY_REQUESTS = 429;
     private static final int MOST_ATTEMPTS = 5;
@@ -301,6 +306,10 @@ public final class ApiServer {
     }
 
     private Failure unreachable(IOException e) {
+        if (e instanceof SSLException
+                && CLIENT_CERTIFICATE_REJECTED.matcher(String.valueOf(e.getMessage())).find()) {
+            return refused(401, "", "");
+        }
         String why =
                 switch (e) {
                     case SocketTimeoutException _ -> "no answer in time";

@@ -63,6 +63,11 @@ public final class Failure extends RuntimeException {
         return kind;
     }
 
+    /** Whether the server rejected the credential, or the credential lacks a permission. */
+    public boolean isRejection() {
+        return kind == Kind.UNAUTHORIZED || kind == Kind.FORBIDDEN;
+    }
+
     /** The sentence for users. */
     public String sentence() {
         return String.valueOf(getMessage());

@@ -348,6 +348,7 @@ public final class GroupReport {
                                 "InvalidConfiguration",
                                 String.join("; ", validation.faults())));
         fresh.addAll(shared());
+        new OwnershipConditions(seen).stopped(old).ifPresent(fresh::add);
         fresh.add(new EmergencyAftermath(seen, health(), diverged).splitBrain(old));
         return GroupConditions.merge(fresh, old, generation, seen.now());
     }

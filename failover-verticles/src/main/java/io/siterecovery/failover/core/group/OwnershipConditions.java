@@ -6,7 +6,10 @@ import io.siterecovery.failover.core.failover.NextStep;
 import io.siterecovery.failover.core.group.GroupObservation.Site;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.Holder;
+import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.failover.core.ownership.OwnershipSeen;
 import io.siterecovery.model.Condition;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -17,6 +20,8 @@ record OwnershipConditions(GroupObservation seen) {
 
     /** Reason of a condition while the cluster is being asked for the answer. */
     static final String ASKED = "Asked";
+
+    private static final String STOPPED = "Stopped";
 
     Condition owned() {
         Optional<String> frozen = GroupPolicy.frozenBy(seen);
@@ -48,7 +53,7 @@ record OwnershipConditions(GroupObservation seen) {
     }
 
     private String forget() {
-        return "Was that restored from a backup? Then: kubectl delete groupownership "
+        return "If VMs were force-started, or it was restored from a backup, run pgctl unfreeze. Without pgctl: kubectl delete groupownership "
                 + seen.group().ownershipName()
                 + " -n dr-"
                 + seen.deployment()
@@ -70,6 +75,40 @@ record OwnershipConditions(GroupObservation seen) {
                                 + to
                                 + "; "
                                 + NextStep.leftBetween(seen.group(), from, to, seen.deployment()));
+    }
+
+    /**
+     * Present while the group is stopped on purpose. The object on the standby site always says
+     * {@code stopped}, so without this the desired state would be lost with the active site.
+     *
+     * @param old the stored conditions, which stay while the desired state is unknown
+     */
+    Optional<Condition> stopped(List<Condition> old) {
+        Optional<Ownership> ownership = seen.ownership().map(OwnershipSeen::ownership);
+        Optional<Boolean> stopped =
+                ownership
+                        .flatMap(Ownership::meant)
+                        .map(Ownership.Meant.STOPPED::equals)
+                        .or(
+                                () ->
+                                        ownership
+                                                .flatMap(o -> o.holder().home())
+                                                .flatMap(seen::site)
+                                                .flatMap(Site::copy)
+                                                .map(
+                                                        copy ->
+                                                                "stopped"
+                                                                        .equals(
+                                                                                copy.spec()
+                                                                                        .desiredState())));
+        return stopped.orElseGet(() -> old.stream().anyMatch(c -> c.type().equals(STOPPED)))
+                ? Optional.of(
+                        condition(
+                                STOPPED,
+                                "True",
+                                "DesiredState",
+                                "desiredState is stopped at the active site"))
+                : Optional.empty();
     }
 
     /** Whether the site that does not hold the group is prevented from starting its VMs. */

@@ -9,6 +9,7 @@ import io.siterecovery.failover.core.diagnosis.WitnessReports.Api;
 import io.siterecovery.failover.core.diagnosis.WitnessReports.Links;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -50,6 +51,47 @@ class DiagnosisTest {
         assertThat(diagnosis.verdict()).isEqualTo(expected);
         assertThat(diagnosis.confirmed()).isTrue();
         assertThat(diagnosis.witnesses()).hasSize(3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        // outage, API, agents, links, verdict, whether the outage is named
+        "credential, false, false, CUT,     UNKNOWN,       true",
+        "credential, false, true,  PRIMARY, UNKNOWN,       true",
+        "kafka,      true,  false, UNKNOWN, UNKNOWN,       true",
+        "kafka,      false, false, UNKNOWN, UNKNOWN,       true",
+        "kafka,      true,  true,  PRIMARY, HEALTHY,       false",
+        "kafka,      false, false, CUT,     SITE_DOWN,     false",
+        "kafka,      false, false, PRIMARY, API_ONLY_DOWN, false",
+    })
+    void an_outage_is_not_blamed_on_the_site(
+            String kind,
+            boolean api,
+            boolean agents,
+            String links,
+            Verdict expected,
+            boolean named) {
+        Outage outage =
+                kind.equals("kafka")
+                        ? new Outage.Kafka("no broker responds", false)
+                        : new Outage.Credential(SOURCE, "HTTP 401");
+        WitnessReports seen = signs(api, agents ? NOW : LONG_AGO, links);
+
+        Diagnosis diagnosis =
+                Diagnosis.of(
+                        new WitnessReports(
+                                SOURCE,
+                                seen.api(),
+                                seen.agents(),
+                                seen.links(),
+                                Set.of(),
+                                Optional.of(outage)),
+                        ALIVE,
+                        NOW);
+
+        assertThat(diagnosis.verdict()).isEqualTo(expected);
+        assertThat(diagnosis.outage().isPresent()).isEqualTo(named);
+        assertThat(diagnosis.witnesses().contains(outage.description())).isEqualTo(named);
     }
 
     @Test

@@ -1,0 +1,75 @@
+package io.siterecovery.failover.core.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.siterecovery.failover.core.diagnosis.Diagnosis;
+import io.siterecovery.failover.core.diagnosis.Outage;
+import io.siterecovery.failover.core.diagnosis.Verdict;
+import io.siterecovery.failover.core.failover.FailoverState.Failed;
+import io.siterecovery.failover.core.failover.FailoverState.Pending;
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.taint.Taints;
+import io.siterecovery.model.FailoverSpec;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class OutageRefusalsTest {
+    private static final ClusterId SITE = new ClusterId("cluster2");
+    private static final Instant NOW = Instant.EPOCH;
+
+    @ParameterizedTest
+    @CsvSource({
+        // outage, confirmed, dry run, result of the preflight, result
+        "credential,   true,  false, Pending,       CredentialRejected",
+        "credential,   true,  false, NotAnswering,  CredentialRejected",
+        "credential,   false, false, Pending,       Pending",
+        "credential,   true,  false, NameUsed,      NameUsed",
+        "kafka,        true,  true,  Pending,       KafkaUnavailable",
+        "kafka,        true,  false, Pending,       Pending",
+        "kafka,        true,  false, DataNotProven, KafkaUnavailable",
+        "reconnecting, true,  true,  Pending,       Pending",
+    })
+    void an_outage_replaces_only_the_refusals_that_it_causes(
+            String kind, boolean confirmed, boolean dryRun, String preflight, String expected) {
+        Outage outage =
+                kind.equals("credential")
+                        ? new Outage.Credential(SITE, "HTTP 401")
+                        : new Outage.Kafka("no broker responds", kind.equals("reconnecting"));
+        Diagnosis site =
+                new Diagnosis(
+                        SITE,
+                        Verdict.UNKNOWN,
+                        confirmed,
+                        NOW,
+                        NOW,
+                        List.of(),
+                        "",
+                        Optional.of(outage));
+        Preflight.Seen seen =
+                new Preflight.Seen(
+                        NOW,
+                        true,
+                        new Preflight.Subject.Unknown(),
+                        Optional.of(SITE),
+                        Map.of(SITE, Optional.of(site)),
+                        Taints.NONE,
+                        Limits.DEFAULT);
+        FailoverSpec spec =
+                new FailoverSpec("shop", null, "dr", "planned", false, null, dryRun, false);
+        FailoverOrder order =
+                new FailoverOrder("uid", "name", "quorum/dr-prod", "name", NOW, spec, false);
+        FailoverState judged =
+                preflight.equals("Pending")
+                        ? new Pending(NOW)
+                        : new Failed(new Refusal(preflight, "why"), false);
+
+        FailoverState next = OutageRefusals.explain(judged, order, seen, "prod");
+
+        assertThat(next instanceof Failed failed ? failed.why().reason() : "Pending")
+                .isEqualTo(expected);
+    }
+}

@@ -1,0 +1,74 @@
+package io.siterecovery.pgctl;
+
+import io.siterecovery.model.ResourceKind;
+import io.siterecovery.pgctl.cluster.Failure;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds out why a request gets no status, so that pgctl neither waits in vain nor guesses. */
+final class ControlPlaneCheck {
+    /**
+     * @param location where the request was created
+     * @return the cause; empty if none is known
+     */
+    static Optional<Failure> cause(Connection clusters, OrderLocation location) {
+        Optional<Site> quorum = clusters.site(Site.Role.QUORUM);
+        if (quorum.isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            List<Zone> zones = zones(quorum.get());
+            return clusters.workloads().stream()
+                    .filter(site -> site.name().equals(location.api().name()))
+                    .flatMap(site -> cause(zones, site, location.name()).stream())
+                    .findFirst();
+        } catch (Failure e) {
+            // The control plane may work although the quorum cluster rejects pgctl.
+            return Optional.of(e)
+                    .filter(why -> why.kind() == Failure.Kind.UNREACHABLE)
+                    .map(
+                            why ->
+                                    failure(
+                                            "the quorum cluster is unreachable: " + why.sentence(),
+                                            "pgctl status"));
+        }
+    }
+
+    private static List<Zone> zones(Site quorum) {
+        return quorum.api().list(ResourceKind.PROTECTION_ZONE, null).stream()
+                .map(Zone::new)
+                .toList();
+    }
+
+    /**
+     * @param site where the request was created
+     */
+    static Optional<Failure> cause(List<Zone> zones, Site site, GroupName group) {
+        List<Zone> covering =
+                zones.stream().filter(zone -> zone.covers(group.namespace())).toList();
+        return covering.stream()
+                .filter(zone -> covering.size() == 1 || zone.names(site))
+                .flatMap(
+                        zone ->
+                                OutageAdvice.credential(zone, role(zone, site))
+                                        .or(() -> OutageAdvice.kafka(zone))
+                                        .stream())
+                .map(advice -> failure(advice.message(), advice.next().orElseThrow().command()))
+                .findFirst();
+    }
+
+    private static Site.Role role(Zone zone, Site site) {
+        if (!zone.names(site)) {
+            return site.role();
+        }
+        return zone.primary().equals(site.name()) ? Site.Role.PRIMARY : Site.Role.DR;
+    }
+
+    /** Not of the kind that stops the requests for other groups: their deployments may work. */
+    private static Failure failure(String what, String command) {
+        return new Failure(
+                Failure.Kind.REFUSED, "nothing was changed: " + what + "\nNext: " + command);
+    }
+
+    private ControlPlaneCheck() {}
+}

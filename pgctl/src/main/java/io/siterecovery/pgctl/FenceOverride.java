@@ -1,0 +1,72 @@
+package io.siterecovery.pgctl;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.FencePolicy;
+import io.siterecovery.model.ResourceKind;
+import io.siterecovery.pgctl.cluster.ApiServer;
+import io.siterecovery.pgctl.cluster.Failure;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Removes single VMs from the fence of a site. All other VMs stay fenced. The binding that lets
+ * only the control plane write the fence is removed for that moment; if pgctl dies before it has
+ * restored it, the control plane does.
+ */
+final class FenceOverride {
+    private static final List<String> VERSIONS = List.of("v1", "v1beta1");
+
+    /**
+     * @param vms names by namespace
+     */
+    static void unfence(ApiServer api, String deployment, Map<String, List<String>> vms) {
+        Runnable restore = removeGuard(api, deployment);
+        try {
+            vms.forEach(
+                    (namespace, names) ->
+                            ObjectEdits.edit(
+                                    api,
+                                    ApiServer.path(
+                                            ResourceKind.CONFIG_MAP, namespace, ApiGroups.FENCE),
+                                    fence -> fence.withObject("/data").remove(names),
+                                    refused ->
+                                            refused.sentence()
+                                                    .contains("only Site Recovery writes it")));
+        } finally {
+            restore.run();
+        }
+    }
+
+    /** Returns what restores it. */
+    private static Runnable removeGuard(ApiServer api, String deployment) {
+        String name = FencePolicy.guardName(deployment);
+        for (String version : VERSIONS) {
+            ResourceKind kind = ResourceKind.ADMISSION_POLICY_BINDING.at(version);
+            try {
+                ObjectNode binding = (ObjectNode) api.get(ApiServer.path(kind, null, name));
+                binding.withObject("/metadata").retain("name", "labels", "annotations");
+                api.delete(ApiServer.path(kind, null, name));
+                return () -> restore(api, kind, binding);
+            } catch (Failure e) {
+                if (e.kind() != Failure.Kind.NOT_FOUND) {
+                    throw e;
+                }
+            }
+        }
+        return () -> {};
+    }
+
+    private static void restore(ApiServer api, ResourceKind kind, JsonNode binding) {
+        try {
+            api.create(ApiServer.path(kind, null), binding);
+        } catch (Failure e) {
+            if (e.kind() != Failure.Kind.ALREADY_EXISTS) {
+                throw e;
+            }
+        }
+    }
+
+    private FenceOverride() {}
+}

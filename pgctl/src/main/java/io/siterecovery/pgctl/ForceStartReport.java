@@ -1,0 +1,141 @@
+package io.siterecovery.pgctl;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.model.ResourceKind;
+import io.siterecovery.pgctl.cluster.ApiServer;
+import io.siterecovery.pgctl.failover.Outcome;
+import io.siterecovery.pgctl.output.Table;
+import io.siterecovery.pgctl.output.Terminal;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Prints the plan of {@code pgctl force-start}, its outcome, and what is left to do. */
+record ForceStartReport(Terminal terminal, Site survivor, List<ForceStartPlan> plans) {
+    private static final Pattern SHELL_WORD = Pattern.compile("\\w[\\w.-]*");
+
+    void plan() {
+        Table table = new Table("GROUP", "VM", "ACTION", "REASON");
+        for (ForceStartPlan plan : plans) {
+            plan.entries()
+                    .forEach(
+                            one ->
+                                    table.row(
+                                            plan.at().group().id(),
+                                            one.vm(),
+                                            one.action().label,
+                                            one.reason()));
+        }
+        table.lines().forEach(terminal::say);
+        terminal.say("");
+        terminal.say(
+                "To start on %s: %s. Cannot start: %d. Data loss: unknown"
+                        .formatted(
+                                survivor.name(),
+                                StatusCommand.count(count(ForceStartPlan.Action.START), "VM"),
+                                count(ForceStartPlan.Action.BLOCKED)));
+    }
+
+    /**
+     * @param again the command that continues
+     */
+    void outcome(List<ForcedBoot.Result> results, String again) {
+        int running = results.stream().mapToInt(result -> result.running().size()).sum();
+        int wanted = count(ForceStartPlan.Action.START);
+        String summary =
+                "%d of %s started on %s"
+                        .formatted(running, StatusCommand.count(wanted, "VM"), survivor.name());
+        if (running == wanted) {
+            terminal.good(summary);
+        } else {
+            terminal.bad(summary);
+            results.forEach(this::notRunning);
+            drbdCommands(results);
+            terminal.say("  Then continue:  " + again);
+        }
+        terminal.say(
+                "These groups are now Frozen. When the quorum cluster is back, run: pgctl unfreeze");
+    }
+
+    private void notRunning(ForcedBoot.Result result) {
+        String group = result.plan().at().group().id();
+        result.failed()
+                .forEach(
+                        (vm, why) ->
+                                terminal.bad(
+                                        "%s: %s did not come up: %s".formatted(group, vm, why)));
+        if (!result.waiting().isEmpty()) {
+            terminal.bad(
+                    "%s: later in the boot order, not started: %s"
+                            .formatted(group, String.join(", ", result.waiting())));
+        }
+    }
+
+    /**
+     * Only node agents could check the disks, so the user has to: a forced promotion hides any
+     * damage.
+     */
+    private void drbdCommands(List<ForcedBoot.Result> results) {
+        List<String> lines = new ArrayList<>();
+        for (ForcedBoot.Result result : results) {
+            Group group = result.plan().at().group();
+            Map<String, String> nodes =
+                    result.failed().isEmpty() ? Map.of() : nodes(group.namespace());
+            for (String vm : result.failed().keySet()) {
+                if (nodes.containsKey(vm)) {
+                    resources(group, vm)
+                            .forEach(
+                                    resource ->
+                                            lines.add(
+                                                    "  on %s: drbdadm primary --force %2$s && drbdadm secondary %2$s"
+                                                            .formatted(nodes.get(vm), resource)));
+                }
+            }
+        }
+        if (!lines.isEmpty()) {
+            terminal.warning(
+                    "Manual action required if DRBD has lost quorum. Run each command below only if \"drbdsetup status RESOURCE\" on its node shows quorum:no, and disk:UpToDate or disk:Consistent. If it shows disk:Diskless, use the node that has the disk. Never force any other disk.");
+            lines.stream().distinct().forEach(terminal::say);
+        }
+    }
+
+    private static Stream<String> resources(Group group, String vm) {
+        return group.resource()
+                .at("/status/virtualMachines")
+                .valueStream()
+                .filter(member -> member.path("name").asText().equals(vm))
+                .flatMap(member -> member.path("volumes").valueStream())
+                .map(volume -> volume.path("drbdResource").asText())
+                .filter(resource -> SHELL_WORD.matcher(resource).matches());
+    }
+
+    /** The node of each VM's launcher pod. A VMI has none until its guest starts. */
+    private Map<String, String> nodes(String namespace) {
+        Map<String, String> nodes = new HashMap<>();
+        String launchers =
+                ApiServer.path(ResourceKind.POD, namespace)
+                        + "?labelSelector=kubevirt.io%3Dvirt-launcher";
+        for (JsonNode pod : survivor.api().get(launchers).path("items")) {
+            if (pod.at("/spec/nodeName").isTextual()) {
+                nodes.put(
+                        pod.at("/metadata/ownerReferences/0/name").asText(),
+                        pod.at("/spec/nodeName").asText());
+            }
+        }
+        return nodes;
+    }
+
+    int exitCode(List<ForcedBoot.Result> results) {
+        return count(ForceStartPlan.Action.BLOCKED) == 0
+                        && results.stream().allMatch(result -> result.failed().isEmpty())
+                ? 0
+                : Outcome.NOT_ALL_RUN.code();
+    }
+
+    private int count(ForceStartPlan.Action action) {
+        return plans.stream().mapToInt(plan -> plan.vms(action).size()).sum();
+    }
+}

@@ -1,0 +1,213 @@
+package io.siterecovery.pgctl;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.BootOrder;
+import io.siterecovery.model.ProtectionGroupSpec;
+import io.siterecovery.model.ResourceJson;
+import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.definition.RunStrategy;
+import io.siterecovery.model.definition.Tolerations;
+import io.siterecovery.pgctl.cluster.ApiServer;
+import io.siterecovery.pgctl.cluster.Failure;
+import io.siterecovery.pgctl.cluster.ObjectWatch;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Starts the VMs of one group in boot order, as the control plane would in an emergency. */
+final class ForcedBoot {
+    /** KubeVirt retries a start, so a quorum that was just regained shows only after a moment. */
+    private static final Duration QUORUM_RETRY = Duration.ofSeconds(10);
+
+    /**
+     * @param failed why each VM that was told to start does not run, or is not ready
+     * @param waiting VMs that come after these in the boot order
+     */
+    record Result(
+            ForceStartPlan plan,
+            List<String> running,
+            Map<String, String> failed,
+            List<String> waiting) {}
+
+    private final ApiServer api;
+    private final ForceStartPlan plan;
+    private final Group group;
+    private final List<ProtectionGroupSpec.Member> members;
+    private final BootOrder order;
+    private final Duration timeout;
+
+    /**
+     * @param timeout for each VM that has no {@code startTimeoutSeconds}
+     */
+    ForcedBoot(ApiServer api, ForceStartPlan plan, Duration timeout) {
+        this.api = api;
+        this.plan = plan;
+        this.group = plan.at().group();
+        this.members =
+                ResourceJson.spec(group.resource(), ProtectionGroupSpec.class).virtualMachines();
+        this.order = BootOrder.of(members);
+        this.timeout = timeout;
+    }
+
+    /** Freezes the group first, so that a control plane that returns does not stop these VMs. */
+    void writeTokens() {
+        String token = plan.at().newestToken().orElseThrow().forcing(group).toString();
+        List<String> starting = plan.vms(ForceStartPlan.Action.START);
+        for (String vm : plan.takenOver()) {
+            ObjectEdits.edit(
+                    api,
+                    path(vm),
+                    object -> {
+                        ObjectNode annotations =
+                                object.withObject("/metadata/annotations")
+                                        .put(ApiGroups.CLAIM, token);
+                        // Tells a repeated run that this VM is still to be started.
+                        if (starting.contains(vm) && GroupAtSite.isHalted(object)) {
+                            annotations.put(ApiGroups.POWER, "on");
+                        }
+                    },
+                    _ -> false);
+        }
+    }
+
+    Result run() {
+        List<String> left = new ArrayList<>(plan.vms(ForceStartPlan.Action.START));
+        List<String> running = new ArrayList<>();
+        Map<String, String> failed = new TreeMap<>();
+        while (true) {
+            Set<String> waiting =
+                    order.waitingToStart(vm -> !left.contains(vm) && !failed.containsKey(vm))
+                            .keySet();
+            List<String> turn = left.stream().filter(vm -> !waiting.contains(vm)).toList();
+            if (turn.isEmpty()) {
+                return new Result(plan, running, failed, left);
+            }
+            left.removeAll(turn);
+            List<Optional<String>> problems =
+                    ClusterSurvey.together(
+                            turn.stream()
+                                    .<Callable<Optional<String>>>map(
+                                            vm -> () -> boot(vm, !left.isEmpty()))
+                                    .toList());
+            for (int i = 0; i < turn.size(); i++) {
+                String vm = turn.get(i);
+                problems.get(i).ifPresentOrElse(why -> failed.put(vm, why), () -> running.add(vm));
+            }
+        }
+    }
+
+    /** Returns why the VM did not come up. */
+    private Optional<String> boot(String vm, boolean awaited) {
+        try {
+            ObjectEdits.edit(
+                    api,
+                    path(vm),
+                    ForcedBoot::start,
+                    refused -> refused.sentence().contains("fenced by Site Recovery"));
+            return await(vm, awaited);
+        } catch (Failure e) {
+            return Optional.of(e.sentence());
+        }
+    }
+
+    static void start(ObjectNode vm) {
+        if (!GroupAtSite.isHalted(vm)) {
+            return;
+        }
+        ObjectNode annotations = vm.withObject("/metadata/annotations");
+        annotations.remove(ApiGroups.POWER);
+        if (vm.at("/spec/runStrategy").isTextual()) {
+            String own = annotations.path(ApiGroups.RUN_STRATEGY).asText();
+            // The control plane restores a strategy that stays in the annotation.
+            boolean restoredLater = RunStrategy.leavesOff(own);
+            vm.withObject("/spec")
+                    .put(
+                            "runStrategy",
+                            !restoredLater && RunStrategy.starts(own) ? own : RunStrategy.ALWAYS);
+            if (!restoredLater) {
+                annotations.remove(ApiGroups.RUN_STRATEGY);
+            }
+        } else {
+            vm.withObject("/spec").put("running", true);
+        }
+        vm.withObject("/spec/template/spec")
+                .set("tolerations", Tolerations.with(vm, Tolerations.DRBD_TAINTS));
+    }
+
+    /**
+     * @param awaited other VMs wait until this one is ready
+     */
+    private Optional<String> await(String vm, boolean awaited) {
+        boolean byAgent = awaited && order.asksGuestAgent(vm);
+        Predicate<JsonNode> up =
+                object ->
+                        awaited && !byAgent
+                                ? object.at("/status/ready").asBoolean()
+                                : object.at("/status/printableStatus").asText().equals("Running");
+        ObjectWatch watch =
+                new ObjectWatch(api, ResourceKind.VIRTUAL_MACHINE, group.namespace(), vm);
+        Optional<JsonNode> seen =
+                watch.until(
+                        up.or(object -> problem(object).contains("quorum")), _ -> {}, timeout(vm));
+        if (seen.isPresent() && !up.test(seen.get())) {
+            seen = watch.until(up, _ -> {}, QUORUM_RETRY);
+        }
+        if (seen.isEmpty()) {
+            return Optional.of(problem(api.get(path(vm))));
+        }
+        return !byAgent || agentConnects(vm)
+                ? Optional.empty()
+                : Optional.of("its guest agent has not connected");
+    }
+
+    private boolean agentConnects(String vm) {
+        return new ObjectWatch(api, ResourceKind.VIRTUAL_MACHINE_INSTANCE, group.namespace(), vm)
+                .until(
+                        instance ->
+                                instance.at("/status/conditions")
+                                        .valueStream()
+                                        .anyMatch(
+                                                c ->
+                                                        c.path("type")
+                                                                        .asText()
+                                                                        .equals("AgentConnected")
+                                                                && c.path("status")
+                                                                        .asText()
+                                                                        .equals("True")),
+                        _ -> {},
+                        timeout(vm))
+                .isPresent();
+    }
+
+    private static String problem(JsonNode vm) {
+        return vm.at("/status/conditions")
+                .valueStream()
+                .map(condition -> condition.path("message").asText().lines().findFirst().orElse(""))
+                .filter(message -> !message.isEmpty())
+                .distinct()
+                .reduce((one, other) -> one + "; " + other)
+                .orElse(vm.at("/status/printableStatus").asText("unknown") + ", not ready");
+    }
+
+    private Duration timeout(String vm) {
+        return members.stream()
+                .filter(member -> member.name().equals(vm))
+                .flatMap(member -> Stream.ofNullable(member.startTimeoutSeconds()))
+                .map(Duration::ofSeconds)
+                .findFirst()
+                .orElse(timeout);
+    }
+
+    private String path(String vm) {
+        return ApiServer.path(ResourceKind.VIRTUAL_MACHINE, group.namespace(), vm);
+    }
+}

@@ -1,0 +1,107 @@
+package io.siterecovery.pgctl;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.ResourceJson;
+import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.definition.RunStrategy;
+import io.siterecovery.pgctl.cluster.ApiServer;
+import io.siterecovery.pgctl.cluster.Failure;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * A group with its VMs and its fence, read directly from one workload cluster.
+ *
+ * @param vms the VMs of its namespace by name
+ * @param fence the data of the fence's ConfigMap: a token for each VM that must not start there
+ */
+record GroupAtSite(Group group, Map<String, JsonNode> vms, JsonNode fence) {
+    /** Reads each namespace once. */
+    static List<GroupAtSite> read(ApiServer api, List<Group> groups) {
+        Map<String, Map<String, JsonNode>> vms = new HashMap<>();
+        Map<String, JsonNode> fences = new HashMap<>();
+        return groups.stream()
+                .map(
+                        group ->
+                                new GroupAtSite(
+                                        group,
+                                        vms.computeIfAbsent(
+                                                group.namespace(),
+                                                in ->
+                                                        byName(
+                                                                api.list(
+                                                                        ResourceKind
+                                                                                .VIRTUAL_MACHINE,
+                                                                        in))),
+                                        fences.computeIfAbsent(
+                                                group.namespace(), in -> fence(api, in))))
+                .toList();
+    }
+
+    static Map<String, JsonNode> byName(List<JsonNode> objects) {
+        return objects.stream()
+                .collect(Collectors.toMap(one -> one.at("/metadata/name").asText(), one -> one));
+    }
+
+    private static JsonNode fence(ApiServer api, String namespace) {
+        try {
+            return api.get(ApiServer.path(ResourceKind.CONFIG_MAP, namespace, ApiGroups.FENCE))
+                    .path("data");
+        } catch (Failure e) {
+            if (e.kind() != Failure.Kind.NOT_FOUND) {
+                throw e;
+            }
+            return ResourceJson.mapper().createObjectNode();
+        }
+    }
+
+    /** A missing node if the VM does not exist. */
+    JsonNode vm(String name) {
+        return vms.getOrDefault(name, ResourceJson.mapper().missingNode());
+    }
+
+    /** Empty if the VM does not exist or belongs to another group. */
+    Optional<FencingToken> token(String vm) {
+        return FencingToken.of(vm(vm).path("metadata"), group);
+    }
+
+    Optional<FencingToken> newestToken() {
+        return group.names().stream()
+                .flatMap(vm -> token(vm).stream())
+                .max(Comparator.comparingLong(FencingToken::epoch));
+    }
+
+    boolean isForced(String vm) {
+        return token(vm).filter(token -> token.isForcedOn(group)).isPresent();
+    }
+
+    boolean isFenced(String vm) {
+        return fence.has(vm);
+    }
+
+    /** Whether the VM exists and this site may start it. */
+    boolean mayRun(String vm) {
+        return token(vm).isPresent() && !isFenced(vm);
+    }
+
+    boolean isHalted(String vm) {
+        return isHalted(vm(vm));
+    }
+
+    static boolean isHalted(JsonNode vm) {
+        JsonNode strategy = vm.at("/spec/runStrategy");
+        return strategy.isTextual()
+                ? strategy.asText().equals(RunStrategy.HALTED)
+                : !vm.at("/spec/running").asBoolean();
+    }
+
+    /** {@code on}, {@code off}, {@code finished} or empty: what a failover is to do with the VM. */
+    String power(String vm) {
+        return vm(vm).at("/metadata/annotations").path(ApiGroups.POWER).asText();
+    }
+}

@@ -1,0 +1,177 @@
+package io.siterecovery.pgctl;
+
+import static io.siterecovery.pgctl.Estate.DR;
+import static io.siterecovery.pgctl.Estate.PRIMARY;
+import static io.siterecovery.pgctl.Estate.QUORUM;
+import static io.siterecovery.pgctl.Estate.answers;
+import static io.siterecovery.pgctl.Estate.group;
+import static io.siterecovery.pgctl.Estate.json;
+import static io.siterecovery.pgctl.Estate.quorum;
+import static io.siterecovery.pgctl.Estate.unreachable;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.model.ApiGroups;
+import io.siterecovery.pgctl.ClusterSurvey.ClusterReply;
+import io.siterecovery.pgctl.Estate.Draft;
+import io.siterecovery.pgctl.ForceStartPlan.Action;
+import io.siterecovery.pgctl.cluster.Failure;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ForceStartTest {
+    @ParameterizedTest
+    @CsvSource({
+        // active site, VM's status, disk, condition, fenced, token, runStrategy, power, action
+        "cluster1, Stopped,    UpToDate,     -,        true,  1/1,   Halted, '',       START",
+        "cluster1, Stopped,    Consistent,   -,        true,  1/1,   Halted, on,       START",
+        "cluster1, Stopped,    Unknown,      -,        true,  1/1,   Halted, '',       START",
+        "'',       Stopped,    UpToDate,     -,        true,  1/1,   Halted, '',       START",
+        "cluster1, Stopped,    UpToDate,     -,        true,  1/1,   Halted, off,      KEEP_OFF",
+        "cluster1, Stopped,    UpToDate,     -,        true,  1/1,   Halted, finished, KEEP_OFF",
+        "cluster1, Stopped,    UpToDate,     Stopped,  true,  1/1,   Halted, on,       NONE",
+        "cluster1, Stopped,    Inconsistent, -,        true,  1/1,   Halted, '',       BLOCKED",
+        "cluster1, Stopped,    Outdated,     -,        true,  1/1,   Halted, off,      BLOCKED",
+        "cluster1, Stopped,    Diskless,     -,        true,  1/1,   Halted, '',       BLOCKED",
+        "cluster1, Stopped,    UpToDate,     Diverged, true,  1/1,   Halted, '',       BLOCKED",
+        "cluster1, Stopped,    UpToDate,     -,        true,  x/1,   Halted, '',       BLOCKED",
+        // Not recovered earlier: safe only where its newest data is.
+        "cluster1, LeftBehind, UpToDate,     -,        true,  1/1,   Halted, on,       START",
+        "cluster2, LeftBehind, UpToDate,     -,        true,  1/1,   Halted, on,       BLOCKED",
+        "cluster2, Running,    UpToDate,     -,        false, 3/1,   Always, '',       NONE",
+        "cluster2, Stopped,    UpToDate,     -,        false, 3/1,   Halted, off,      NONE",
+        "cluster2, Waiting,    UpToDate,     -,        false, 3/1,   Halted, on,       START",
+        // Repeated: after an interruption, and after a user has stopped the VM.
+        "cluster1, Stopped,    UpToDate,     -,        true,  101/0, Halted, on,       START",
+        "cluster1, Running,    UpToDate,     -,        false, 101/0, Always, '',       START",
+        "cluster1, Stopped,    UpToDate,     -,        false, 101/0, Halted, '',       KEEP_OFF",
+    })
+    void only_vms_that_should_run_and_have_their_data_start(
+            String active,
+            String state,
+            String disk,
+            String condition,
+            boolean fenced,
+            String token,
+            String strategy,
+            String power,
+            Action expected) {
+        Draft shop =
+                group("shop", active)
+                        .vm("vm", state, disk)
+                        .with(
+                                condition.equals("Diverged") ? Group.SPLIT_BRAIN : condition,
+                                "True",
+                                condition);
+        shop.json().withObject("/spec").put("vmPower", "Owner");
+        SiteObjects site =
+                new SiteObjects().vm("vm", token, strategy, power).fenced(fenced ? "vm" : "other");
+
+        ForceStartPlan plan =
+                ForceStartPlan.of(site.at("cluster2", shop), "cluster1", Set.of("vm-disk"));
+
+        assertThat(plan.vms(expected)).containsExactly("vm");
+        assertThat(plan.takenOver()).hasSize(expected == Action.START ? 1 : 0);
+    }
+
+    @Test
+    void a_vm_without_its_pvc_stays_fenced_and_one_that_is_off_moves_with_its_group() {
+        Draft shop =
+                group("shop", "cluster1")
+                        .vm("a", "Stopped", "UpToDate")
+                        .vm("b", "Stopped", "UpToDate")
+                        .vm("c", "Stopped", "UpToDate");
+        SiteObjects site =
+                new SiteObjects()
+                        .vm("a", "1/1", "Halted", "")
+                        .vm("b", "1/1", "Halted", "")
+                        .vm("c", "1/1", "Halted", "finished")
+                        .fenced("a", "b", "c");
+
+        ForceStartPlan plan =
+                ForceStartPlan.of(
+                        site.at("cluster2", shop), "cluster1", Set.of("a-disk", "c-disk"));
+
+        assertThat(plan.takenOver()).containsExactly("a", "c");
+        assertThat(plan.entries().get(1).reason()).isEqualTo("PVC b-disk is missing");
+    }
+
+    @Test
+    void a_token_is_raised_once_and_only_for_its_own_group() {
+        Group shop = new Group("cluster2", group("shop", "cluster1").json());
+        FencingToken forced =
+                FencingToken.parse("prod/staging.shop/7/3", shop).orElseThrow().forcing(shop);
+
+        assertThat(forced).hasToString("prod/staging.shop/107/0");
+        assertThat(forced.forcing(shop)).isEqualTo(forced);
+        assertThat(FencingToken.parse("prod/staging.other/7/3", shop)).isEmpty();
+        assertThat(FencingToken.parse("../x/staging.shop/7/3", shop)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', Always, ''",
+        "Once, Once, ''",
+        "Manual, Always, Manual",
+        "RerunOnFailure, Always, RerunOnFailure"
+    })
+    void a_vm_starts_with_its_own_run_strategy_and_tolerates_the_taints_of_drbd(
+            String own, String started, String remembered) {
+        ObjectNode vm = (ObjectNode) json("{\"spec\": {\"runStrategy\": \"Halted\"}}");
+        vm.withObject("/metadata/annotations")
+                .put(ApiGroups.RUN_STRATEGY, own)
+                .put(ApiGroups.POWER, "on");
+
+        ForcedBoot.start(vm);
+
+        assertThat(vm.at("/spec/runStrategy").asText()).isEqualTo(started);
+        assertThat(vm.at("/metadata/annotations").path(ApiGroups.RUN_STRATEGY).asText())
+                .isEqualTo(remembered);
+        assertThat(vm.at("/metadata/annotations").has(ApiGroups.POWER)).isFalse();
+        assertThat(vm.at("/spec/template/spec/tolerations").findValuesAsText("key"))
+                .contains("drbd.linbit.com/lost-quorum");
+    }
+
+    @Test
+    void it_is_refused_unless_the_site_and_the_quorum_cluster_are_both_unreachable() {
+        ClusterReply rejecting =
+                new ClusterReply(
+                        PRIMARY,
+                        Optional.of(new Failure(Failure.Kind.UNAUTHORIZED, "cluster1 rejects you")),
+                        List.of(),
+                        List.of(),
+                        List.of());
+
+        assertThat(
+                        ForceStartCommand.survivor(
+                                        List.of(
+                                                unreachable(PRIMARY),
+                                                answers(DR),
+                                                unreachable(QUORUM)),
+                                        PRIMARY)
+                                .site())
+                .isSameAs(DR);
+        assertRefused("cluster1 is reachable", answers(PRIMARY), answers(DR), unreachable(QUORUM));
+        assertRefused(
+                "quorum cluster cluster3 is reachable",
+                unreachable(PRIMARY),
+                answers(DR),
+                quorum());
+        assertRefused("cluster1 rejects you", rejecting, answers(DR), unreachable(QUORUM));
+        assertRefused(
+                "cluster2 does not answer",
+                unreachable(PRIMARY),
+                unreachable(DR),
+                unreachable(QUORUM));
+    }
+
+    private static void assertRefused(String why, ClusterReply... replies) {
+        assertThatThrownBy(() -> ForceStartCommand.survivor(List.of(replies), PRIMARY))
+                .hasMessageContaining(why);
+    }
+}

@@ -1,0 +1,112 @@
+package io.siterecovery.pgctl;
+
+import static io.siterecovery.pgctl.Estate.DR;
+import static io.siterecovery.pgctl.Estate.PRIMARY;
+import static io.siterecovery.pgctl.Estate.QUORUM;
+import static io.siterecovery.pgctl.Estate.answers;
+import static io.siterecovery.pgctl.Estate.group;
+import static io.siterecovery.pgctl.Estate.overview;
+import static io.siterecovery.pgctl.Estate.quorum;
+import static io.siterecovery.pgctl.Estate.unreachable;
+import static io.siterecovery.pgctl.Estate.zone;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.model.ZoneConditions;
+import io.siterecovery.pgctl.ClusterSurvey.ClusterReply;
+import io.siterecovery.pgctl.Estate.Draft;
+import io.siterecovery.pgctl.cluster.Failure;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class OutageAdviceTest {
+    @Test
+    void force_start_is_advised_only_while_a_site_and_the_quorum_cluster_are_lost() {
+        Draft shop = group("shop", "cluster1").vm("Stopped");
+        Draft stopped =
+                group("shop", "cluster1")
+                        .vm("Stopped")
+                        .with(ForceStartPlan.STOPPED, "True", "DesiredState");
+
+        assertThat(commands(unreachable(PRIMARY), answers(DR, shop), unreachable(QUORUM)))
+                .containsExactly("pgctl force-start --from cluster1");
+        assertThat(commands(unreachable(PRIMARY), answers(DR, stopped), unreachable(QUORUM)))
+                .isEmpty();
+        assertThat(commands(answers(PRIMARY, shop), answers(DR, shop), unreachable(QUORUM)))
+                .isEmpty();
+        assertThat(commands(unreachable(PRIMARY), answers(DR, shop), quorum("SiteDown", "Healthy")))
+                .noneMatch(command -> command.contains("force-start"));
+    }
+
+    @Test
+    void unfreeze_is_advised_once_the_quorum_cluster_is_back() {
+        Draft frozen =
+                group("shop", "cluster2").vm("Running").with(Group.OWNED, "Unknown", "Frozen");
+
+        assertThat(commands(unreachable(PRIMARY), answers(DR, frozen), unreachable(QUORUM)))
+                .isEmpty();
+        assertThat(
+                        commands(
+                                unreachable(PRIMARY),
+                                answers(DR, frozen),
+                                quorum("SiteDown", "Healthy")))
+                .containsExactly("pgctl unfreeze");
+    }
+
+    @Test
+    void an_outage_is_reported_instead_of_its_symptom() {
+        assertThat(
+                        Advice.of(
+                                overview(
+                                        answers(PRIMARY),
+                                        answers(DR),
+                                        quorum(failing("prod", ZoneConditions.KAFKA)))))
+                .extracting(Advice::reason)
+                .contains("KafkaUnavailable")
+                .doesNotContain("Unknown");
+        assertThat(
+                        commands(
+                                answers(PRIMARY),
+                                answers(DR),
+                                quorum(failing("prod", ZoneConditions.DR_CREDENTIAL))))
+                .containsExactly("pgctl deployment replace-credential prod --site dr");
+    }
+
+    @Test
+    void a_rejected_credential_fails_only_the_requests_of_its_deployment_at_that_site() {
+        Zone prod = failing("prod", ZoneConditions.DR_CREDENTIAL);
+        ((ObjectNode) prod.resource()).withArray("/spec/namespaces").add("production");
+        List<Zone> zones =
+                List.of(prod, zone("staging", "cluster1", "Healthy", "cluster2", "Healthy"));
+
+        Failure failure =
+                ControlPlaneCheck.cause(zones, DR, new GroupName("production", "shop"))
+                        .orElseThrow();
+
+        assertThat(failure.sentence())
+                .endsWith("pgctl deployment replace-credential prod --site dr");
+        assertThat(failure.kind()).isNotEqualTo(Failure.Kind.UNREACHABLE);
+        assertThat(ControlPlaneCheck.cause(zones, PRIMARY, new GroupName("production", "shop")))
+                .isEmpty();
+        assertThat(ControlPlaneCheck.cause(zones, DR, new GroupName("staging", "shop"))).isEmpty();
+    }
+
+    private static Zone failing(String deployment, String condition) {
+        Zone zone = zone(deployment, "cluster1", "Healthy", "cluster2", "Unknown");
+        ((ObjectNode) zone.resource())
+                .withArray("/status/conditions")
+                .addObject()
+                .put("type", condition)
+                .put("status", "False")
+                .put("message", "why\nNext: more");
+        return zone;
+    }
+
+    private static List<String> commands(ClusterReply... replies) {
+        return Advice.of(overview(replies)).stream()
+                .flatMap(advice -> advice.next().stream())
+                .map(Advice.NextStep::command)
+                .filter(command -> !command.startsWith("pgctl explain"))
+                .toList();
+    }
+}
