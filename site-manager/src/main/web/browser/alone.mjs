@@ -161,7 +161,7 @@ const scenarios = {
     const page = await enter(await browser.newContext(), `http://127.0.0.1:${proxy.address().port}`, 'operator-1')
     console.log(`behind a proxy that holds streams back, the page was live after ${after(begun)}`)
     api.change(1)
-    await page.getByText(/would be lost/).waitFor()
+    await page.getByText(/data loss if the active site/).waitFor()
     api.change(0)
     await page.waitForTimeout(6_000)
     assert.ok(await page.getByText('live', {exact: true}).isVisible())

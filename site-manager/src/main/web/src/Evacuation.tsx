@@ -1,10 +1,11 @@
 import {useEffect, useRef, useState} from 'react'
 import {Alert, Button, Checkbox, Form, FormGroup, Modal, ModalBody, ModalFooter, ModalHeader, TextInput} from '@patternfly/react-core'
 import {forget, order} from './api'
-import {bytes, count} from './format'
+import {count} from './format'
 import {Label} from './Label'
 import {Message} from './Message'
-import {cost, type Group, isOpen, type Move, type Site} from './model'
+import {lossText} from './loss'
+import {type Group, isOpen, type Move, type Site} from './model'
 import {arrived, described, type Plan, planOf, sum, variantOf} from './plan'
 import type {Surroundings} from './Shell'
 import {State} from './Timeline'
@@ -135,7 +136,7 @@ export function Evacuation({name, deployment: {moves, dryRuns}, from, to, groups
 }
 
 function Planned({group, plan, answer}: {group: Group, plan?: Plan, answer?: Move}) {
-  return <span className="muted">priority {group.priority}; {plan ? described(plan) : 'checking'}{answer?.loss && `; ${cost(answer.loss, bytes)}`}</span>
+  return <span className="muted">priority {group.priority}; {plan ? described(plan) : 'checking'}{answer?.loss && `; Data loss: ${lossText(answer.loss, answer.orderedAt)}`}</span>
 }
 
 function Fate({outcome, move}: {outcome?: Outcome, move?: Move}) {

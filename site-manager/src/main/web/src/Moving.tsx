@@ -1,10 +1,11 @@
 import {useState} from 'react'
 import {Alert, Button, Card, CardBody, ClipboardCopy, Content} from '@patternfly/react-core'
 import {cancel, clear} from './api'
-import {bytes, count} from './format'
+import {count} from './format'
 import {Label} from './Label'
 import {Message, UserName} from './Message'
-import {colour, cost, isOpen, type Move, needsWord, orderer, type Site, type Test, typed} from './model'
+import {lossText} from './loss'
+import {colour, isOpen, type Move, needsWord, orderer, type Site, type Test, typed} from './model'
 import type {Surroundings} from './Shell'
 import {Headline, Timeline} from './Timeline'
 
@@ -109,7 +110,7 @@ function Operation({name, deployment: {moves, groups}, may, now, ask, move, brie
         {move.vms.length === 0 && <p className="muted">not known</p>}
         {move.checks.length > 0 && <><h3>Safety checks</h3><ul className="vms">{move.checks.map(check => <li key={check.what}>
           <Label isCompact status={check.outcome === 'good' ? 'success' : check.outcome === 'passed over' ? 'warning' : 'info'}>{check.what}</Label> <bdi>{check.message}</bdi></li>)}</ul></>}
-        {move.loss && <p>Data: {cost(move.loss, bytes)}</p>}
+        {move.loss && <p>Data loss: {lossText(move.loss, move.orderedAt)}</p>}
         <p>Ordered by: <UserName name={orderer(move)}/></p>
         {move.reason && <p>Reason: <bdi>{move.reason}</bdi></p>}
       </div>

@@ -4,10 +4,11 @@ import {
 } from '@patternfly/react-core'
 import {forget, order, type Order} from './api'
 import {useClock} from './feed'
-import {bytes, duration} from './format'
+import {duration} from './format'
 import {Label} from './Label'
 import {Message} from './Message'
-import {cost, isOpen} from './model'
+import {lossText} from './loss'
+import {isOpen} from './model'
 import {described, planOf, refusal, variantOf} from './plan'
 import type {Surroundings} from './Shell'
 
@@ -70,7 +71,7 @@ export function OrderDialog({name, deployment, now, wish, dryRunOnly, close}: Su
       {!answer && !fault && <p className="checking"><Spinner size="md" aria-label="Checking"/> {late
         ? `No control plane has answered for ${duration((at - question.at) / 1000)}. Nothing was changed.` : 'Asking what would happen. Nothing is changed by this.'}</p>}
       {answer && plan && <Alert isInline isLiveRegion component="h2" variant={answer.state === 'completed' ? variantOf(plan, lossless) : 'danger'}
-        title={answer.state === 'completed' ? `${described(plan)}. ${cost(answer.loss, bytes)}` : 'It would be refused'}>
+        title={answer.state === 'completed' ? `${described(plan)}. Data loss: ${lossText(answer.loss, answer.orderedAt)}` : 'It would be refused'}>
         <Message text={refusal(answer)}/>
         {answer.state === 'completed' && plan.notes.length > 0 && <ul>{plan.notes.map(note => <li key={note}><Message text={note}/></li>)}</ul>}
       </Alert>}

@@ -22,7 +22,7 @@ const line = (curve: Curve, from: number, to: number, top: number, height: numbe
 export function Spark({curve, since, now}: {curve: Curve, since: number, now: number}) {
   const top = peak(curve.filter((_, index) => (curve[index + 1]?.[0] ?? now) > since))
   if (!top || curve.length < 2) return null
-  return <svg className="spark" viewBox={`0 0 ${WIDTH} 60`} preserveAspectRatio="none" role="img" aria-label={`at most ${bytes(top)} in the last day`}>
+  return <svg className="spark" viewBox={`0 0 ${WIDTH} 60`} preserveAspectRatio="none" role="img" aria-label={`a peak of about ${bytes(top)} in the last day`}>
     <path d={line(curve, since, now, top, 60)}/></svg>
 }
 
@@ -32,7 +32,8 @@ const period = (minutes: number) => minutes < 90 ? count(Math.max(1, Math.round(
 export function RiskPlot({curve, now, span}: {curve: Curve, now: number, span: number}) {
   const top = peak(curve)
   const since = Math.max(curve[0]?.[0] ?? now, now - span)
-  const said = top ? `at most ${bytes(top)}` : 'none'
+  const gaps = curve.some(([, value]) => value === null)
+  const said = top ? `a peak of about ${bytes(top)}${gaps ? ', at times unknown' : ''}` : gaps ? 'at times unknown' : 'none'
   return <figure className="plot">
     <figcaption>Data at risk in the last {period((now - since) / 60_000)}: {said}</figcaption>
     <svg viewBox={`0 0 ${WIDTH} ${HEIGHT}`} preserveAspectRatio="none" role="img" aria-label={said}>

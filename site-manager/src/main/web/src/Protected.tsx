@@ -3,8 +3,9 @@ import {Alert, Button, Card, CardBody, CardTitle, Content, ExpandableSection, Te
 import {Table, Tbody, Th, Thead, Tr} from '@patternfly/react-table'
 import {Cell, ROW} from './Cell'
 import {finding} from './checks'
-import {ago, bytes, count, duration} from './format'
+import {ago, count, duration} from './format'
 import {Label} from './Label'
+import {riskOfAll, riskText} from './loss'
 import {Message} from './Message'
 import {type Curve, type Group, isIll, isOpen, target, together, total} from './model'
 import {useNear, usePrinting} from './near'
@@ -36,7 +37,7 @@ export function Protected({deployment, history, may, checks, ask, tryOut, now}: 
   const last = Math.max(1, Math.ceil(found.length / PER_PAGE))
   const shown = Math.min(page, last)
   const ready = groups.filter(group => group.ready === 'yes').length
-  const atRisk = groups.reduce((sum, group) => sum + (group.atRisk?.bytes ?? 0), 0)
+  const atRisk = riskOfAll(groups.map(group => group.atRisk))
   const minute = Math.floor(now() / 60_000) * 60_000
   const tenSeconds = Math.floor(now() / 10_000) * 10_000
   const sum = useMemo(() => total(history, now(), HOUR), [tenSeconds, history.since])
@@ -45,7 +46,7 @@ export function Protected({deployment, history, may, checks, ask, tryOut, now}: 
     <div className="totals">
       <Total figure={`${ready} of ${groups.length}`} text="groups would fail over now" bad={groups.some(group => group.ready === 'no')}/>
       <Total figure={String(unprotected.length)} text={`VM${unprotected.length === 1 ? ' is' : 's are'} in no group`} bad={unprotected.length > 0}/>
-      <Total figure={bytes(atRisk)} text="would be lost if the active site failed now" bad={atRisk > 0}/>
+      <Total figure={atRisk.unknown ? 'unknown' : riskText({bytes: atRisk.bytes}, minute)} text="data loss if the active site failed now" bad={!!atRisk.unknown || atRisk.bytes > 0}/>
     </div>
     {lost.map(site => <Alert key={site.name} isInline variant="danger" component="h2" title={`${site.name} is ${site.verdict}`}>
       {count(groups.filter(group => group.on === site.name).length, 'group')} there. See what to do on the page <a href="#sites">Sites</a>.</Alert>)}
@@ -113,7 +114,7 @@ const Row = memo(function Row({index, printing, group, to, back, may, test, curv
     <Cell label="Would a failover go?" className="why">{READY[group.ready]} <Message text={group.why}/></Cell>
     <Cell label="Runs on"><bdi>{group.on ?? 'no site'}</bdi><br/><span className="muted">{group.running === undefined ? 'does not answer' : `${group.running} of ${count(group.size, 'VM')}`}</span>
       {group.leftBehind > 0 && <><br/><Label isCompact status="warning">{group.leftBehind} left behind</Label></>}</Cell>
-    <Cell label="Data at risk">{group.atRisk ? bytes(group.atRisk.bytes) : 'not known'}<br/><span className="muted">{group.replication}</span><Spark curve={together(group.pastRisk, curve)} since={now - DAY} now={now + 60_000}/></Cell>
+    <Cell label="Data at risk">{riskText(group.atRisk, now)}<br/><span className="muted">{group.replication}</span><Spark curve={together(group.pastRisk, curve)} since={now - DAY} now={now + 60_000}/></Cell>
     <Cell label="Last proven"><Proof group={group} now={now}/></Cell>
     <Cell label="Orders" className="actions">{to && group.ready !== 'moving' && <div className="buttons">
       {may && <Button size="sm" variant="link" aria-label={`Dry run of ${group.id}`} onClick={() => ask(wish, true)}>Dry run</Button>}

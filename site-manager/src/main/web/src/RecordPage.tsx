@@ -4,7 +4,8 @@ import {Table, Tbody, Th, Thead, Tr} from '@patternfly/react-table'
 import {Cell, ROW} from './Cell'
 import {bytes, count, csv, duration, moment} from './format'
 import {Message, UserName} from './Message'
-import {cost, isOpen, type Move, orderer, type Test} from './model'
+import {lossText} from './loss'
+import {isOpen, type Move, orderer, type Test} from './model'
 import {useNear, usePrinting} from './near'
 import {Pages} from './Pages'
 import {RecoveryPlot} from './Plot'
@@ -78,7 +79,7 @@ export function RecordPage({name, deployment: {moves, dryRuns, tests}, now}: Sur
         </div>
       </div>
       <Table aria-label="Failovers" variant="compact" gridBreakPoint={printing ? '' : 'grid-xl'}>
-        <Thead><Tr><Th modifier="nowrap">Ordered</Th><Th modifier="nowrap">Group</Th><Th modifier="nowrap">From, to</Th><Th modifier="nowrap">Result</Th><Th modifier="nowrap">Took</Th><Th modifier="nowrap">Data</Th><Th modifier="nowrap">What happened</Th></Tr></Thead>
+        <Thead><Tr><Th modifier="nowrap">Ordered</Th><Th modifier="nowrap">Group</Th><Th modifier="nowrap">From, to</Th><Th modifier="nowrap">Result</Th><Th modifier="nowrap">Took</Th><Th modifier="nowrap">Data loss</Th><Th modifier="nowrap">What happened</Th></Tr></Thead>
         <Tbody>{rows.map((move, index) => <Entry key={move.uid} index={index} printing={printing} move={move}/>)}</Tbody>
       </Table>
       {found.length === 0 && <Content component="p" className="muted">{moves.length ? 'No failover fits.' : 'No group was moved yet.'}</Content>}
@@ -95,7 +96,7 @@ function Entry({index, printing, move}: {index: number, printing: boolean, move:
     <Cell label="From, to">{move.from && <><bdi>{move.from}</bdi> → </>}<bdi>{move.to}</bdi></Cell>
     <Cell label="Result"><State move={move}/></Cell>
     <Cell label="Took" className="pf-m-nowrap">{took(move) === undefined ? isOpen(move) ? 'under way' : '' : duration(took(move)!)}</Cell>
-    <Cell label="Data">{move.loss ? cost(move.loss, bytes) : ''}</Cell>
+    <Cell label="Data loss">{move.loss ? lossText(move.loss, move.orderedAt) : ''}</Cell>
     <Cell label="What happened" className="why"><Message text={move.message}/>{move.reason && <><br/><span className="muted">Reason: <bdi>{move.reason}</bdi></span></>}</Cell>
   </tr>
 }

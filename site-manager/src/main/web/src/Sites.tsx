@@ -2,9 +2,10 @@ import {Alert, Button, Card, CardBody, ClipboardCopy, Content, Spinner} from '@p
 import type {Finding, Preflight} from './api'
 import {type Checked, finding} from './checks'
 import {Cordon} from './Cordon'
-import {ago, bytes, count, localTimes, moment} from './format'
+import {ago, count, localTimes, moment} from './format'
 import {Label} from './Label'
-import {colour, type Group, isIll, type Site} from './model'
+import {riskOfAll, riskText} from './loss'
+import {colour, isIll, type Site} from './model'
 import {leftOn} from './plan'
 import type {Surroundings} from './Shell'
 
@@ -26,7 +27,7 @@ export function Sites(around: Surroundings) {
     <Content component="h1">Sites</Content>
     <div className="sites">{sites.map(site => {
       const here = of(site)
-      const atRisk = here.reduce((sum, group) => sum + (group.atRisk?.bytes ?? 0), 0)
+      const atRisk = riskOfAll(here.map(group => group.atRisk))
       const left = leftOn(site, groups)
       const lost = site.verdict === 'SiteDown'
       return <Card key={site.name}><CardBody>
@@ -37,7 +38,7 @@ export function Sites(around: Surroundings) {
         <ul>{site.witnesses.map(witness => <li key={witness}><bdi>{localTimes(witness)}</bdi></li>)}</ul>
         <Credential finding={finding(checks.found, site.name, 'credential')}/>
         <h3>{count(here.length, 'group')} here</h3>
-        {here.length > 0 && <p>{lost ? 'If they move now' : 'If the site failed now'}, {losses(here, atRisk)}.</p>}
+        {here.length > 0 && <p>Data loss {lost ? 'if they fail over now' : 'if the site failed now'}: {riskText(atRisk, now())}</p>}
         {left.length > 0 && may.order && other(site).verdict !== 'SiteDown' && <Button variant={lost ? 'danger' : 'secondary'} onClick={() => leaveSite({from: site, to: other(site), groups: left})}>Move {count(left.length, 'group')} to {other(site).name}…</Button>}
         {left.length > 0 && lost && <><p className="muted">The same as a command:</p>
           <ClipboardCopy isReadOnly hoverTip="Copy" clickTip="Copied">{`pgctl failover --all --from ${site.name} --emergency --deployment ${name}`}</ClipboardCopy></>}
@@ -51,12 +52,6 @@ export function Sites(around: Surroundings) {
       <Cordon name={name} cordoned={cordoned} may={may.cordon}/>
     </CardBody></Card>
   </>
-}
-
-function losses(groups: Group[], atRisk: number): string {
-  if (atRisk === 0) return 'no data would be lost'
-  const safe = groups.filter(group => group.atRisk?.bytes === 0).length
-  return `${safe ? `${safe} would lose nothing, the others` : groups.length === 1 ? 'it would lose' : 'they would lose'} up to ${bytes(atRisk)}`
 }
 
 const LIMITS: Record<string, string> = {groups: 'Groups', virtualMachines: 'Protected VMs', failoversAtOnce: 'Planned failovers under way'}

@@ -100,6 +100,7 @@ test('a test names who ordered it, as a failover does', () => {
 test('data at risk is the sum of all groups, and open where nothing was heard', () => {
   const groups = {a: [[0, 0], [50, 4]], b: [[0, 2], [80, null]]} as Record<string, Curve>
   expect(total({since: 0, gaps: [[20, 30]], groups}, 100, 1000, 10)).toEqual([[0, 2], [20, null], [30, 2], [50, 6], [80, 4]])
+  expect(total({since: 0, gaps: [], groups: {a: [[0, 0], [50, null]]}}, 100, 1000, 10)).toEqual([[0, 0], [50, null]])
 })
 
 test('the past that was written down stands before what was heard since', () => {

@@ -1,4 +1,5 @@
 // What the feed says of a deployment, and what the pages make of it. Pure: no clock, no network.
+import {type Loss, plotted, type Risk} from './loss'
 
 export interface Resource {
   cluster: string
@@ -32,7 +33,7 @@ export interface Move {
   finishedAt?: number
   durations: Record<string, number>
   vms: Vm[]
-  loss?: {verdict: string, bytes?: number}
+  loss?: Loss
   result: string
   reason: string
   /** The user who ordered it; absent if no API server vouches for a name. */
@@ -65,7 +66,7 @@ export interface Group {
   leftBehind: number
   health: string
   replication: string
-  atRisk?: {bytes: number, since?: number}
+  atRisk?: Risk
   /** Data at risk in the last day, as the control plane has written it down. */
   pastRisk: Curve
   /** Whether a planned failover would go. */
@@ -184,7 +185,7 @@ function groupOf({namespace, name, object}: Resource, silent: Set<string>, lastM
     id: `${namespace}/${name}`, namespace, name, on: object.activeCluster, size: object.vms.length,
     running: silent.has(object.activeCluster) ? undefined : object.running, leftBehind: object.leftBehind ?? 0,
     health: object.replicationHealth ?? 'Unknown', replication: object.replication ?? '',
-    atRisk: object.dataAtRisk && {bytes: object.dataAtRisk.bytes, since: time(object.dataAtRisk.since)}, pastRisk: (object.pastRisk ?? []).map(([at, bytes]: [string, number]) => [Date.parse(at), bytes]),
+    atRisk: object.dataAtRisk, pastRisk: (object.pastRisk ?? []).map(([at, bytes]: [string, number | null]) => [Date.parse(at), bytes]),
     ready: moving ? 'moving' : object.ready === undefined ? 'starting' : object.ready ? 'yes' : 'no',
     why: moving ? lastMove.message : object.why || object.owned || 'the control plane has not looked at it yet',
     priority: object.priority ?? 3, lastMove, testedAt: time(object.provenAt)
@@ -237,7 +238,7 @@ export function read(resources: Resource[]): Deployment {
     moves, dryRuns: all.filter(move => move.dryRun), tests: tests.sort((one, other) => other.orderedAt - one.orderedAt), requests: requests.filter(request => request.phase !== 'Protected'), sites: sitesOf(zone), unprotected: [...machines].sort(),
     storage: zone?.object.spec?.storageModel ?? 'linstor', cordoned: zone?.object.meta?.cordoned,
     limits: zone?.object.status?.limits ?? [],
-    past: (zone?.object.status?.dataAtRisk ?? []).map((one: {at: string, bytes: number}) => [Date.parse(one.at), one.bytes])
+    past: (zone?.object.status?.dataAtRisk ?? []).map((one: Risk & {at: string}) => [Date.parse(one.at), plotted(one)])
   }
 }
 
@@ -304,12 +305,6 @@ export function usual(move: Move, moves: Move[]): number | undefined {
   return past && (past.finishedAt! - past.startedAt!) / 1000
 }
 
-export function cost(loss: Move['loss'], bytes: (value: number) => string): string {
-  if (!loss) return 'not known'
-  if (loss.verdict === 'NoLoss') return 'no data is lost'
-  return loss.bytes ? `up to ${bytes(loss.bytes)} may be lost` : 'it is not known how much data may be lost'
-}
-
 /** As pgctl and the events name them, so that people can compare. */
 export const orderer = ({by}: {by?: string}) => by ?? 'unknown'
 
@@ -330,11 +325,14 @@ export function total({since, gaps, groups}: History, now: number, hour: number,
   for (let point = 0; point <= points; point++) {
     const at = from + (now - from) * point / points
     let value: number | null = 0
+    let unknown = false
     curves.forEach((curve, index) => {
       while (next[index] < curve.length && curve[next[index]][0] <= at) next[index]++
-      value! += next[index] ? curve[next[index] - 1][1] ?? 0 : 0
+      const own = next[index] ? curve[next[index] - 1][1] : 0
+      unknown ||= own === null
+      value! += own ?? 0
     })
-    if (gaps.some(([begin, end]) => begin <= at && at < end)) value = null
+    if (unknown && !value || gaps.some(([begin, end]) => begin <= at && at < end)) value = null
     if (!sum.length || sum.at(-1)![1] !== value) sum.push([at, value])
   }
   return sum
@@ -353,9 +351,9 @@ const MOST_CHANGES = 200
 export function grown(history: History, groups: Group[], now: number): History {
   let changed: Record<string, Curve> | undefined
   for (const group of groups) {
-    const value = group.atRisk?.bytes ?? null
+    const value = plotted(group.atRisk)
     const curve = history.groups[group.id]
-    if (curve ? curve.at(-1)![1] !== value : !!value) (changed ??= {...history.groups})[group.id] = [...(curve ?? []).slice(1 - MOST_CHANGES), [now, value]]
+    if (curve ? curve.at(-1)![1] !== value : value !== 0) (changed ??= {...history.groups})[group.id] = [...(curve ?? []).slice(1 - MOST_CHANGES), [now, value]]
   }
   return changed ? {...history, groups: changed} : history
 }

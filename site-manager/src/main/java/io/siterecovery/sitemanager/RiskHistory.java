@@ -61,7 +61,7 @@ final class RiskHistory {
             return;
         }
         JsonObject risk = status.getJsonObject("dataAtRisk");
-        Long bytes = risk == null ? null : risk.getLong("bytes");
+        Long bytes = risk == null ? null : plotted(risk);
         Deque<Change> changes =
                 groups.computeIfAbsent(
                         resource.getString("namespace") + "/" + resource.getString("name"),
@@ -73,6 +73,12 @@ final class RiskHistory {
         while (changes.size() > MOST_CHANGES) {
             changes.remove();
         }
+    }
+
+    /** The bytes of a value. An unknown risk without a measured figure is a gap, not zero. */
+    static @Nullable Long plotted(JsonObject risk) {
+        long bytes = risk.getLong("bytes", 0L);
+        return bytes == 0 && risk.getBoolean("unknown", false) ? null : Long.valueOf(bytes);
     }
 
     /** Removes all other groups. A new deployment may have the name of a removed one. */

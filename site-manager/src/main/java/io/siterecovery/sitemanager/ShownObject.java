@@ -84,7 +84,7 @@ final class ShownObject {
         }
         JsonArray past = new JsonArray();
         for (JsonObject change : list(status, "pastDataAtRisk")) {
-            past.add(JsonArray.of(change.getValue("at"), change.getValue("bytes")));
+            past.add(JsonArray.of(change.getValue("at"), RiskHistory.plotted(change)));
         }
         if (!past.isEmpty()) {
             shown.put("pastRisk", past);
