@@ -11,6 +11,12 @@ tests:
       - {series: 'site_recovery_groups_replication{tenant="prod",health="Healthy"}', values: '3x60'}
       - {series: 'site_recovery_groups_replication{tenant="prod",health="Degraded"}', values: '0x60'}
       - {series: 'site_recovery_data_at_risk_seconds{tenant="prod"}', values: '0x60'}
+      - {series: 'site_recovery_groups_emergency{tenant="prod",readiness="Unattended"}', values: '2x60'}
+      - {series: 'site_recovery_groups_emergency{tenant="prod",readiness="ConfirmationNeeded"}', values: '1x60'}
+      # A failover is in progress for five minutes.
+      - {series: 'site_recovery_groups_emergency{tenant="prod",readiness="Unknown"}', values: '0x25 1x5 0x30'}
+      - {series: 'site_recovery_groups_standby_loss{tenant="prod",outcome="ProductionContinues"}', values: '3x60'}
+      - {series: 'site_recovery_groups_standby_loss{tenant="prod",outcome="ProductionFreezes"}', values: '0x60'}
       - {series: 'site_recovery_groups_tested{tenant="prod",proof="Proven"}', values: '2x120'}
       - {series: 'site_recovery_groups_tested{tenant="prod",proof="NeverTested"}', values: '1x120'}
       - {series: 'site_recovery_groups_tested{tenant="prod",proof="Old"}', values: '0x120'}
@@ -25,9 +31,26 @@ tests:
       - {eval_time: 30m, alertname: SiteRecoveryGroupFailed}
       - {eval_time: 30m, alertname: SiteRecoveryReplicationDegraded}
       - {eval_time: 30m, alertname: SiteRecoveryDataAtRisk}
+      - {eval_time: 30m, alertname: SiteRecoveryNotReadyForEmergency}
+      - {eval_time: 30m, alertname: SiteRecoveryStandbyLossFreezesProduction}
       - {eval_time: 110m, alertname: SiteRecoveryProofOld}
       - {eval_time: 30m, alertname: SiteRecoveryCredentialOld}
       - {eval_time: 30m, alertname: SiteRecoveryEventsWait}
+  - name: a site loss would cost VMs or data, cannot be assessed, or would freeze production
+    interval: 1m
+    input_series:
+      - {series: 'site_recovery_groups_emergency{tenant="a",readiness="NotRecoverable"}', values: '0x10 1x50'}
+      - {series: 'site_recovery_groups_emergency{tenant="b",readiness="DataAtRisk"}', values: '0x10 1x50'}
+      - {series: 'site_recovery_groups_emergency{tenant="c",readiness="Unknown"}', values: '0x10 1x50'}
+      - {series: 'site_recovery_groups_standby_loss{tenant="d",outcome="ProductionFreezes"}', values: '0x10 2x50'}
+    promql_expr_test:
+      - expr: count by (alertname, tenant) (ALERTS{tenant!="",alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="SiteRecoveryNotReadyForEmergency",tenant="a"}', value: 1}
+          - {labels: '{alertname="SiteRecoveryNotReadyForEmergency",tenant="b"}', value: 1}
+          - {labels: '{alertname="SiteRecoveryNotReadyForEmergency",tenant="c"}', value: 1}
+          - {labels: '{alertname="SiteRecoveryStandbyLossFreezesProduction",tenant="d"}', value: 1}
   - name: all instances are gone
     interval: 1m
     input_series:

@@ -47,6 +47,22 @@ groups:
           summary: "A group of {{ $labels.tenant }} has been out of sync for {{ $value | humanizeDuration }}."
           description: "A loss of the active site now would cost what was written since."
           runbook: docs/runbook.md#first-what-is-wrong
+      - alert: SiteRecoveryNotReadyForEmergency
+        expr: sum by (tenant) (max by (tenant, readiness) (site_recovery_groups_emergency{readiness!~"Unattended|ConfirmationNeeded"})) > 0
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} protection groups of {{ $labels.tenant }} may lose VMs or data if their active site is lost."
+          description: "The condition ReadyForEmergency names the VMs and the fix: kubectl describe protectiongroup"
+          runbook: docs/runbook.md#check-readiness-for-a-site-loss
+      - alert: SiteRecoveryStandbyLossFreezesProduction
+        expr: max by (tenant) (site_recovery_groups_standby_loss{outcome="ProductionFreezes"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} protection groups of {{ $labels.tenant }} freeze if their standby site or the link to it is lost."
+          description: "The condition ToleratesStandbyLoss names the VMs and the fix: kubectl describe protectiongroup"
+          runbook: docs/runbook.md#check-readiness-for-a-site-loss
       - alert: SiteRecoveryProofOld
         expr: sum by (tenant) (max by (tenant, proof) (site_recovery_groups_tested{proof=~"Old|Failed|InvalidSchedule"})) > 0
         for: 1h

@@ -23,17 +23,34 @@ public enum Metric {
             "protection groups by the health of their replication",
             Label.TENANT,
             Label.HEALTH),
+    GROUPS_EMERGENCY(
+            "site_recovery_groups_emergency",
+            Kind.GAUGE,
+            "protection groups by what a loss of their active site would mean",
+            Label.TENANT,
+            Label.READINESS),
+    GROUPS_STANDBY_LOSS(
+            "site_recovery_groups_standby_loss",
+            Kind.GAUGE,
+            "protection groups by what a loss of their standby site, or of the link, would mean",
+            Label.TENANT,
+            Label.OUTCOME),
+    GROUPS_RISK_UNKNOWN(
+            "site_recovery_groups_data_at_risk_unknown",
+            Kind.GAUGE,
+            "protection groups whose data at risk has no known upper bound",
+            Label.TENANT),
     DATA_AT_RISK_BYTES(
             "site_recovery_data_at_risk_bytes",
             Kind.GAUGE,
-            "bytes that a loss of the active sites would cost now: the sum of `status.dataAtRisk`"
-                    + " over all groups",
+            "bytes that the standby sites were measured to lack: the sum of `status.dataAtRisk`"
+                    + " over all groups; NaN instead of 0 if that of any group is unknown",
             Label.TENANT),
     DATA_AT_RISK_SECONDS(
             "site_recovery_data_at_risk_seconds",
             Kind.GAUGE,
             "time since the group that is furthest behind was last in sync; 0 if all groups are in"
-                    + " sync",
+                    + " sync, NaN if that is unknown",
             Label.TENANT),
     GROUPS_TESTED(
             "site_recovery_groups_tested",
@@ -170,6 +187,18 @@ public enum Metric {
                         + " `site-<id>-agents` in the platform's namespace"),
         STATE("`status.state`; unknown until it is set", "Active", "Failed", "unknown"),
         HEALTH("`status.replicationHealth`", "Healthy", "Degraded", "Unknown"),
+        READINESS(
+                "reason of the condition `ReadyForEmergency`; Unknown if its status is",
+                "Unattended",
+                "ConfirmationNeeded",
+                "DataAtRisk",
+                "NotRecoverable",
+                "Unknown"),
+        OUTCOME(
+                "reason of the condition `ToleratesStandbyLoss`; Unknown if its status is",
+                "ProductionContinues",
+                "ProductionFreezes",
+                "Unknown"),
         PROOF(
                 "reason of the condition `Tested`; none without a test and without a schedule",
                 "Proven",

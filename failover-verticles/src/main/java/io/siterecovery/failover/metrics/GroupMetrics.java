@@ -6,7 +6,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Metrics from one copy of a group.
  *
+ * @param cluster where the copy is
  * @param rank of the copies of a group, the one with the highest rank is counted
+ * @param readiness reason of ReadyForEmergency
+ * @param standbyLoss reason of ToleratesStandbyLoss
  * @param bytes at risk
  * @param since when all data was last in sync; absent if it is
  * @param proof result of the test failovers
@@ -14,9 +17,13 @@ import org.jspecify.annotations.Nullable;
  */
 record GroupMetrics(
         String group,
+        String cluster,
         int rank,
         String state,
         String health,
+        String readiness,
+        String standbyLoss,
+        boolean riskUnknown,
         long bytes,
         @Nullable Instant since,
         String proof,

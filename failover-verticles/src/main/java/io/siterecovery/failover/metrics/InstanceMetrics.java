@@ -26,11 +26,16 @@ public final class InstanceMetrics {
         all.gauge(
                 Metric.ALL_DATA_AT_RISK_BYTES,
                 Map.of(),
-                () -> running.stream().mapToLong(one -> one.sums().bytes()).sum());
+                () -> unlessUnknown(running.stream().mapToLong(one -> one.sums().bytes()).sum()));
         all.gauge(
                 Metric.ALL_DATA_AT_RISK_SECONDS,
                 Map.of(),
-                () -> running.stream().mapToLong(TenantMetrics::secondsAtRisk).max().orElse(0));
+                () ->
+                        unlessUnknown(
+                                running.stream()
+                                        .mapToLong(TenantMetrics::secondsAtRisk)
+                                        .max()
+                                        .orElse(0)));
         all.gauge(
                 Metric.ALL_PROOF_AGE,
                 Map.of(),
@@ -38,6 +43,11 @@ public final class InstanceMetrics {
         words(all, Metric.ALL_GROUPS_TESTED, Label.PROOF, GroupCounts::proofs);
         words(all, Metric.ALL_GROUPS, Label.STATE, GroupCounts::states);
         words(all, Metric.ALL_GROUPS_HEALTH, Label.HEALTH, GroupCounts::healths);
+    }
+
+    private double unlessUnknown(long figure) {
+        return GroupCounts.unlessUnknown(
+                figure, running.stream().mapToInt(one -> one.sums().riskUnknown()).sum());
     }
 
     void begins(TenantMetrics figures) {

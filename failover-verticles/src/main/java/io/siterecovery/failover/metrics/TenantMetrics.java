@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,7 @@ public final class TenantMetrics {
     private final Instant begun;
     private final Map<Key, GroupMetrics> groups = new ConcurrentHashMap<>();
     private final Set<String> rejecting = ConcurrentHashMap.newKeySet();
+    private final Set<String> unreachable = ConcurrentHashMap.newKeySet();
     private final Set<String> counted = new LinkedHashSet<>();
     private final AtomicLong version = new AtomicLong(1);
     private volatile GroupCounts sums = GroupCounts.NONE;
@@ -53,35 +55,30 @@ public final class TenantMetrics {
         this.meters = meters;
         this.totals = totals;
         this.begun = clock.instant();
-        for (String state : Label.STATE.words()) {
-            meters.gauge(
-                    Metric.GROUPS,
-                    Map.of(Label.STATE, state),
-                    () -> sums().states().getOrDefault(state, 0));
-        }
-        for (String health : Label.HEALTH.words()) {
-            meters.gauge(
-                    Metric.GROUPS_HEALTH,
-                    Map.of(Label.HEALTH, health),
-                    () -> sums().healths().getOrDefault(health, 0));
-        }
-        for (String proof : Label.PROOF.words()) {
-            meters.gauge(
-                    Metric.GROUPS_TESTED,
-                    Map.of(Label.PROOF, proof),
-                    () -> sums().proofs().getOrDefault(proof, 0));
-        }
+        words(Metric.GROUPS, Label.STATE, GroupCounts::states);
+        words(Metric.GROUPS_HEALTH, Label.HEALTH, GroupCounts::healths);
+        words(Metric.GROUPS_TESTED, Label.PROOF, GroupCounts::proofs);
+        words(Metric.GROUPS_EMERGENCY, Label.READINESS, GroupCounts::readiness);
+        words(Metric.GROUPS_STANDBY_LOSS, Label.OUTCOME, GroupCounts::standbyLoss);
         meters.gauge(Metric.PROOF_AGE, Map.of(), this::proofAge);
-        meters.gauge(Metric.DATA_AT_RISK_BYTES, Map.of(), () -> sums().bytes());
-        meters.gauge(Metric.DATA_AT_RISK_SECONDS, Map.of(), this::secondsAtRisk);
-        Map.of("primary", tenant.primary(), "dr", tenant.dr())
-                .forEach(
-                        (role, cluster) ->
-                                meters.gauge(
-                                        Metric.CREDENTIAL_REJECTED,
-                                        Map.of(Label.SITE, role),
-                                        () -> rejecting.contains(cluster) ? 1 : 0));
+        meters.gauge(Metric.GROUPS_RISK_UNKNOWN, Map.of(), () -> sums().riskUnknown());
+        meters.gauge(
+                Metric.DATA_AT_RISK_BYTES,
+                Map.of(),
+                () -> GroupCounts.unlessUnknown(sums().bytes(), sums().riskUnknown()));
+        meters.gauge(
+                Metric.DATA_AT_RISK_SECONDS,
+                Map.of(),
+                () -> GroupCounts.unlessUnknown(secondsAtRisk(), sums().riskUnknown()));
         totals.begins(this);
+    }
+
+    private void words(
+            Metric metric, Label label, Function<GroupCounts, Map<String, Integer>> counts) {
+        for (String word : label.words()) {
+            meters.gauge(
+                    metric, Map.of(label, word), () -> counts.apply(sums()).getOrDefault(word, 0));
+        }
     }
 
     /** A record of {@code dr-<d>.clusters}. */
@@ -92,6 +89,11 @@ public final class TenantMetrics {
                 rejecting.add(key.cluster());
             } else {
                 rejecting.remove(key.cluster());
+            }
+            if (site.reachable()
+                    ? unreachable.remove(key.cluster())
+                    : unreachable.add(key.cluster())) {
+                version.incrementAndGet();
             }
         } else if (key.kind().equals(GROUP) && !key.cluster().equals(FactKey.QUORUM)) {
             group(key, (ClusterFact) event.data());
@@ -112,7 +114,7 @@ public final class TenantMetrics {
         GroupCounts present = sums;
         long wanted = version.get();
         if (present.version() != wanted) {
-            present = GroupCounts.of(wanted, groups.values());
+            present = GroupCounts.of(wanted, groups.values(), unreachable);
             sums = present;
         }
         return present;
@@ -153,13 +155,27 @@ public final class TenantMetrics {
         JsonNode atRisk = status.path("dataAtRisk");
         return new GroupMetrics(
                 key.namespace() + "/" + key.name(),
+                key.cluster(),
                 rank,
                 status.path("state").asText("unknown"),
                 status.path("replicationHealth").asText("Unknown"),
+                reason(status, "ReadyForEmergency"),
+                reason(status, "ToleratesStandbyLoss"),
+                atRisk.path("unknown").asBoolean(),
                 atRisk.path("bytes").asLong(),
                 instant(atRisk.path("since")),
                 proof(status),
                 instant(status.at("/lastTest/provenAt")));
+    }
+
+    private static String reason(JsonNode status, String type) {
+        return status.path("conditions")
+                .valueStream()
+                .filter(condition -> condition.path("type").asText().equals(type))
+                .filter(condition -> !condition.path("status").asText().equals("Unknown"))
+                .map(condition -> condition.path("reason").asText())
+                .findFirst()
+                .orElse("Unknown");
     }
 
     private static String proof(JsonNode status) {

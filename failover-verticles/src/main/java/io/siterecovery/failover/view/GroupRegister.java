@@ -1,8 +1,11 @@
 package io.siterecovery.failover.view;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
+import io.siterecovery.events.cluster.ReachabilityFact;
 import io.siterecovery.failover.core.group.GroupObservation.Copy;
 import io.siterecovery.failover.core.group.GroupObservation.Definition;
 import io.siterecovery.failover.core.group.GroupObservation.Operation;
@@ -21,6 +24,7 @@ import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.Tenant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -46,7 +50,7 @@ final class GroupRegister {
     private final Map<GroupId, Optional<Definition>> definitions = new HashMap<>();
 
     private long readAt = -1;
-    private HeldGroups counted = new HeldGroups(0, 0, 0, 0);
+    private HeldGroups counted = HeldGroups.NONE;
     private long countedAt = -1;
 
     GroupRegister(TenantView view, Tenant tenant, List<ClusterId> sites, Deployment deployment) {
@@ -127,6 +131,7 @@ final class GroupRegister {
         int machines = 0;
         int inOperation = 0;
         long atRisk = 0;
+        boolean riskUnknown = false;
         for (ClusterFact fact : hub(ResourceKind.GROUP_OWNERSHIP).values()) {
             if (fact instanceof CustomResourceFact own) {
                 Owned owned = readings.of(own, GroupRegister::owned);
@@ -134,20 +139,30 @@ final class GroupRegister {
                     groups++;
                     machines += members(owned.group(), definition(owned.group())).size();
                     inOperation += owned.seen().ownership().lock().isPresent() ? 1 : 0;
-                    atRisk += atRisk(owned);
+                    JsonNode risk = atRisk(owned);
+                    atRisk += risk.path("bytes").asLong();
+                    riskUnknown |= risk.path("unknown").asBoolean();
                 }
             }
         }
-        return new HeldGroups(groups, machines, inOperation, atRisk);
+        return new HeldGroups(groups, machines, inOperation, atRisk, riskUnknown);
     }
 
-    /** Bytes at risk, which only the site that runs the group reports. */
-    private long atRisk(Owned owned) {
-        return owned.seen().ownership().holder() instanceof Holder.At(ClusterId site)
-                ? object(site, owned.group())
-                        .map(group -> group.status().at("/dataAtRisk/bytes").asLong())
-                        .orElse(0L)
-                : 0;
+    /** The status at a site that is unreachable is not updated, so the other one counts then. */
+    private JsonNode atRisk(Owned owned) {
+        return sites.stream()
+                .sorted(
+                        Comparator.comparing((ClusterId site) -> !isReachable(site))
+                                .thenComparing(
+                                        site -> !owned.seen().ownership().holder().isAt(site)))
+                .flatMap(site -> object(site, owned.group()).stream())
+                .map(group -> group.status().path("dataAtRisk"))
+                .findFirst()
+                .orElse(MissingNode.getInstance());
+    }
+
+    private boolean isReachable(ClusterId site) {
+        return view.reachability(site.name()).filter(ReachabilityFact::reachable).isPresent();
     }
 
     /** The Failover that has the lock. Another one with the same name does not count. */

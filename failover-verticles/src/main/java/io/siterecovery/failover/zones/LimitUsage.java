@@ -34,7 +34,7 @@ final class LimitUsage {
     private final Runnable freed;
     private final ReconcileLoop loop;
     private List<LimitStatus> counted = List.of();
-    private HeldGroups heldBefore = new HeldGroups(0, 0, 0, 0);
+    private HeldGroups heldBefore = HeldGroups.NONE;
     private @Nullable Instant countedAt;
     private boolean waits;
     private long written;
@@ -82,6 +82,11 @@ final class LimitUsage {
         return Optional.ofNullable(atRisk);
     }
 
+    /** Whether {@link #atRisk} is no upper bound. */
+    boolean isRiskUnknown() {
+        return heldBefore.riskUnknown();
+    }
+
     private Optional<Instant> count() {
         Instant now = runtime.now();
         Instant next = countedAt == null ? now : countedAt.plus(PAUSE);
@@ -108,13 +113,15 @@ final class LimitUsage {
         Peak before = Objects.requireNonNullElse(atRisk, new Peak(0, Instant.EPOCH));
         Peak peak = before.next(held.atRisk(), now);
         atRisk = peak;
-        if (!figures.equals(counted) || peak.bytes() != before.bytes()) {
+        HeldGroups last = heldBefore;
+        heldBefore = held;
+        if (!figures.equals(counted)
+                || peak.bytes() != before.bytes()
+                || held.riskUnknown() != last.riskUnknown()) {
             counted = figures;
             changed.run();
         }
-        boolean isLess =
-                held.groups() < heldBefore.groups() || held.machines() < heldBefore.machines();
-        heldBefore = held;
+        boolean isLess = held.groups() < last.groups() || held.machines() < last.machines();
         if (isLess && tenant.granted().limited()) {
             freed.run();
         }

@@ -210,6 +210,7 @@ public final class Zones implements Capability {
                                                         RiskRecord.with(
                                                                 before.dataAtRisk(),
                                                                 risk.bytes(),
+                                                                usage.isRiskUnknown(),
                                                                 now))
                                         .orElse(before.dataAtRisk()));
         next =

@@ -11,6 +11,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.ObjectMeta;
+import io.siterecovery.events.cluster.ReachabilityFact;
 import io.siterecovery.model.ProtectionZoneSpec;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.Meters;
@@ -81,6 +82,53 @@ class TenantMetricsTest {
         assertThat(value("site_recovery_data_at_risk_bytes", "prod")).isEqualTo(24);
         tell(prod, "cluster1", "b", status("Active", "Healthy", "cluster1", 0, null));
         assertThat(value("site_recovery_data_at_risk_seconds", "prod")).isEqualTo(10);
+    }
+
+    @Test
+    void the_status_at_a_lost_site_does_not_hide_an_unknown_risk() {
+        TenantMetrics prod = figures("prod");
+        String status =
+                """
+                {"activeCluster": "cluster1", "dataAtRisk": {"bytes": 0, "unknown": %s},
+                 "conditions": [{"type": "ReadyForEmergency", "status": "True", "reason": "%s"},
+                   {"type": "ToleratesStandbyLoss", "status": "%s", "reason": "%s"}]}
+                """;
+        tell(
+                prod,
+                "cluster1",
+                "web",
+                status.formatted(false, "Unattended", "False", "ProductionFreezes"));
+        tell(
+                prod,
+                "cluster2",
+                "web",
+                status.formatted(true, "ConfirmationNeeded", "Unknown", "NotReported"));
+        assertThat(value("site_recovery_data_at_risk_bytes", "prod")).isZero();
+        assertThat(
+                        value(
+                                "site_recovery_groups_standby_loss",
+                                "prod",
+                                "outcome",
+                                "ProductionFreezes"))
+                .isOne();
+
+        prod.fact(
+                event(
+                        FactKey.reachability("cluster1"),
+                        new ReachabilityFact(false, true, NOW, "site1", "", null)));
+
+        assertThat(value("site_recovery_data_at_risk_bytes", "prod")).isNaN();
+        assertThat(value("site_recovery_all_data_at_risk_seconds")).isNaN();
+        assertThat(value("site_recovery_groups_data_at_risk_unknown", "prod")).isOne();
+        assertThat(
+                        value(
+                                "site_recovery_groups_emergency",
+                                "prod",
+                                "readiness",
+                                "ConfirmationNeeded"))
+                .isOne();
+        assertThat(value("site_recovery_groups_standby_loss", "prod", "outcome", "Unknown"))
+                .isOne();
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.siterecovery.failover.core.diagnosis;
 
+import io.siterecovery.model.ProtectionGroupStatus;
+import io.siterecovery.model.ProtectionGroupStatus.DataAtRisk;
 import io.siterecovery.model.ProtectionZoneStatus.RiskStatus;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,25 +42,35 @@ public final class RiskRecord {
         }
     }
 
-    /** The history with the present value; null if there has never been data at risk. */
+    /** The zone's history with the present value; null if there has never been data at risk. */
     public static @Nullable List<RiskStatus> with(
-            @Nullable List<RiskStatus> past, long bytes, Instant now) {
-        return with(past, bytes, now, MOST_OF_ZONE);
+            @Nullable List<RiskStatus> past, long bytes, boolean unknown, Instant now) {
+        return with(past, new RiskStatus(now, bytes, unknown ? true : null), MOST_OF_ZONE);
     }
 
-    /**
-     * @param most maximum number of entries
-     */
+    /** A group's history with the present value, which is absent while it has no active site. */
     public static @Nullable List<RiskStatus> with(
-            @Nullable List<RiskStatus> past, long bytes, Instant now, int most) {
+            @Nullable List<RiskStatus> past, @Nullable DataAtRisk risk, Instant now) {
+        return risk == null
+                ? past
+                : with(
+                        past,
+                        new RiskStatus(now, risk.bytes(), risk.unknown()),
+                        ProtectionGroupStatus.MOST_RISKS);
+    }
+
+    private static @Nullable List<RiskStatus> with(
+            @Nullable List<RiskStatus> past, RiskStatus present, int most) {
+        Instant now = present.at();
         if (past == null || past.isEmpty()) {
-            return bytes == 0 ? null : List.of(new RiskStatus(now, bytes));
+            return present.bytes() == 0 && present.unknown() == null ? null : List.of(present);
         }
-        if (past.getLast().bytes() == bytes) {
+        RiskStatus last = past.getLast();
+        if (new RiskStatus(now, last.bytes(), last.unknown()).equals(present)) {
             return past;
         }
         List<RiskStatus> next = new ArrayList<>(past);
-        next.add(new RiskStatus(now, bytes));
+        next.add(present);
         // The entry before the last day stays, because it has the value with which that day began.
         while (next.size() > most || !next.get(1).at().isAfter(now.minus(KEPT))) {
             next.removeFirst();

@@ -50,6 +50,7 @@ public final class GroupReport {
     private final ProofByTest tests;
     private final DivergedVms diverged;
     private final MemberStatuses memberStatuses;
+    private final SiteLossConditions siteLoss;
 
     /**
      * These values are computed when they are first needed, because most decisions need only a few
@@ -76,6 +77,7 @@ public final class GroupReport {
         this.unmoved = UnmovedVms.of(seen, startResources);
         this.diverged = new DivergedVms(seen);
         this.memberStatuses = new MemberStatuses(seen, replication, unmoved, diverged);
+        this.siteLoss = new SiteLossConditions(seen);
     }
 
     /**
@@ -159,11 +161,7 @@ public final class GroupReport {
                 target.filter(this::isBeingCopiedTo).isPresent(),
                 emergency ? Optional.empty() : seen.standing().refusesMoves(),
                 GroupPolicy.frozenBy(seen),
-                emergency
-                        ? target.flatMap(seen::site)
-                                .map(StartResources::waitingForNode)
-                                .orElse(List.of())
-                        : readinessConditions().remarks(),
+                emergency ? siteLoss.remarks(target) : readinessConditions().remarks(),
                 target.map(to -> StuckVms.of(seen, to)).orElse(StopObstacles.NOTHING));
     }
 
@@ -308,9 +306,7 @@ public final class GroupReport {
         ProtectionGroupStatus before = copy.status();
         Optional<Ownership> ownership = seen.ownership().map(OwnershipSeen::ownership);
         List<MemberStatus> members = memberStatuses.of(site, before);
-        DataAtRisk risk =
-                DataLossExposure.of(
-                        seen.replication(), seen.holder(), seen.now(), before.dataAtRisk());
+        DataAtRisk risk = siteLoss.dataAtRisk(before.dataAtRisk());
         return new ProtectionGroupStatus(
                 copy.meta().generation(),
                 validation.faults().isEmpty() ? "Active" : "Failed",
@@ -326,13 +322,7 @@ public final class GroupReport {
                 risk,
                 conditions(validation, before, copy.meta().generation()),
                 tests.last().orElse(null),
-                risk == null
-                        ? before.pastDataAtRisk()
-                        : RiskRecord.with(
-                                before.pastDataAtRisk(),
-                                risk.bytes(),
-                                seen.now(),
-                                ProtectionGroupStatus.MOST_RISKS));
+                RiskRecord.with(before.pastDataAtRisk(), risk, seen.now()));
     }
 
     private List<Condition> conditions(
@@ -366,6 +356,7 @@ public final class GroupReport {
             new MigratedVms(seen).condition().ifPresent(known::add);
             known.add(readinessConditions().synced());
             known.add(readinessConditions().ready(to -> asOrderedTo(Optional.of(to), false)));
+            known.addAll(siteLoss.conditions());
             known.add(replicated());
             ReplicaRebuild.condition(seen).ifPresent(known::add);
             known.add(new EmergencyAftermath(seen, health(), diverged).reprotecting());

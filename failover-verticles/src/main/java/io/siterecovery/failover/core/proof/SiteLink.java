@@ -3,7 +3,7 @@ package io.siterecovery.failover.core.proof;
 import static io.siterecovery.events.drbd.ConnectionState.CONNECTED;
 import static io.siterecovery.events.drbd.DiskState.INCONSISTENT;
 import static io.siterecovery.events.drbd.DiskState.UP_TO_DATE;
-import static io.siterecovery.events.drbd.ReplicationState.ESTABLISHED;
+import static io.siterecovery.events.drbd.ReplicationState.AHEAD;
 import static io.siterecovery.events.drbd.Role.PRIMARY;
 import static io.siterecovery.events.drbd.Role.SECONDARY;
 
@@ -30,7 +30,8 @@ import java.util.stream.Stream;
  * @param sources the last reports of the source, however old they are
  * @param targets the last reports of the target
  */
-record SiteLink(List<NodeReport> sources, List<NodeReport> targets, Instant now) {
+record SiteLink(
+        List<NodeReport> sources, List<NodeReport> targets, Freshness freshness, Instant now) {
 
     /**
      * DRBD calls a dead link Connected for up to two ping intervals and a ping timeout: 20.5 s with
@@ -50,6 +51,7 @@ record SiteLink(List<NodeReport> sources, List<NodeReport> targets, Instant now)
         return new SiteLink(
                 replication.reportsOf(resource, source),
                 replication.reportsOf(resource, target),
+                Freshness.PROOF,
                 now);
     }
 
@@ -73,15 +75,16 @@ record SiteLink(List<NodeReport> sources, List<NodeReport> targets, Instant now)
                 && writers.stream().allMatch(w -> linksToTarget(w).anyMatch(SiteLink::replicates));
     }
 
+    /** Whether the source last reported that no complete replica at the target gets its writes. */
+    boolean isInterrupted() {
+        return !writers().isEmpty() && !isReplicating();
+    }
+
     private static boolean replicates(Peer peer) {
-        return peer.connection().is(CONNECTED)
+        return isConnected(peer)
                 && !peer.volumes().isEmpty()
                 && peer.volumes().stream()
-                        .allMatch(
-                                v ->
-                                        v.peerDisk().is(UP_TO_DATE)
-                                                && (v.replication().is(ESTABLISHED)
-                                                        || Replicas.isVerified(v)));
+                        .allMatch(v -> v.peerDisk().is(UP_TO_DATE) && !v.replication().is(AHEAD));
     }
 
     /**
@@ -180,9 +183,9 @@ record SiteLink(List<NodeReport> sources, List<NodeReport> targets, Instant now)
     }
 
     private boolean isAtRest(NodeReport report) {
-        return report.countsAt(now, Freshness.PROOF)
+        return report.countsAt(now, freshness)
                 && report.state().role().is(SECONDARY)
-                && !lastHeard(report).isBefore(reportedAt(report).plus(FIGURES_FOLLOW));
+                && !lastHeard(report).isBefore(report.reportedAt().plus(FIGURES_FOLLOW));
     }
 
     /**
@@ -240,30 +243,33 @@ record SiteLink(List<NodeReport> sources, List<NodeReport> targets, Instant now)
                         && heard.complete()
                         && heard.incarnation().equals(report.state().incarnation())
                 ? heard.appendedAt()
-                : reportedAt(report);
+                : observedAt(report);
     }
 
-    private static Instant reportedAt(NodeReport report) {
+    private static Instant observedAt(NodeReport report) {
         return report.state().observedAt().minus(clockAhead(report));
     }
 
     /** How far the node's clock is ahead of Kafka's, at least. A late clock only errs safely. */
     private static Duration clockAhead(NodeReport report) {
-        Instant appended =
-                report.beat() instanceof Beat.Heard heard ? heard.appendedAt() : Instant.MAX;
+        Instant appended = report.reportedAt();
         Instant observed = report.state().observedAt();
         return observed.isAfter(appended) ? Duration.between(appended, observed) : Duration.ZERO;
     }
 
     /**
-     * The disks that have all writes of the source: that of the Primary, or else any of them. A
+     * The nodes that count the writes of the source: its Primary disk, or else all its disks. A
      * Secondary can be in sync with the target while both lack writes.
      */
     private List<NodeReport> writers() {
         List<NodeReport> disks = sources.stream().filter(NodeReport::hasDisk).toList();
+        List<NodeReport> all =
+                disks.isEmpty()
+                        ? sources.stream().filter(r -> !r.state().volumes().isEmpty()).toList()
+                        : disks;
         List<NodeReport> primaries =
-                disks.stream().filter(r -> r.state().role().is(PRIMARY)).toList();
-        return primaries.isEmpty() ? disks : primaries;
+                all.stream().filter(r -> r.state().role().is(PRIMARY)).toList();
+        return primaries.isEmpty() ? all : primaries;
     }
 
     /** Whether the nodes of the source that may write are all reporting. */
@@ -279,7 +285,7 @@ record SiteLink(List<NodeReport> sources, List<NodeReport> targets, Instant now)
     private Stream<NodeReport> unheardDisks() {
         return sources.stream()
                 .filter(r -> r.hasDisk() || r.state().volumes().isEmpty())
-                .filter(r -> !r.countsAt(now, Freshness.PROOF));
+                .filter(r -> !r.countsAt(now, freshness));
     }
 
     private Stream<Peer> linksToTarget(NodeReport source) {
@@ -296,7 +302,7 @@ record SiteLink(List<NodeReport> sources, List<NodeReport> targets, Instant now)
     }
 
     private List<NodeReport> heard(List<NodeReport> reports) {
-        return reports.stream().filter(r -> r.countsAt(now, Freshness.PROOF)).toList();
+        return reports.stream().filter(r -> r.countsAt(now, freshness)).toList();
     }
 
     private static boolean areConnected(NodeReport one, NodeReport other) {

@@ -29,18 +29,27 @@ class RiskRecordTest {
 
     @Test
     void a_deployment_without_data_at_risk_stores_nothing() {
-        assertThat(RiskRecord.with(null, 0, NOW)).isNull();
-        List<RiskStatus> past = RiskRecord.with(null, 8, NOW);
-        assertThat(RiskRecord.with(past, 8, NOW.plusSeconds(60))).isSameAs(past);
-        assertThat(RiskRecord.with(past, 0, NOW.plusSeconds(60)))
+        assertThat(RiskRecord.with(null, 0, false, NOW)).isNull();
+        List<RiskStatus> past = RiskRecord.with(null, 8, false, NOW);
+        assertThat(RiskRecord.with(past, 8, false, NOW.plusSeconds(60))).isSameAs(past);
+        assertThat(RiskRecord.with(past, 0, false, NOW.plusSeconds(60)))
                 .containsExactly(new RiskStatus(NOW, 8), new RiskStatus(NOW.plusSeconds(60), 0));
+    }
+
+    @Test
+    void an_unknown_risk_is_recorded_apart_from_none() {
+        List<RiskStatus> past = RiskRecord.with(null, 0, true, NOW);
+        assertThat(RiskRecord.with(past, 0, true, NOW.plusSeconds(60))).isSameAs(past);
+        assertThat(RiskRecord.with(past, 0, false, NOW.plusSeconds(60)))
+                .containsExactly(
+                        new RiskStatus(NOW, 0, true), new RiskStatus(NOW.plusSeconds(60), 0));
     }
 
     @Test
     void a_day_is_kept_and_how_it_began() {
         List<RiskStatus> past = null;
         for (int hour = 0; hour <= 30; hour++) {
-            past = RiskRecord.with(past, hour + 1, NOW.plus(Duration.ofHours(hour)));
+            past = RiskRecord.with(past, hour + 1, false, NOW.plus(Duration.ofHours(hour)));
         }
         assertThat(past)
                 .hasSize(25)
@@ -49,7 +58,10 @@ class RiskRecordTest {
         for (int second = 0; second < 300; second++) {
             past =
                     RiskRecord.with(
-                            past, second, NOW.plus(Duration.ofHours(31)).plusSeconds(second));
+                            past,
+                            second,
+                            false,
+                            NOW.plus(Duration.ofHours(31)).plusSeconds(second));
         }
         assertThat(past).hasSize(200);
     }
@@ -62,7 +74,7 @@ class RiskRecordTest {
                 ResourceJson.read(
                         "status", new ObjectMapper().readTree(stored), ProtectionZoneStatus.class);
         assertThat(status.dataAtRisk()).isNull();
-        assertThat(status.risking(RiskRecord.with(status.dataAtRisk(), 8, NOW)).phase())
+        assertThat(status.risking(RiskRecord.with(status.dataAtRisk(), 8, false, NOW)).phase())
                 .isEqualTo("Active");
     }
 }

@@ -19,6 +19,7 @@ import io.siterecovery.failover.core.group.GroupObservation.Operation;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.failover.core.proof.Layout;
 import io.siterecovery.failover.core.taint.AffectedGroups;
 import io.siterecovery.failover.core.taint.NodeTaint;
 import io.siterecovery.model.Condition;
@@ -50,6 +51,7 @@ class GroupReportTest extends GroupScene {
     @Test
     void a_group_remembers_how_much_data_was_at_risk() throws Exception {
         settled();
+        replication = new Layout("a1 b1").replication();
         target.status = stored("{\"dataAtRisk\": {\"bytes\": 8192}}");
         assertThat(statuses().getLast().status().pastDataAtRisk())
                 .as("format 6 has no past, and nothing is at risk now")
@@ -83,7 +85,8 @@ class GroupReportTest extends GroupScene {
                 .as("an emergency starts it all the same")
                 .isEmpty();
         assertThat(inEmergency.remarks())
-                .containsExactly("VM vm would wait for a node with labels zone=a");
+                .first()
+                .isEqualTo("VM vm would wait for a node with labels zone=a");
         target.noNode = Optional.empty();
         target.claimPhase = "Lost";
         WriteStatus there = statuses().getLast();

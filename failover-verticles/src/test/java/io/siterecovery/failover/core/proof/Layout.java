@@ -18,6 +18,7 @@ import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.core.Fixtures;
 import io.siterecovery.failover.core.proof.Replication.Beat;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -50,6 +51,8 @@ public final class Layout {
     public @Nullable Long inFlight = 512L;
     public @Nullable Instant lastInSync = NOTICED_AT;
     public Instant observedAt = NOW.minusSeconds(80);
+
+    public Duration clockAhead = Duration.ZERO;
 
     private final List<String> nodes;
 
@@ -93,7 +96,7 @@ public final class Layout {
                         RESOURCE,
                         "run-1",
                         7,
-                        observedAt,
+                        observedAt.plus(clockAhead),
                         role(node),
                         List.of("no"),
                         false,
@@ -114,7 +117,15 @@ public final class Layout {
                         new Options(quorum, "suspend-io"),
                         quorum.equals("off") ? null : false);
         Beat beat = beats.getOrDefault(name, new Beat.Heard("run-1", NOW, true));
-        return new NodeReport(node.startsWith("a") ? SOURCE : TARGET, "site", name, state, beat, 0);
+        return new NodeReport(
+                node.startsWith("a") ? SOURCE : TARGET,
+                "site",
+                name,
+                state,
+                beat,
+                0,
+                observedAt,
+                AgentActions.MANUAL);
     }
 
     private Peer peer(String from, String node) {
@@ -143,7 +154,7 @@ public final class Layout {
                 protocol,
                 false,
                 inSync,
-                inSync ? null : lastInSync,
+                inSync || lastInSync == null ? null : lastInSync.plus(clockAhead),
                 node.endsWith(":client") ? false : null);
     }
 

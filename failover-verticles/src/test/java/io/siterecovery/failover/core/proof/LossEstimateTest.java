@@ -11,6 +11,7 @@ import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.proof.LossEstimate.Verdict;
 import io.siterecovery.failover.core.proof.Replication.Beat;
 import io.siterecovery.failover.core.proof.Replication.GroupVolume;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -152,6 +153,13 @@ class LossEstimateTest {
     void a_secondary_that_is_in_sync_says_nothing_about_a_primary_that_is_not() {
         Layout layout = new Layout("a1 a2 b1").powerOff(POWER_OFF);
         layout.cut.add("a1");
+        assertThat(of(Rule.F, layout).inSyncAt()).contains(NOTICED_AT.minusSeconds(30));
+    }
+
+    @Test
+    void a_clock_that_is_ahead_does_not_make_the_last_sync_later() {
+        Layout layout = new Layout("a1 b1").cut();
+        layout.clockAhead = Duration.ofMinutes(10);
         assertThat(of(Rule.F, layout).inSyncAt()).contains(NOTICED_AT.minusSeconds(30));
     }
 

@@ -1,0 +1,201 @@
+package io.siterecovery.failover.core.group;
+
+import static io.siterecovery.failover.core.group.GroupConditions.condition;
+
+import io.siterecovery.failover.core.failover.MissingPrerequisite;
+import io.siterecovery.failover.core.group.GroupObservation.Site;
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.proof.Forecast;
+import io.siterecovery.failover.core.proof.Forecast.Emergency;
+import io.siterecovery.failover.core.proof.Forecast.StandbyLoss;
+import io.siterecovery.failover.core.proof.Freshness;
+import io.siterecovery.failover.core.proof.MismatchedVolumes;
+import io.siterecovery.failover.core.proof.Replication;
+import io.siterecovery.failover.core.proof.Replication.GroupVolume;
+import io.siterecovery.failover.core.proof.ResourceOutlook;
+import io.siterecovery.model.Condition;
+import io.siterecovery.model.DataLossText;
+import io.siterecovery.model.ProtectionGroupStatus.DataAtRisk;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells in advance what the loss of a site would mean for a group: the conditions {@code
+ * ReadyForEmergency} and {@code ToleratesStandbyLoss}, and the data at risk.
+ */
+final class SiteLossOutlook {
+
+    static final String READY = "ReadyForEmergency";
+    static final String TOLERATES = "ToleratesStandbyLoss";
+
+    private final GroupObservation seen;
+    private final Site active;
+    private final Site standby;
+
+    /** VMs that an earlier failover did not recover. They do not depend on the active site. */
+    private final Set<String> elsewhere;
+
+    private final Replication replication;
+    private final List<ResourceOutlook> resources;
+
+    /** Empty while the group has no active site. */
+    static Optional<SiteLossOutlook> of(GroupObservation seen) {
+        return seen.holder()
+                .flatMap(seen::site)
+                .flatMap(
+                        active ->
+                                seen.sites().stream()
+                                        .filter(site -> !site.cluster().equals(active.cluster()))
+                                        .findFirst()
+                                        .map(other -> new SiteLossOutlook(seen, active, other)));
+    }
+
+    private SiteLossOutlook(GroupObservation seen, Site active, Site standby) {
+        this.seen = seen;
+        this.active = active;
+        this.standby = standby;
+        this.elsewhere = seen.leftBehindAt(active.cluster());
+        this.replication = seen.replication().without(elsewhere);
+        this.resources =
+                ResourceOutlook.of(replication, active.cluster(), standby.cluster(), seen.now());
+    }
+
+    /** Absent if the VMs have no disks. */
+    @Nullable DataAtRisk dataAtRisk(@Nullable DataAtRisk before) {
+        return replication.volumes().isEmpty()
+                ? null
+                : DataLossExposure.of(resources, unresolved().findAny().isEmpty(), before);
+    }
+
+    Condition ready() {
+        if (!standby.known()) {
+            String message = "The standby site %s is unreachable, so no failover can start";
+            return condition(
+                    READY, "Unknown", "StandbyUnreachable", message.formatted(standby.cluster()));
+        }
+        VmForecasts<Emergency> vms = emergency();
+        String summary = vms.summary(SiteLossOutlook::predicate);
+        DataAtRisk risk = dataAtRisk(null);
+        // With its date, because a message must not change at midnight.
+        String loss = ". " + DataLossText.LABEL + DataLossText.atRisk(risk, null);
+        String message =
+                isActiveSiteDown()
+                        ? "%s is unreachable. In an emergency failover to %s, %s%s"
+                                .formatted(
+                                        active.cluster(),
+                                        standby.cluster(),
+                                        summary,
+                                        risk == null ? "" : loss)
+                        : "If %s is lost, %s%s%s"
+                                .formatted(
+                                        active.cluster(),
+                                        summary,
+                                        risk != null && Boolean.TRUE.equals(risk.unknown())
+                                                ? loss
+                                                : "",
+                                        vms.nextStep());
+        return switch (vms.worst().orElse(Emergency.UNKNOWN)) {
+            case UNATTENDED -> condition(READY, "True", "Unattended", message);
+            case CONFIRMATION_NEEDED -> condition(READY, "True", "ConfirmationNeeded", message);
+            case UNKNOWN -> condition(READY, "Unknown", "NotReported", message);
+            case DATA_AT_RISK -> condition(READY, "False", "DataAtRisk", message);
+            case NOT_RECOVERABLE -> condition(READY, "False", "NotRecoverable", message);
+        };
+    }
+
+    private VmForecasts<Emergency> emergency() {
+        VmForecasts<Emergency> vms = new VmForecasts<>();
+        // A VM without disks is recovered with the others, but gives no proof by itself.
+        vms.add(
+                members(),
+                replication.volumes().isEmpty()
+                        ? Forecast.of(Emergency.CONFIRMATION_NEEDED, "no disks, so no quorum")
+                        : Forecast.of(Emergency.UNATTENDED, ""));
+        resources.forEach(resource -> vms.add(resource.vms(), resource.emergency()));
+        MismatchedVolumes.of(replication)
+                .forEach(
+                        gap ->
+                                vms.add(
+                                        gap.vms(),
+                                        Forecast.of(Emergency.NOT_RECOVERABLE, gap.what())));
+        unresolved()
+                .forEach(
+                        v ->
+                                vms.add(
+                                        Set.of(v.vm()),
+                                        Forecast.of(Emergency.NOT_RECOVERABLE, why(v))));
+        for (MissingPrerequisite missing : new StartResources(seen).missingAt(standby)) {
+            vms.add(
+                    missing.vm().filter(vm -> !elsewhere.contains(vm)).stream().toList(),
+                    Forecast.of(
+                            Emergency.NOT_RECOVERABLE,
+                            standby.cluster() + " lacks " + missing.what()));
+        }
+        return vms;
+    }
+
+    private static String predicate(Emergency outcome) {
+        return switch (outcome) {
+            case UNATTENDED -> "can be recovered without confirmation";
+            case CONFIRMATION_NEEDED -> "can be recovered after confirmation";
+            case UNKNOWN -> "cannot be assessed";
+            case DATA_AT_RISK -> "would lose recent writes";
+            case NOT_RECOVERABLE -> "cannot be recovered";
+        };
+    }
+
+    Condition tolerates() {
+        VmForecasts<StandbyLoss> vms = new VmForecasts<>();
+        vms.add(members(), Forecast.of(StandbyLoss.RUNS_ON, ""));
+        resources.forEach(resource -> vms.add(resource.vms(), resource.standbyLoss()));
+        unresolved()
+                .forEach(v -> vms.add(Set.of(v.vm()), Forecast.of(StandbyLoss.UNKNOWN, why(v))));
+        String message =
+                "If %s or the link to it is lost, %s%s"
+                        .formatted(
+                                standby.cluster(),
+                                vms.summary(SiteLossOutlook::predicate),
+                                vms.nextStep());
+        return switch (vms.worst().orElse(StandbyLoss.UNKNOWN)) {
+            case RUNS_ON -> condition(TOLERATES, "True", "ProductionContinues", message);
+            case UNKNOWN -> condition(TOLERATES, "Unknown", "NotReported", message);
+            case FREEZES -> condition(TOLERATES, "False", "ProductionFreezes", message);
+        };
+    }
+
+    private static String predicate(StandbyLoss outcome) {
+        return switch (outcome) {
+            case RUNS_ON -> "would keep running";
+            case UNKNOWN -> "cannot be assessed";
+            case FREEZES -> "would freeze or get I/O errors";
+        };
+    }
+
+    private boolean isActiveSiteDown() {
+        ClusterId site = active.cluster();
+        return !active.reachable()
+                && replication.reports().stream()
+                        .noneMatch(
+                                r ->
+                                        r.cluster().equals(site)
+                                                && r.countsAt(seen.now(), Freshness.REPORT));
+    }
+
+    private List<String> members() {
+        return Stream.concat(active.members().stream(), standby.members().stream())
+                .map(Member::name)
+                .filter(vm -> !elsewhere.contains(vm))
+                .toList();
+    }
+
+    private Stream<GroupVolume> unresolved() {
+        return replication.volumes().stream().filter(volume -> volume.resource().isEmpty());
+    }
+
+    private static String why(GroupVolume unresolved) {
+        return "PVC %s: %s".formatted(unresolved.claim(), unresolved.fault());
+    }
+}

@@ -1,0 +1,193 @@
+package io.siterecovery.failover.core.group;
+
+import static io.siterecovery.failover.core.Fixtures.NOW;
+import static io.siterecovery.failover.core.Fixtures.TARGET;
+import static io.siterecovery.failover.core.proof.Layout.NOTICED_AT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.siterecovery.events.drbd.DiskState;
+import io.siterecovery.failover.core.proof.Layout;
+import io.siterecovery.failover.core.proof.Replication.Beat;
+import io.siterecovery.model.Condition;
+import io.siterecovery.model.ProtectionGroupStatus.DataAtRisk;
+import java.time.Instant;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SiteLossOutlookTest extends GroupScene {
+
+    private static final Instant POWER_OFF = NOW.minusSeconds(20);
+
+    @BeforeEach
+    void runs() {
+        settled();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a1 b1,                 off,      a1, ConfirmationNeeded, false, ProductionContinues",
+        "a1 b1,                 majority, a1, ConfirmationNeeded, true,  ProductionFreezes",
+        "a1 b1 b2:tb,           majority, a1, Unattended,         false, ProductionFreezes",
+        "a1 b1 b2,              majority, a1, Unattended,         false, ProductionFreezes",
+        "a1 a2:tb b1,           majority, a1, ConfirmationNeeded, true,  ProductionContinues",
+        "a1 a2 b1,              majority, a1, ConfirmationNeeded, true,  ProductionContinues",
+        "a1 b1 t1:tb,           majority, a1, Unattended,         false, ProductionContinues",
+        "a1 b1 t1,              majority, a1, Unattended,         false, ProductionContinues",
+        "a1 a2 b1 b2 t1:tb,     majority, a1, Unattended,         false, ProductionContinues",
+        "a1 a2:tb b1 t1:tb,     majority, a2, ConfirmationNeeded, true,  ProductionContinues",
+        "a1 a2:client b1 t1:tb, majority, a2, Unattended,         false, ProductionContinues",
+        "a1 b1 b2:tb t1:tb,     majority, a1, Unattended,         false, ProductionFreezes",
+        "a1 b1 x1:tb,           majority, a1, ConfirmationNeeded, true,  ProductionFreezes",
+        "a1 b1 b2,              all,      a1, ConfirmationNeeded, true,  ProductionFreezes",
+        "a1 b1 b2,              2,        a1, Unattended,         false, ProductionFreezes",
+        "a1 b1 b2,              1,        a1, ConfirmationNeeded, false, ProductionContinues",
+        "a1:tb b1,              off,      a1, ConfirmationNeeded, false, ProductionFreezes",
+        "a1,                    off,      a1, NotRecoverable,     false, ProductionContinues",
+        "a1 b1:tb,              off,      a1, NotRecoverable,     false, ProductionContinues"
+    })
+    void each_layout_has_its_forecast(
+            String nodes,
+            String quorum,
+            String primary,
+            String ready,
+            boolean forced,
+            String standby) {
+        Layout layout = new Layout(nodes);
+        layout.quorum = quorum;
+        layout.primary = primary;
+        assertThat(ready(layout).reason()).isEqualTo(ready);
+        assertThat(ready(layout).message().contains("promoted by force")).isEqualTo(forced);
+        assertThat(tolerates(layout).reason()).isEqualTo(standby);
+    }
+
+    @Test
+    void the_forecast_is_for_the_site_where_the_group_runs() {
+        Layout layout = new Layout("a1 b1 b2:tb");
+        layout.primary = "b1";
+        ownership = Optional.of(AT_TARGET);
+        replication = layout.replication();
+        SiteLossOutlook outlook = SiteLossOutlook.of(observe()).orElseThrow();
+        assertThat(outlook.ready().reason()).isEqualTo("ConfirmationNeeded");
+        assertThat(outlook.ready().message()).startsWith("If cluster2 is lost");
+        assertThat(outlook.tolerates().status()).isEqualTo("True");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a1 a2:tb b1,       linstor resource create --drbd-diskless <node> pvc-1",
+        "a1 a2 b1,          linstor resource create <node> pvc-1 --storage-pool <pool>",
+        "a1 a2:tb b1 t1:tb, linstor resource modify --drbd-client a2 pvc-1",
+        "a1 b1 x1:tb,       linstor resource delete x1 pvc-1"
+    })
+    void the_message_ends_with_the_command_that_improves_the_layout(String nodes, String command) {
+        assertThat(ready(new Layout(nodes)).message()).endsWith(": " + command);
+    }
+
+    @Test
+    void a_vm_without_a_replica_is_named_and_its_loss_is_not_zero() {
+        Layout layout = new Layout("a1");
+        assertThat(ready(layout).message())
+                .isEqualTo(
+                        """
+                        If cluster1 is lost, 1 of 1 VM cannot be recovered: vm (no replica at \
+                        cluster2). Data loss: unknown
+                        Next: add a replica on a node of cluster2: linstor resource create <node> \
+                        pvc-1 --storage-pool <pool>""");
+        assertThat(risk(layout, new DataAtRisk(0, null))).isEqualTo(new DataAtRisk(0, null, true));
+    }
+
+    @Test
+    void a_replica_that_is_being_synced_cannot_be_recovered() {
+        Layout layout = new Layout("a1 b1 b2:tb");
+        layout.disks.put("b1", DiskState.INCONSISTENT);
+        assertThat(ready(layout).reason()).isEqualTo("NotRecoverable");
+        assertThat(ready(layout).message()).contains("the replica on b1 is Inconsistent");
+    }
+
+    @Test
+    void a_source_that_writes_alone_has_data_at_risk_without_a_bound() {
+        Layout layout = new Layout("a1 b1").cut();
+        layout.quorum = "off";
+        layout.outOfSync = 5000L;
+        DataAtRisk expected = new DataAtRisk(8192, NOTICED_AT.minusSeconds(30), true);
+        assertThat(ready(layout).reason()).isEqualTo("DataAtRisk");
+        assertThat(risk(layout, null)).isEqualTo(expected);
+        layout.lastInSync = null;
+        assertThat(risk(layout, expected)).as("the agent was restarted").isEqualTo(expected);
+    }
+
+    @Test
+    void a_frozen_source_has_no_data_at_risk_and_is_reported_as_frozen() {
+        Layout layout = new Layout("a1 b1 b2:tb").cut();
+        layout.withoutQuorum.add("a1");
+        assertThat(ready(layout).reason()).isEqualTo("Unattended");
+        assertThat(risk(layout, null)).isEqualTo(new DataAtRisk(0, null));
+        assertThat(tolerates(layout).message()).contains("cluster1 has already lost quorum");
+    }
+
+    @Test
+    void asynchronous_replication_is_ready_but_its_loss_is_unknown() {
+        Layout layout = new Layout("a1 b1 b2:tb");
+        assertThat(risk(layout, null)).isEqualTo(new DataAtRisk(0, null));
+        layout.protocol = "A";
+        assertThat(ready(layout).reason()).isEqualTo("Unattended");
+        assertThat(ready(layout).message()).endsWith("Data loss: unknown");
+        assertThat(risk(layout, null)).isEqualTo(new DataAtRisk(0, null, true));
+    }
+
+    @Test
+    void after_the_loss_of_the_active_site_the_last_figure_does_not_stay() {
+        source.known = false;
+        Layout layout = new Layout("a1 a2:tb b1").powerOff(POWER_OFF);
+        layout.withoutQuorum.add("b1");
+        assertThat(risk(layout, new DataAtRisk(0, null)))
+                .isEqualTo(new DataAtRisk(0, POWER_OFF.minusSeconds(30), true));
+        assertThat(ready(layout).reason()).isEqualTo("ConfirmationNeeded");
+        assertThat(ready(layout).message())
+                .startsWith("cluster1 is unreachable")
+                .endsWith("Data loss: unknown (last in sync at 2026-11-21 09:59:10 UTC)");
+        assertThat(tolerates(layout).status()).isEqualTo("Unknown");
+
+        Condition proven = ready(new Layout("a1 b1 b2:tb").powerOff(POWER_OFF));
+        assertThat(proven.reason()).isEqualTo("Unattended");
+        assertThat(proven.message()).endsWith("Data loss: none");
+    }
+
+    @Test
+    void late_heartbeats_change_nothing_until_the_agents_count_as_unreachable() {
+        Layout layout = new Layout("a1 b1 b2:tb");
+        Condition fresh = ready(layout);
+        layout.beats.put("a1", new Beat.Heard("run-1", NOW.minusSeconds(8), true));
+        layout.beats.put("b1", new Beat.Heard("run-1", NOW.minusSeconds(8), true));
+        assertThat(ready(layout)).isEqualTo(fresh);
+        assertThat(risk(layout, null)).isEqualTo(new DataAtRisk(0, null));
+        layout.beats.put("b1", new Beat.Heard("run-1", NOW.minusSeconds(11), true));
+        assertThat(ready(layout).status()).isEqualTo("Unknown");
+    }
+
+    @Test
+    void a_dry_run_with_both_sites_up_tells_what_a_lost_source_would_need() {
+        replication = new Layout("a1 a2:tb b1").replication();
+        assertThat(new GroupReport(observe()).asOrderedTo(Optional.of(TARGET), true).remarks())
+                .anyMatch(remark -> remark.contains("can be recovered after confirmation: vm"));
+    }
+
+    private Condition ready(Layout layout) {
+        replication = layout.replication();
+        return condition(statuses().getLast(), "ReadyForEmergency");
+    }
+
+    private Condition tolerates(Layout layout) {
+        replication = layout.replication();
+        return condition(statuses().getLast(), "ToleratesStandbyLoss");
+    }
+
+    private @Nullable DataAtRisk risk(Layout layout, @Nullable DataAtRisk before) {
+        replication = layout.replication();
+        return new SiteLossConditions(observe()).dataAtRisk(before);
+    }
+}
