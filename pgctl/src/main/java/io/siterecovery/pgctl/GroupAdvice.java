@@ -47,6 +47,10 @@ final class GroupAdvice implements Advisor {
     }
 
     private static Optional<Advice> splitBrain(Overview overview, Group group) {
+        if (!group.hasDiverged() && group.reason("Reprotecting").equals("StandAlone")) {
+            return Optional.of(
+                    Advice.error("StandAlone", group.id() + ": " + group.message("Reprotecting")));
+        }
         if (!group.is(Group.SPLIT_BRAIN)) {
             return Optional.empty();
         }

@@ -196,6 +196,10 @@ record OrderLocation(ApiServer api, String namespace, GroupName name, Optional<G
                 wish.dryRun()
                         ? orderName(name.name(), "dry-run") + "-" + DRY_RUNS.incrementAndGet()
                         : orderName(name.name(), "failover");
+        return create(failover, wish.spec(name, central()), settings);
+    }
+
+    String create(String failover, FailoverSpec spec, Settings settings) {
         ObjectNode order = ResourceJson.mapper().createObjectNode();
         order.put("apiVersion", ResourceKind.FAILOVER.apiVersion());
         order.put("kind", ResourceKind.FAILOVER.kind());
@@ -211,7 +215,7 @@ record OrderLocation(ApiServer api, String namespace, GroupName name, Optional<G
                     }
                 });
         api.user().ifPresent(user -> annotations.put(ApiGroups.ORDERED_BY, user));
-        order.set("spec", ResourceJson.write(wish.spec(name, central())));
+        order.set("spec", ResourceJson.write(spec));
         try {
             api.create(ApiServer.path(ResourceKind.FAILOVER, namespace), order);
         } catch (Failure e) {

@@ -43,6 +43,7 @@ public final class Pgctl implements CommandSyntax.Command {
         all.put("failback", FailbackCommand::new);
         all.put("force-start", ForceStartCommand::new);
         all.put("unfreeze", UnfreezeCommand::new);
+        all.put("reprotect", ReprotectCommand::new);
         all.put("watch", WatchCommand::new);
         all.put("cancel", CancelCommand::new);
         all.put("explain", ExplainCommand::new);
