@@ -72,12 +72,12 @@ class TaintsE2E {
     }
 
     /**
-     * Types the first section of the runbook as printed. VMs of the other deployment run on each
+     * Runs the runbook's drill for kubectl as printed. VMs of the other deployment run on each
      * node, and a disk there loses its quorum together with the lost site.
      */
     private static void anEmergencyIsInNobodysWay(FailoverWorld in) {
         in.world.drbd().healLinks(List.of(NODE), OTHER_NODES);
-        new Terminal(in.world).type("runbook.md", "Rehearse the loss of a site");
+        new Terminal(in.world).type("runbook.md", "Rehearse with kubectl only");
         healthy(in.primary, "staging", THEIRS);
         assertThat(phase(in.dr, OURS, "app-server-1")).isEqualTo("Running");
     }

@@ -21,16 +21,33 @@ final class Terminal {
 
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```\\n(.*?)^```$");
 
+    /** There is no terminal to ask on, so flags give the answer yes. */
+    private static final String PROLOGUE =
+            """
+        export SITE_RECOVERY_SKIP_BUILD=1
+        pgctl() {
+            case $1 in
+                failover) command pgctl "$@" --force --accept-loss ;;
+                failback) command pgctl "$@" --yes ;;
+                *) command pgctl "$@" ;;
+            esac
+        }
+        """;
+
     private final Path project = Path.of("..").toAbsolutePath().normalize();
     private final Path here;
 
     Terminal(EmbeddedWorld world) {
-        Path state = world.kubeconfig("cluster1").resolveSibling("");
+        this(world.kubeconfig("cluster1").resolveSibling(""));
+    }
+
+    Terminal(Path state) {
         try {
             here = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "terminal-");
             // The scripts take the folder that they are really in for the project's.
             copy(project.resolve("bin"), Files.createDirectory(here.resolve("bin")));
             Files.createSymbolicLink(here.resolve("sandbox"), project.resolve("sandbox"));
+            Files.createSymbolicLink(here.resolve("pgctl"), project.resolve("pgctl"));
             Files.createDirectory(here.resolve("target"));
             Files.createSymbolicLink(here.resolve("target/quickstart"), state);
         } catch (IOException e) {
@@ -39,7 +56,7 @@ final class Terminal {
     }
 
     /** Types all commands of a section of a page in docs, as they are printed, in one shell. */
-    void type(String page, String heading) {
+    String type(String page, String heading) {
         try {
             String text = Files.readString(project.resolve("docs").resolve(page));
             String section =
@@ -52,13 +69,14 @@ final class Terminal {
                             .collect(Collectors.joining("\n"));
             assertThat(commands).as("%s: %s", page, heading).isNotEmpty();
             Process shell =
-                    new ProcessBuilder("bash", "-exc", commands)
+                    new ProcessBuilder("bash", "-exc", PROLOGUE + commands)
                             .directory(here.toFile())
                             .redirectErrorStream(true)
                             .start();
             shell.getOutputStream().close();
             String said = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             assertThat(shell.waitFor()).as(said).isZero();
+            return said;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
