@@ -108,6 +108,6 @@ final class Evacuation {
 
     private FailoverStatus dryRun(Group group, Wish wish) {
         return SitePlanner.location(overview, group)
-                .ask(wish, clusters.settings(), _ -> {}, options.timeout, false);
+                .ask(wish, clusters, _ -> {}, options.timeout, false);
     }
 }

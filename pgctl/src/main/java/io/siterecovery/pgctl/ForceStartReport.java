@@ -1,15 +1,10 @@
 package io.siterecovery.pgctl;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.siterecovery.model.ResourceKind;
-import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.failover.Outcome;
 import io.siterecovery.pgctl.output.Table;
 import io.siterecovery.pgctl.output.Terminal;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -66,7 +61,14 @@ record ForceStartReport(Terminal terminal, Site survivor, List<ForceStartPlan> p
                 .forEach(
                         (vm, why) ->
                                 terminal.bad(
-                                        "%s: %s did not come up: %s".formatted(group, vm, why)));
+                                        "%s: %s did not come up%s: %s"
+                                                .formatted(
+                                                        group,
+                                                        vm,
+                                                        result.halted().containsKey(vm)
+                                                                ? " and was halted again"
+                                                                : "",
+                                                        why)));
         if (!result.waiting().isEmpty()) {
             terminal.bad(
                     "%s: later in the boot order, not started: %s"
@@ -82,18 +84,17 @@ record ForceStartReport(Terminal terminal, Site survivor, List<ForceStartPlan> p
         List<String> lines = new ArrayList<>();
         for (ForcedBoot.Result result : results) {
             Group group = result.plan().at().group();
-            Map<String, String> nodes =
-                    result.failed().isEmpty() ? Map.of() : nodes(group.namespace());
-            for (String vm : result.failed().keySet()) {
-                if (nodes.containsKey(vm)) {
-                    resources(group, vm)
-                            .forEach(
-                                    resource ->
-                                            lines.add(
-                                                    "  on %s: drbdadm primary --force %2$s && drbdadm secondary %2$s"
-                                                            .formatted(nodes.get(vm), resource)));
-                }
-            }
+            result.halted()
+                    .forEach(
+                            (vm, node) ->
+                                    resources(group, vm)
+                                            .forEach(
+                                                    resource ->
+                                                            lines.add(
+                                                                    "  on %s: drbdadm primary --force %2$s && drbdadm secondary %2$s"
+                                                                            .formatted(
+                                                                                    node,
+                                                                                    resource))));
         }
         if (!lines.isEmpty()) {
             terminal.warning(
@@ -110,22 +111,6 @@ record ForceStartReport(Terminal terminal, Site survivor, List<ForceStartPlan> p
                 .flatMap(member -> member.path("volumes").valueStream())
                 .map(volume -> volume.path("drbdResource").asText())
                 .filter(resource -> SHELL_WORD.matcher(resource).matches());
-    }
-
-    /** The node of each VM's launcher pod. A VMI has none until its guest starts. */
-    private Map<String, String> nodes(String namespace) {
-        Map<String, String> nodes = new HashMap<>();
-        String launchers =
-                ApiServer.path(ResourceKind.POD, namespace)
-                        + "?labelSelector=kubevirt.io%3Dvirt-launcher";
-        for (JsonNode pod : survivor.api().get(launchers).path("items")) {
-            if (pod.at("/spec/nodeName").isTextual()) {
-                nodes.put(
-                        pod.at("/metadata/ownerReferences/0/name").asText(),
-                        pod.at("/spec/nodeName").asText());
-            }
-        }
-        return nodes;
     }
 
     int exitCode(List<ForcedBoot.Result> results) {

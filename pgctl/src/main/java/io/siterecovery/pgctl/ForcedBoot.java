@@ -25,17 +25,19 @@ import java.util.stream.Stream;
 
 /** Starts the VMs of one group in boot order, as the control plane would in an emergency. */
 final class ForcedBoot {
-    /** KubeVirt retries a start, so a quorum that was just regained shows only after a moment. */
-    private static final Duration QUORUM_RETRY = Duration.ofSeconds(10);
+    /** A VM whose guest never started has nothing to shut down. */
+    private static final Duration HALT_TIMEOUT = Duration.ofSeconds(30);
 
     /**
      * @param failed why each VM that was told to start does not run, or is not ready
+     * @param halted the node of each of these VMs that was halted again
      * @param waiting VMs that come after these in the boot order
      */
     record Result(
             ForceStartPlan plan,
             List<String> running,
             Map<String, String> failed,
+            Map<String, String> halted,
             List<String> waiting) {}
 
     private final ApiServer api;
@@ -89,7 +91,7 @@ final class ForcedBoot {
                             .keySet();
             List<String> turn = left.stream().filter(vm -> !waiting.contains(vm)).toList();
             if (turn.isEmpty()) {
-                return new Result(plan, running, failed, left);
+                return new Result(plan, running, failed, haltAgain(failed.keySet()), left);
             }
             left.removeAll(turn);
             List<Optional<String>> problems =
@@ -152,21 +154,91 @@ final class ForcedBoot {
                 object ->
                         awaited && !byAgent
                                 ? object.at("/status/ready").asBoolean()
-                                : object.at("/status/printableStatus").asText().equals("Running");
+                                : isRunning(object);
         ObjectWatch watch =
                 new ObjectWatch(api, ResourceKind.VIRTUAL_MACHINE, group.namespace(), vm);
         Optional<JsonNode> seen =
                 watch.until(
                         up.or(object -> problem(object).contains("quorum")), _ -> {}, timeout(vm));
-        if (seen.isPresent() && !up.test(seen.get())) {
-            seen = watch.until(up, _ -> {}, QUORUM_RETRY);
-        }
-        if (seen.isEmpty()) {
+        if (seen.filter(up).isEmpty()) {
             return Optional.of(problem(api.get(path(vm))));
         }
         return !byAgent || agentConnects(vm)
                 ? Optional.empty()
                 : Optional.of("its guest agent has not connected");
+    }
+
+    private static boolean isRunning(JsonNode vm) {
+        return vm.at("/status/printableStatus").asText().equals("Running");
+    }
+
+    /**
+     * Halts VMs that have a node and did not start there. Such a VM would open its disk in the
+     * middle of a forced promotion, and the node would then stay Primary.
+     *
+     * @return their nodes
+     */
+    private Map<String, String> haltAgain(Set<String> failed) {
+        Map<String, String> nodes = failed.isEmpty() ? new TreeMap<>() : nodes();
+        nodes.keySet().retainAll(failed);
+        nodes.keySet()
+                .forEach(
+                        vm ->
+                                ObjectEdits.edit(
+                                        api, path(vm), ForcedBoot::haltUnlessRunning, _ -> false));
+        nodes.keySet()
+                .removeIf(
+                        vm ->
+                                new ObjectWatch(
+                                                api,
+                                                ResourceKind.VIRTUAL_MACHINE,
+                                                group.namespace(),
+                                                vm)
+                                        .until(
+                                                object ->
+                                                        !GroupAtSite.isHalted(object)
+                                                                || object.at(
+                                                                                "/status/printableStatus")
+                                                                        .asText()
+                                                                        .equals("Stopped"),
+                                                _ -> {},
+                                                HALT_TIMEOUT)
+                                        .filter(object -> !GroupAtSite.isHalted(object))
+                                        .isPresent());
+        return nodes;
+    }
+
+    static void haltUnlessRunning(ObjectNode vm) {
+        if (isRunning(vm) || GroupAtSite.isHalted(vm)) {
+            return;
+        }
+        ObjectNode annotations = vm.withObject("/metadata/annotations").put(ApiGroups.POWER, "on");
+        JsonNode strategy = vm.at("/spec/runStrategy");
+        if (strategy.isTextual()) {
+            annotations.put(
+                    ApiGroups.RUN_STRATEGY,
+                    RunStrategy.own(
+                            strategy.asText(), annotations.path(ApiGroups.RUN_STRATEGY).asText()));
+            vm.withObject("/spec").put("runStrategy", RunStrategy.HALTED);
+        } else {
+            vm.withObject("/spec").put("running", false);
+        }
+    }
+
+    /** The node of each VM's launcher pod. A VMI has none until its guest starts. */
+    private Map<String, String> nodes() {
+        Map<String, String> nodes = new TreeMap<>();
+        String launchers =
+                ApiServer.path(ResourceKind.POD, group.namespace())
+                        + "?labelSelector=kubevirt.io%3Dvirt-launcher";
+        for (JsonNode pod : api.get(launchers).path("items")) {
+            if (pod.at("/spec/nodeName").isTextual()) {
+                nodes.put(
+                        pod.at("/metadata/ownerReferences/0/name").asText(),
+                        pod.at("/spec/nodeName").asText());
+            }
+        }
+        return nodes;
     }
 
     private boolean agentConnects(String vm) {

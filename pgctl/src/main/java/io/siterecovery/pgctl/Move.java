@@ -92,11 +92,7 @@ final class Move {
     private FailoverStatus ask(OrderLocation location, Wish request) {
         try (WaitingLine waitingLine = new WaitingLine(terminal, "checking")) {
             return location.ask(
-                    request,
-                    clusters.settings(),
-                    waitingLine::now,
-                    options.timeout,
-                    options.dryRun);
+                    request, clusters, waitingLine::now, options.timeout, options.dryRun);
         }
     }
 

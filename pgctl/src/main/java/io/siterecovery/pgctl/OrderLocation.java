@@ -22,6 +22,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,9 @@ record OrderLocation(ApiServer api, String namespace, GroupName name, Optional<G
 
     /** The control plane answers within a second, or when the loss of a site is confirmed. */
     private static final Duration PREFLIGHT = Duration.ofSeconds(90);
+
+    /** After this time without a result, pgctl looks for the cause. */
+    private static final Duration FIRST_STATUS = Duration.ofSeconds(3);
 
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -88,12 +92,17 @@ record OrderLocation(ApiServer api, String namespace, GroupName name, Optional<G
                 failures.add(e);
             }
         }
-        // An unknown group is reported before a silent cluster.
+        // A cluster that rejects pgctl may have the group. An unreachable one is reported last.
         Failure first =
                 failures.stream()
                         .min(
                                 Comparator.comparingInt(
-                                        e -> e.kind() == Failure.Kind.NOT_FOUND ? 0 : 1))
+                                        e ->
+                                                e.isRejection()
+                                                        ? 0
+                                                        : e.kind() == Failure.Kind.NOT_FOUND
+                                                                ? 1
+                                                                : 2))
                         .orElseThrow();
         throw first.kind() == Failure.Kind.NOT_FOUND
                 ? new Failure(first.kind(), unknown(clusters, name))
@@ -243,31 +252,45 @@ record OrderLocation(ApiServer api, String namespace, GroupName name, Optional<G
      */
     FailoverStatus ask(
             Wish wish,
-            Settings settings,
+            Connection clusters,
             Consumer<String> waiting,
             @Nullable Integer limit,
             boolean keep) {
         long seconds = Math.min(PREFLIGHT.toSeconds(), limit == null ? Long.MAX_VALUE : limit);
-        String question = order(wish.asDryRun(), settings);
-        Optional<FailoverStatus> answer =
-                watch(question)
-                        .untilEnd(
-                                status ->
+        String question = order(wish.asDryRun(), clusters.settings());
+        long began = System.nanoTime();
+        Optional<Failure> cause = Optional.empty();
+        for (long left = seconds;
+                left > 0 && cause.isEmpty();
+                left = seconds - FailoverWatch.secondsSince(began)) {
+            AtomicBoolean handled = new AtomicBoolean();
+            Optional<FailoverStatus> answer =
+                    watch(question)
+                            .untilEnd(
+                                    status -> {
+                                        handled.set(status.step() != null);
                                         waiting.accept(
                                                 Objects.requireNonNullElse(
-                                                        status.message(), "checking")),
-                                waiting,
-                                Duration.ofSeconds(seconds));
-        if (!keep || answer.isEmpty()) {
-            forget(question);
+                                                        status.message(), "checking"));
+                                    },
+                                    waiting,
+                                    Duration.ofSeconds(Math.min(left, FIRST_STATUS.toSeconds())));
+            if (answer.isPresent()) {
+                if (!keep) {
+                    forget(question);
+                }
+                return answer.get();
+            }
+            cause = handled.get() ? Optional.empty() : ControlPlaneCheck.cause(clusters, this);
         }
-        return answer.orElseThrow(
+        forget(question);
+        throw cause.orElseGet(
                 () ->
                         new Failure(
                                 Failure.Kind.UNREACHABLE,
                                 "nothing was changed: no control plane has answered for "
                                         + seconds
-                                        + " s. If the quorum cluster is lost: pgctl explain quorum"));
+                                        + " s. See: pgctl status"));
     }
 
     FailoverWatch watch(String failover) {

@@ -135,6 +135,12 @@ class ForceStartTest {
         assertThat(vm.at("/metadata/annotations").has(ApiGroups.POWER)).isFalse();
         assertThat(vm.at("/spec/template/spec/tolerations").findValuesAsText("key"))
                 .contains("drbd.linbit.com/lost-quorum");
+
+        ObjectNode once = vm.deepCopy();
+        ForcedBoot.haltUnlessRunning(vm);
+        assertThat(GroupAtSite.isHalted(vm)).isTrue();
+        ForcedBoot.start(vm);
+        assertThat(vm).isEqualTo(once);
     }
 
     @Test

@@ -16,5 +16,5 @@ import org.junit.platform.suite.api.Suite;
 class AllTroublesE2E {
 
     static final String TROUBLES =
-            ".*\\.(Asleep|Automatic|Emergency|Interruptions|KilledProtection|KilledRehearsal|Protection|Rehearsal|ReleasedWorld|Stuck|Taints|Takeover|Troubled|TwoClusters)E2E";
+            ".*\\.(Asleep|Automatic|Emergency|Interruptions|KilledProtection|KilledRehearsal|Protection|Rehearsal|ReleasedWorld|SecondFault|Stuck|Taints|Takeover|Troubled|TwoClusters)E2E";
 }

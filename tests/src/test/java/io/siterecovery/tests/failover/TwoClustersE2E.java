@@ -79,7 +79,7 @@ class TwoClustersE2E {
         }
     }
 
-    /** Starts the group manually, with the same writes as the script in docs/runbook.md. */
+    /** Starts the group with kubectl alone, as the runbook of earlier releases said. */
     private static void startByHand(FailoverWorld in) {
         in.primary.ok("delete", "validatingadmissionpolicybinding", "site-recovery-fence-operator");
         String[] claim =

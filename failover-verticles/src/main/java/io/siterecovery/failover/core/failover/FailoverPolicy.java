@@ -20,10 +20,13 @@ import io.siterecovery.failover.core.ownership.Holder;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.ownership.OwnershipSeen;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
+import io.siterecovery.failover.core.proof.Freshness;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Decides the next step of one failover. Pure: no clock, no network, no log.
@@ -105,14 +108,43 @@ public final class FailoverPolicy {
                     rollback.begin(refusals.sourceLost());
             case Closing s -> fence(s, ownership);
             case StoppingVms s -> stop(s);
-            case Proving s -> proofSteps.prove(s, ownership);
-            case AwaitingOperator s -> proofSteps.awaitOperator(s, ownership);
+            case Proving s ->
+                    inCurrentTopics(s, s.proofFrom(), () -> proofSteps.prove(s, ownership));
+            case AwaitingOperator s ->
+                    inCurrentTopics(s, s.proofFrom(), () -> proofSteps.awaitOperator(s, ownership));
             case Granting s -> proofSteps.grant(s, current);
             case RemovingTaints s -> afterGrant.removeTaints(s);
             case StartingVms s when !lockedByUs -> takeLock(s, current);
             case StartingVms s -> afterGrant.start(s);
             case RollingBack s -> rollback.next(s, current);
         };
+    }
+
+    /**
+     * After Kafka has lost a topic, its offsets begin at 0 again, and no report would ever reach
+     * the stored end. Any end that is read after Close serves as well.
+     */
+    private Decision inCurrentTopics(
+            Active state, Map<String, Long> stored, Supplier<Decision> step) {
+        if (seen.topicEnds().isEmpty()) {
+            boolean behind =
+                    seen.replication().reports().stream()
+                            .anyMatch(
+                                    r ->
+                                            r.countsAt(seen.now(), Freshness.PROOF)
+                                                    && r.seenThrough()
+                                                            < stored.getOrDefault(r.siteId(), 0L));
+            return behind && !seen.isPast(state.deadline())
+                    ? stay(state, new ReadTopicEnds())
+                    : step.get();
+        }
+        Map<String, Long> ends = seen.topicEnds().get();
+        boolean recreated =
+                ends.entrySet().stream()
+                        .anyMatch(end -> end.getValue() < stored.getOrDefault(end.getKey(), 0L));
+        return recreated
+                ? moveTo(new Proving(plan, ends, seen.now().plus(plan.limits().data())))
+                : step.get();
     }
 
     /**

@@ -36,6 +36,7 @@ import io.siterecovery.failover.core.ownership.Holder;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.ownership.Ownership.Lock;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -113,6 +114,22 @@ class FailoverPolicyTest extends FailoverScene {
                                         Optional.of(older))));
         assertThat(decide(new Closing(plan(), LATER)))
                 .isEqualTo(Decision.of(new Closing(plan(), LATER)));
+    }
+
+    @Test
+    void proves_from_the_new_ends_after_kafka_has_lost_its_topics() {
+        Map<String, Long> current = world.ends.orElseThrow();
+        Map<String, Long> lost = new HashMap<>(current);
+        lost.replaceAll((_, end) -> end + 1_000_000);
+        Proving stale = new Proving(plan(), lost, LATER);
+
+        world.ends = Optional.empty();
+        assertThat(decide(stale)).isEqualTo(Decision.of(stale, new ReadTopicEnds()));
+
+        world.ends = Optional.of(current);
+        assertThat(decide(stale).next())
+                .isInstanceOfSatisfying(
+                        Proving.class, next -> assertThat(next.proofFrom()).isEqualTo(current));
     }
 
     @Test
