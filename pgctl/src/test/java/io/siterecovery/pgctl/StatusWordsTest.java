@@ -39,6 +39,7 @@ class StatusWordsTest {
                     "Admission",
                     "Reactive",
                     "Held",
+                    "DesiredState",
                     "Owned",
                     "Synced");
 

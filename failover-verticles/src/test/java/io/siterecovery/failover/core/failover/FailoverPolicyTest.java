@@ -200,7 +200,8 @@ class FailoverPolicyTest extends FailoverScene {
 
     @Test
     void does_not_grant_on_words_from_before_close() {
-        Proving proving = new Proving(plan(), Map.of("site1", 101L, "site2", 200L), LATER);
+        world.ends = Optional.of(Map.of("site1", 101L, "site2", 200L));
+        Proving proving = new Proving(plan(), world.ends.get(), LATER);
         assertThat(decide(proving).next()).isEqualTo(proving);
     }
 
