@@ -94,7 +94,37 @@ final class TargetReplicas {
 
     /** With {@code force: true}, the other hosts are passed over as soon as one replica is fit. */
     boolean mayPassOverOthers() {
-        return at.confirmed() && !fit.isEmpty();
+        return at.confirmed() && !fit.isEmpty() && !mayNewerHostReturn();
+    }
+
+    /**
+     * A forced promotion cannot be undone, and an agent runs it at once. So it waits for a host
+     * that has only just stopped reporting, as when its agent restarts, and that may have newer
+     * data.
+     */
+    private boolean mayNewerHostReturn() {
+        return fit.stream().noneMatch(this::acceptsWrites)
+                && at.replication().reportsOf(resource, at.target()).stream()
+                        .filter(
+                                report ->
+                                        report.hasDisk()
+                                                && !heard.contains(report)
+                                                && mayReportSoon(report))
+                        .anyMatch(
+                                silent ->
+                                        fit.stream()
+                                                .noneMatch(
+                                                        r ->
+                                                                LostPeers.isConnected(
+                                                                        r, silent.node())));
+    }
+
+    /** An agent may fail to read DRBD for ever, so that is waited for only if its data is newer. */
+    private boolean mayReportSoon(NodeReport report) {
+        return report.beat() instanceof Beat.Heard beat
+                && beat.moduleLoaded()
+                && Freshness.REPORT.isAlive(beat.appendedAt(), at.now())
+                && (beat.complete() || fit.stream().allMatch(other -> age.isOlder(other, report)));
     }
 
     /**

@@ -58,6 +58,21 @@ class CutOffReplicasTest extends EmergencyScene {
     }
 
     @Test
+    void the_older_data_is_not_promoted_while_the_agent_of_the_other_host_restarts() {
+        for (Node host : Set.of(target, third)) {
+            host.quorum = false;
+            host.mayPromote = false;
+        }
+        third.heardAt = NOW.minusSeconds(5);
+
+        assertThat(judge().commands()).isEmpty();
+        assertThat(judge().lacks()).isNotEmpty().allMatch(ProofGap::mayPass);
+
+        third.heardAt = NOW.minusSeconds(60);
+        assertThat(judge().commands()).singleElement().asString().startsWith("on n2: ");
+    }
+
+    @Test
     void without_a_quorum_option_the_older_replica_has_to_be_taken_down_first() {
         target.quorumOption = "off";
         third.quorumOption = "off";
