@@ -6,11 +6,11 @@ import io.siterecovery.simulator.control.Network;
 import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.engine.RandomSource;
 import io.siterecovery.simulator.engine.RunTrace;
-import io.siterecovery.simulator.world.DrbdResource;
 import io.siterecovery.simulator.world.Group;
 import io.siterecovery.simulator.world.Layout;
 import io.siterecovery.simulator.world.Machine;
 import io.siterecovery.simulator.world.ObjectKey;
+import io.siterecovery.simulator.world.Quirk;
 import io.siterecovery.simulator.world.World;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,7 +97,7 @@ final class Disaster extends ScheduledActions {
     void begin(Runnable struck) {
         world.nodesAreTainted();
         if (wanted.contains(Trouble.CONSISTENT)) {
-            world.resources().values().forEach(DrbdResource::hesitate);
+            world.add(Quirk.HESITATES);
         }
         if (wanted.contains(Trouble.NAMES)) {
             agenda.after(dice.between(0, at), this::misspell);
@@ -111,6 +111,13 @@ final class Disaster extends ScheduledActions {
         }
         if (wanted.contains(Trouble.CABLES)) {
             wound(hosts, this::cutOff);
+        }
+        if (wanted.contains(Trouble.TIMEOUTS) && !oneHost) {
+            // The link fails before the power, and protocol A acknowledges writes that never
+            // arrive.
+            agenda.after(
+                    at - dice.between(0, 3_000) * EventQueue.MILLI,
+                    () -> world.replicationCut(true));
         }
         if (wanted.contains(Trouble.NAMESPACES)) {
             agenda.after(dice.between(SOUND * EventQueue.SECOND / 2, at), this::misplace);

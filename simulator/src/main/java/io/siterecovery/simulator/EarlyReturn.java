@@ -4,7 +4,7 @@ import io.siterecovery.simulator.control.ControlPlane;
 import io.siterecovery.simulator.control.Process;
 import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.engine.RandomSource;
-import io.siterecovery.simulator.world.DrbdResource;
+import io.siterecovery.simulator.world.Quirk;
 import io.siterecovery.simulator.world.World;
 
 /**
@@ -32,8 +32,9 @@ final class EarlyReturn {
 
     void begin() {
         control.processes().forEach(Process::kill);
+        world.delayFacts();
         agenda.after(away, control::start);
-        world.resources().values().forEach(DrbdResource::attachTwice);
+        world.add(Quirk.TWO_PRIMARIES);
     }
 
     /** Time from the return until its consequences are visible. */

@@ -87,7 +87,9 @@ sealed interface Job {
         }
 
         private Outcome run(boolean tell) {
-            return new Schedule(seed, faults, Mutants.bugs(mutant), tell).run();
+            return faults.contains(Trouble.REQUESTS)
+                    ? GuardSchedule.run(seed, Mutants.bugs(mutant), tell)
+                    : new Schedule(seed, faults, Mutants.bugs(mutant), tell).run();
         }
     }
 

@@ -1,5 +1,8 @@
 package io.siterecovery.simulator;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.engine.EventQueue;
@@ -8,11 +11,13 @@ import io.siterecovery.simulator.engine.RunTrace;
 import io.siterecovery.simulator.world.ApiServer;
 import io.siterecovery.simulator.world.DrbdResource;
 import io.siterecovery.simulator.world.Group;
-import io.siterecovery.simulator.world.Machine;
 import io.siterecovery.simulator.world.Objects;
+import io.siterecovery.simulator.world.Replica;
 import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -24,6 +29,10 @@ final class Operators extends ScheduledActions {
 
     private static final int MOST_DOUBTS = 2;
 
+    /** A user gives up after this many attempts for one group. */
+    private static final int MAX_REPROTECTIONS = 30;
+
+    private final Map<Group, Integer> reprotections = new HashMap<>();
     private int orders;
 
     Operators(EventQueue agenda, RandomSource dice, RunTrace story, World world, long until) {
@@ -162,6 +171,7 @@ final class Operators extends ScheduledActions {
     void repair() {
         allOrders()
                 .filter(o -> o.object().text("status", "step").equals("AwaitingOperator"))
+                .filter(o -> !o.object().at("status", "operation", "commands").isEmpty())
                 .toList()
                 .forEach(
                         o ->
@@ -175,17 +185,70 @@ final class Operators extends ScheduledActions {
                                                         o.object().key(),
                                                         t -> spec(t).put("cancel", true))));
         for (Group group : world.layout().groups()) {
-            for (Machine machine : group.machines()) {
-                for (String claim : machine.claims()) {
-                    DrbdResource resource = world.disk(machine, claim);
-                    String loser = holder(group).equals(World.EAST) ? World.WEST : World.EAST;
-                    if (resource.isApart() && !holder(group).isEmpty()) {
-                        story.tell("person", () -> "lets " + loser + " discard " + claim);
-                        resource.commands().discard(loser);
-                    }
-                }
+            String active = holder(group);
+            List<DrbdResource> disks =
+                    group.machines().stream()
+                            .flatMap(m -> m.claims().stream().map(pvc -> world.disk(m, pvc)))
+                            .toList();
+            if (active.isEmpty()) {
+                continue;
+            }
+            if (!world.agentsAct(group)) {
+                disks.forEach(disk -> repair(disk, active));
+            } else if (disks.stream().anyMatch(DrbdResource::isApart)) {
+                reprotect(group, active);
             }
         }
+    }
+
+    /** Does what {@code pgctl reprotect --discard} does, if the group's status asks for it. */
+    private void reprotect(Group group, String active) {
+        String namespace = "dr-" + group.deployment();
+        boolean running =
+                world.at(World.QUORUM)
+                        .list(ResourceKind.FAILOVER, namespace)
+                        .anyMatch(
+                                f ->
+                                        f.text("spec", "protectionGroup").equals(group.name())
+                                                && f.at("spec", "reprotect").isObject()
+                                                && f.text("status", "state").isEmpty());
+        JsonNode status =
+                world.at(active)
+                        .get(ResourceKind.PROTECTION_GROUP, group.namespace(), group.name())
+                        .map(g -> g.at("status"))
+                        .orElse(MissingNode.getInstance());
+        if (running
+                || !asksForReprotect(status)
+                || reprotections.merge(group, 1, Integer::sum) > MAX_REPROTECTIONS) {
+            return;
+        }
+        String name = "reprotect-" + ++orders;
+        ObjectNode failover = Objects.failover(namespace, name, group, active, false);
+        ArrayNode ids = spec(failover).putObject("reprotect").putArray("discard");
+        status.path("virtualMachines").forEach(vm -> vm.at("/divergence/ids").forEach(ids::add));
+        act(
+                "person",
+                () -> "requests " + name + " of " + group + ", discarding " + ids,
+                () -> world.at(World.QUORUM).create(PERSON, ResourceKind.FAILOVER, failover));
+    }
+
+    private static boolean asksForReprotect(JsonNode status) {
+        return status.path("conditions").toString().contains("pgctl reprotect");
+    }
+
+    private void repair(DrbdResource resource, String active) {
+        for (Replica replica : resource.primaries().filter(Replica::isFrozen).toList()) {
+            if (!replica.site().equals(active)) {
+                story.tell("person", () -> "releases " + replica);
+                resource.commands().forceSecondary(replica);
+            }
+        }
+        resource.stuck()
+                .ifPresent(
+                        why -> {
+                            story.tell("person", () -> "repairs " + resource.name() + ": " + why);
+                            resource.commands().repair(active);
+                        });
     }
 
     /** The site that holds the group; empty if none does. */

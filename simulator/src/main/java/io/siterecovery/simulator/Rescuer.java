@@ -5,10 +5,12 @@ import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.engine.RandomSource;
 import io.siterecovery.simulator.engine.RunTrace;
+import io.siterecovery.simulator.world.DrbdCommands;
 import io.siterecovery.simulator.world.Group;
 import io.siterecovery.simulator.world.Guest;
 import io.siterecovery.simulator.world.ObjectKey;
 import io.siterecovery.simulator.world.Objects;
+import io.siterecovery.simulator.world.Replica;
 import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
 import java.util.HashMap;
@@ -19,7 +21,8 @@ import java.util.regex.Pattern;
 
 /**
  * An operator who has made sure that a site is off. The operator orders each group to the other
- * site by force, types the commands that the status shows, and orders again until all VMs run.
+ * site by force, types the commands that the status shows, and orders again until all VMs run. With
+ * {@code drbdActions: Agent} the operator runs no command on a node.
  */
 final class Rescuer extends ScheduledActions {
 
@@ -29,7 +32,11 @@ final class Rescuer extends ScheduledActions {
     private static final long TO_READ = 8 * EventQueue.SECOND;
 
     private static final Pattern COMMAND =
-            Pattern.compile("on (\\S+): drbdadm primary --force (\\S+)");
+            Pattern.compile(
+                    "on (\\S+): drbdadm (primary --force|secondary --force|secondary) ([\\w-]+)");
+
+    private static final Pattern DELETE_VMI =
+            Pattern.compile("kubectl delete vmi (\\S+) -n ([\\w-]+)");
 
     private final String target;
     private final Map<Group, ObjectKey> last = new HashMap<>();
@@ -64,7 +71,13 @@ final class Rescuer extends ScheduledActions {
                 .list(ResourceKind.FAILOVER, "dr-" + group.deployment())
                 .filter(f -> f.text("spec", "protectionGroup").equals(group.name()))
                 .filter(f -> f.text("status", "state").isEmpty())
-                .forEach(this::type);
+                .forEach(
+                        f -> {
+                            if (!world.agentsAct(group)) {
+                                type(f);
+                            }
+                            placeAgain(f);
+                        });
         Optional<Stored> order = Optional.ofNullable(last.get(group)).flatMap(key -> find(key));
         if (order.isPresent() && order.get().text("status", "state").isEmpty()) {
             endSeen.remove(group);
@@ -106,14 +119,58 @@ final class Rescuer extends ScheduledActions {
         Matcher commands = COMMAND.matcher(order.text("status", "message"));
         while (commands.find()) {
             String node = commands.group(1);
-            String resource = commands.group(2);
-            String command = order.key() + node + resource;
-            if (agenda.micros() - typed.getOrDefault(command, Long.MIN_VALUE / 2) > TO_READ) {
-                typed.put(command, agenda.micros());
-                story.tell("person", () -> "on " + node + ": drbdadm primary --force " + resource);
+            String verb = commands.group(2);
+            String resource = commands.group(3);
+            String command = order.key() + commands.group();
+            if (isDue(command)) {
+                story.tell("person", () -> "on " + node + ": drbdadm " + verb + " " + resource);
                 Optional.ofNullable(world.resources().get(resource))
-                        .ifPresent(r -> r.commands().force(node));
+                        .ifPresent(r -> run(r.commands(), verb, r.on(node)));
             }
         }
+    }
+
+    /**
+     * A VM that opens the device between the two halves of a forced promotion makes the second one
+     * fail.
+     */
+    private void run(DrbdCommands drbd, String verb, Replica replica) {
+        if (verb.equals("secondary --force")) {
+            drbd.forceSecondary(replica);
+        } else if (verb.equals("secondary")) {
+            drbd.secondary(replica);
+        } else if (drbd.forcePrimary(replica)) {
+            agenda.after(
+                    dice.between(100, 1_500) * EventQueue.MILLI, () -> drbd.secondary(replica));
+        }
+    }
+
+    /**
+     * Deletes a VMI on a node that cannot open its disks, as the status says. The model's scheduler
+     * needs no cordon.
+     */
+    private void placeAgain(Stored order) {
+        Matcher commands = DELETE_VMI.matcher(order.text("status", "message"));
+        while (commands.find()) {
+            ObjectKey vmi =
+                    new ObjectKey(
+                            ResourceKind.VIRTUAL_MACHINE_INSTANCE,
+                            commands.group(2),
+                            commands.group(1));
+            if (isDue(vmi.toString())) {
+                act(
+                        "person",
+                        () -> "deletes " + vmi,
+                        () -> world.at(target).delete(PERSON, vmi, null));
+            }
+        }
+    }
+
+    private boolean isDue(String command) {
+        boolean due = agenda.micros() - typed.getOrDefault(command, Long.MIN_VALUE / 2) > TO_READ;
+        if (due) {
+            typed.put(command, agenda.micros());
+        }
+        return due;
     }
 }

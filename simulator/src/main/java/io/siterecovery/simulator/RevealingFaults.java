@@ -37,6 +37,12 @@ final class RevealingFaults {
             faults.add(Trouble.RESCUES);
             return faults;
         }
+        if (isIn(Mutants.OF_GUARDS, mutant)) {
+            return EnumSet.of(Trouble.REQUESTS);
+        }
+        if (isIn(Mutants.OF_LOSSES, mutant)) {
+            return EnumSet.of(Trouble.RESCUES, Trouble.TIMEOUTS, Trouble.REPLICATION);
+        }
         if (isIn(TaintMutants.all(), mutant)) {
             return EnumSet.of(Trouble.TAINTS);
         }

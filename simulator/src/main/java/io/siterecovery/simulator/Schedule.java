@@ -90,6 +90,16 @@ public final class Schedule {
         story.tell("", () -> layout.toString());
         world = new World(layout, agenda, dice.fork(), story);
         world.hosts().openAfter(bugs.longestWait());
+        world.agents()
+                .values()
+                .forEach(agent -> bugs.skippedCheck().ifPresent(agent.actions()::skip));
+        RandomSource setting = new RandomSource(-seed);
+        for (String deployment : layout.deployments()) {
+            if (setting.chance(0.5) || wanted.contains(Trouble.ACTIONS)) {
+                story.tell("", () -> deployment + " has drbdActions: Agent");
+                world.letAgentsAct(deployment);
+            }
+        }
         oracle = new Oracle(world, agenda, story);
         Network network = new Network(dice.fork());
         troubles = new Troubles(agenda, dice.fork(), story, world, network, wanted, chaosEnds);
@@ -161,6 +171,9 @@ public final class Schedule {
         }
         if (wanted.contains(Trouble.DISKS)) {
             layout = layout.emptied();
+        }
+        if (wanted.contains(Trouble.UNREACHABLE)) {
+            return layout.withTieBreaker(Layout.NOWHERE);
         }
         return wanted.contains(Trouble.TIEBREAKERS)
                 ? layout.withTieBreaker(dice.of(List.of(World.EAST, World.WEST)))
@@ -271,7 +284,9 @@ public final class Schedule {
     }
 
     private boolean settled() {
-        return oracle.end().open().isEmpty() && !oracle.end().anyLocked();
+        return oracle.end().open().isEmpty()
+                && !oracle.end().anyLocked()
+                && oracle.end().unrepaired().isEmpty();
     }
 
     private boolean failed() {

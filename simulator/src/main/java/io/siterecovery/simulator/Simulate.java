@@ -58,15 +58,17 @@ public final class Simulate implements Callable<Integer> {
             names = "--faults",
             paramLabel = "LIST",
             description =
-                    "The faults, separated by commas, or none; default: those up to taints."
+                    "The faults, separated by commas, or none; default: those up to taints, and those of DRBD."
                             + " Each seed draws some of them. There are: calls, outages, watches,"
                             + " topics, broker, crashes, pauses, clocks, replication, nodes, agents,"
                             + " stubborn, git, people, orders, sites, emergencies, hub, taints,"
                             + " records, members. rescues: a site is lost for good, in every seed;"
                             + " with it: hosts, modules, consistent, names, copies, disks, edits,"
                             + " half, returns, namespaces, claims, cables. These must change nothing:"
-                            + " tiebreakers, verify. mixed: those up to stubborn, and those from"
-                            + " rescues on. all: every fault.")
+                            + " tiebreakers, verify. Faults of DRBD: timeouts, freezes, bitmaps,"
+                            + " standalone, unreachable, actions. requests: only node agents, with"
+                            + " arbitrary requests. mixed: those up to stubborn, and those from"
+                            + " rescues on. all: every fault except requests.")
     private @Nullable String faults;
 
     @Option(

@@ -47,7 +47,7 @@ public final class Tally {
         out.printf(
                 "%,d schedules, %,d steps, %,.0f h of virtual time in %,.1f s (%,.1f a second)%n",
                 schedules, steps, virtualSeconds / 3600, seconds, schedules / seconds);
-        out.println("how their Failovers ended:");
+        out.println("results:");
         ends.forEach((end, n) -> out.printf("%,10d %s%n", n, end));
         if (violations == 0) {
             out.println("all invariants hold");

@@ -81,7 +81,27 @@ public enum Trouble {
     /** Users delete claims that running VMs use. */
     CLAIMS,
     /** A host at the remaining site has lost its replication network. Its agent continues. */
-    CABLES;
+    CABLES,
+    /**
+     * DRBD notices a dead link only after its timeout. Protocol A acknowledges writes meanwhile.
+     */
+    TIMEOUTS,
+    /** A Primary without quorum suspends I/O, and its VM cannot be stopped. */
+    FREEZES,
+    /** After a resync, Secondaries keep blocks marked out of sync. */
+    BITMAPS,
+    /** Links become StandAlone without a split brain. */
+    STANDALONE,
+    /** A tie-breaker never connects. */
+    UNREACHABLE,
+    /**
+     * Requests for DRBD actions are late, repeated or lost, and agents die in the middle of one.
+     */
+    ACTIONS,
+    /**
+     * Agents get arbitrary requests. This is a kind of schedule of its own: {@link GuardSchedule}.
+     */
+    REQUESTS;
 
     private static final String NONE = "none";
     private static final String MIXED = "mixed";
@@ -92,7 +112,21 @@ public enum Trouble {
      * of a rescue. These have schedules of their own.
      */
     static Set<Trouble> usual() {
-        return EnumSet.range(CALLS, TAINTS);
+        Set<Trouble> troubles = EnumSet.range(CALLS, TAINTS);
+        troubles.addAll(ofDrbd());
+        return troubles;
+    }
+
+    /** Faults of DRBD that real nodes have shown, and those of DRBD actions. */
+    static Set<Trouble> ofDrbd() {
+        return EnumSet.range(TIMEOUTS, ACTIONS);
+    }
+
+    /** Faults that can keep facts from the control plane, or its status from users. */
+    static Set<Trouble> delayingFacts() {
+        Set<Trouble> troubles = EnumSet.range(CALLS, CLOCKS);
+        troubles.addAll(Set.of(AGENTS, SITES, HUB));
+        return troubles;
     }
 
     /** All faults for schedules with planned failovers only. */
@@ -109,6 +143,7 @@ public enum Trouble {
     static Set<Trouble> ofRescues() {
         Set<Trouble> troubles = EnumSet.range(RESCUES, HALF);
         troubles.addAll(EnumSet.range(CALLS, STUBBORN));
+        troubles.addAll(ofDrbd());
         return troubles;
     }
 
@@ -122,8 +157,12 @@ public enum Trouble {
     /** All faults of rescues together with those of calls, watches, instances and DRBD. */
     static Set<Trouble> mixed() {
         Set<Trouble> troubles = EnumSet.range(CALLS, STUBBORN);
-        troubles.addAll(EnumSet.complementOf(EnumSet.range(CALLS, MEMBERS)));
+        troubles.addAll(EnumSet.range(RESCUES, ACTIONS));
         return troubles;
+    }
+
+    static Set<Trouble> all() {
+        return EnumSet.range(CALLS, ACTIONS);
     }
 
     String word() {
@@ -150,7 +189,7 @@ public enum Trouble {
             return troubles;
         }
         if (words.equals(ALL)) {
-            return EnumSet.allOf(Trouble.class);
+            return all();
         }
         if (words.equals(MIXED)) {
             return mixed();
@@ -167,6 +206,9 @@ public enum Trouble {
                                                             .formatted(
                                                                     word, words(), NONE, MIXED,
                                                                     ALL))));
+        }
+        if (troubles.contains(REQUESTS) && troubles.size() > 1) {
+            throw new IllegalArgumentException("requests cannot be combined with other faults");
         }
         return troubles;
     }

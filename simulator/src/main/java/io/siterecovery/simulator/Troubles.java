@@ -11,11 +11,14 @@ import io.siterecovery.simulator.engine.RandomSource;
 import io.siterecovery.simulator.engine.RunTrace;
 import io.siterecovery.simulator.world.Agent;
 import io.siterecovery.simulator.world.DrbdResource;
+import io.siterecovery.simulator.world.Quirk;
+import io.siterecovery.simulator.world.Replica;
 import io.siterecovery.simulator.world.World;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +28,15 @@ final class Troubles implements WriteInterceptor {
 
     private static final long SECOND = EventQueue.SECOND;
     private static final double AT_A_MOMENT_THAT_MATTERS = 0.1;
+    private static final int FAULTS_OF_ACTIONS = 4;
+    private static final Map<Trouble, Quirk> QUIRKS =
+            Map.of(
+                    Trouble.TIMEOUTS,
+                    Quirk.NOTICES_LATE,
+                    Trouble.FREEZES,
+                    Quirk.SUSPENDS_IO,
+                    Trouble.BITMAPS,
+                    Quirk.STALE_BITMAPS);
 
     private final EventQueue agenda;
     private final RandomSource dice;
@@ -63,9 +75,15 @@ final class Troubles implements WriteInterceptor {
 
     void begin(ControlPlane processes) {
         control = processes;
-        if (!Collections.disjoint(wanted, Trouble.usual())) {
+        if (!Collections.disjoint(wanted, Trouble.delayingFacts())) {
             world.delayFacts();
         }
+        QUIRKS.forEach(
+                (trouble, quirk) -> {
+                    if (has(trouble)) {
+                        world.add(quirk);
+                    }
+                });
         if (has(Trouble.CALLS)) {
             network.unreliable(dice.of(List.of(0.01, 0.03, 0.1)));
         }
@@ -75,6 +93,10 @@ final class Troubles implements WriteInterceptor {
         if (has(Trouble.STUBBORN)) {
             List.of(World.EAST, World.WEST)
                     .forEach(site -> world.kubeVirt(site).stubborn(dice.of(List.of(0.1, 0.5))));
+        }
+        if (has(Trouble.ACTIONS)) {
+            // These faults outlast the others: most actions are requested only afterwards.
+            world.agents().values().forEach(agent -> agent.actions().inject(FAULTS_OF_ACTIONS));
         }
         if (has(Trouble.CLOCKS)) {
             processes.clocksOff(dice.of(List.of(200 * EventQueue.MILLI, 2 * SECOND)));
@@ -90,6 +112,7 @@ final class Troubles implements WriteInterceptor {
         every(Trouble.SITES, 30, this::siteLost);
         every(Trouble.HUB, 60, this::hubCutOff);
         every(Trouble.VERIFY, 10, this::verify);
+        every(Trouble.STANDALONE, 40, this::standAlone);
     }
 
     double watchTrouble() {
@@ -279,6 +302,17 @@ final class Troubles implements WriteInterceptor {
                         world.replicationCut(false);
                     }
                 });
+    }
+
+    /** As after a mismatch of options, or an administrator's {@code disconnect}. */
+    private void standAlone() {
+        DrbdResource resource = dice.of(List.copyOf(world.resources().values()));
+        Replica one = dice.of(resource.replicas());
+        Replica other = dice.of(resource.replicas());
+        if (one.isUp() && other.isUp() && !one.equals(other)) {
+            story.tell("drbd", () -> one + " is StandAlone toward " + other.node());
+            resource.commands().disconnect(one, other);
+        }
     }
 
     /** Some verifications take hours. */

@@ -73,12 +73,23 @@ class MutantsTest {
     }
 
     static Stream<String> ofRescues() {
-        return Mutants.OF_RESCUES.stream().map(Mutant::name);
+        return Stream.concat(Mutants.OF_RESCUES.stream(), Mutants.OF_LOSSES.stream())
+                .map(Mutant::name);
     }
 
     @ParameterizedTest
     @MethodSource("ofRescues")
     void is_found_when_a_site_is_lost_for_good(String mutant) {
+        found(mutant, QUICK);
+    }
+
+    static Stream<String> ofGuards() {
+        return Mutants.OF_GUARDS.stream().map(Mutant::name);
+    }
+
+    @ParameterizedTest
+    @MethodSource("ofGuards")
+    void a_missing_check_of_the_node_agent_is_found(String mutant) {
         found(mutant, QUICK);
     }
 

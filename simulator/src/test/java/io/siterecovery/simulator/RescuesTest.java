@@ -28,13 +28,13 @@ class RescuesTest {
 
     @Test
     void every_fault_in_100_schedules() {
-        run(100, EnumSet.allOf(Trouble.class));
+        run(100, Trouble.all());
     }
 
     @Test
     @Tag("full")
     void every_fault_in_2000_schedules() {
-        run(2_000, EnumSet.allOf(Trouble.class));
+        run(2_000, Trouble.all());
     }
 
     @Test

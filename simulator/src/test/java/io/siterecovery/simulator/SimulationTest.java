@@ -2,6 +2,7 @@ package io.siterecovery.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.siterecovery.events.drbd.DrbdAction;
 import io.siterecovery.simulator.mutant.Mutants;
 import java.util.EnumSet;
 import java.util.List;
@@ -37,6 +38,14 @@ class SimulationTest {
     @Tag("full")
     void no_invariant_breaks_in_5000_schedules_of_lost_sites() {
         whenSitesAreLost(5_000);
+    }
+
+    @Test
+    void node_agents_run_no_harmful_request_in_100_schedules() {
+        Tally tally = Workers.check(100, EnumSet.of(Trouble.REQUESTS), "");
+        // An agent that refuses everything would break no rule either.
+        assertThat(DrbdAction.values())
+                .allMatch(action -> tally.ended("DRBD action " + action.word()) > 0);
     }
 
     @Test

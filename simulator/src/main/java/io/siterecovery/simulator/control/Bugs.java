@@ -1,5 +1,6 @@
 package io.siterecovery.simulator.control;
 
+import io.siterecovery.agent.core.ActionGuard;
 import io.siterecovery.failover.core.Decisions;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.runtime.TenantExecutor;
@@ -49,6 +50,11 @@ public interface Bugs {
 
     default boolean rests() {
         return false;
+    }
+
+    /** The check that the guard of the node agents lacks. */
+    default Optional<ActionGuard.Check> skippedCheck() {
+        return Optional.empty();
     }
 
     /** Time after which a node that returned opens without a release; empty: it never does. */

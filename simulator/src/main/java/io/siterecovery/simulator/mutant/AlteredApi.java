@@ -2,6 +2,7 @@ package io.siterecovery.simulator.mutant;
 
 import static io.siterecovery.simulator.mutant.RecordCopy.with;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.failover.runtime.Ports;
@@ -10,6 +11,7 @@ import io.siterecovery.platform.ClusterIdentity;
 import io.siterecovery.platform.Follower;
 import io.siterecovery.platform.JsonPatch;
 import io.siterecovery.platform.KubernetesApi;
+import io.siterecovery.platform.KubernetesJson;
 import io.siterecovery.platform.Selector;
 import io.siterecovery.platform.Watch;
 import io.vertx.core.Future;
@@ -36,6 +38,27 @@ class AlteredApi implements KubernetesApi {
     /** The same ports, with altered APIs of all three clusters. */
     static Ports everywhere(Ports p, UnaryOperator<KubernetesApi> alter) {
         return with(atSites(p, alter), Ports::quorum, alter.apply(p.quorum()));
+    }
+
+    /** A patch with these operations. */
+    static JsonPatch rebuilt(JsonNode operations, boolean withTests) {
+        JsonPatch patch = JsonPatch.create();
+        for (JsonNode operation : operations) {
+            String path = operation.path("path").asText();
+            Object value =
+                    KubernetesJson.mapper().convertValue(operation.path("value"), Object.class);
+            switch (operation.path("op").asText()) {
+                case "add" -> patch.add(path, value);
+                case "replace" -> patch.replace(path, value);
+                case "remove" -> patch.remove(path);
+                default -> {
+                    if (withTests) {
+                        patch.test(path, value);
+                    }
+                }
+            }
+        }
+        return patch;
     }
 
     @Override

@@ -25,11 +25,23 @@ public final class Mutants {
     /** Bugs that schedules with a site that is lost for good and other faults find. */
     public static final List<Mutant> OF_RESCUES = RescueMutants.all();
 
+    /** Bugs that arbitrary requests to node agents find. */
+    public static final List<Mutant> OF_GUARDS = GuardMutants.all();
+
+    /** Bugs that schedules with a link that fails unnoticed find. */
+    public static final List<Mutant> OF_LOSSES = LossMutants.all();
+
     /** Bugs that tests of test failovers find. Schedules have no test failovers. */
     public static final List<Mutant> OF_TEST_FAILOVERS = TestFailoverMutants.all();
 
     public static final List<Mutant> ALL =
-            Stream.of(OF_PLANNED_ONES, OF_EMERGENCIES, OF_RESCUES, TaintMutants.all())
+            Stream.of(
+                            OF_PLANNED_ONES,
+                            OF_EMERGENCIES,
+                            OF_RESCUES,
+                            OF_LOSSES,
+                            OF_GUARDS,
+                            TaintMutants.all())
                     .flatMap(List::stream)
                     .toList();
 

@@ -1,12 +1,10 @@
 package io.siterecovery.simulator.mutant;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.JsonPatch;
 import io.siterecovery.platform.KubernetesApi;
-import io.siterecovery.platform.KubernetesJson;
 import io.vertx.core.Future;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -59,18 +57,6 @@ class UnguardedApi extends AlteredApi {
     }
 
     private static JsonPatch stripped(JsonPatch patch) {
-        JsonPatch bare = JsonPatch.create();
-        for (JsonNode operation : patch.toJson()) {
-            String path = operation.path("path").asText();
-            Object value =
-                    KubernetesJson.mapper().convertValue(operation.path("value"), Object.class);
-            switch (operation.path("op").asText()) {
-                case "add" -> bare.add(path, value);
-                case "replace" -> bare.replace(path, value);
-                case "remove" -> bare.remove(path);
-                default -> {}
-            }
-        }
-        return bare;
+        return rebuilt(patch.toJson(), false);
     }
 }

@@ -53,6 +53,33 @@ public final class EndRules {
                                         .isPresent());
     }
 
+    /** Disks of protected VMs that node agents still have to repair, each with its state. */
+    public List<String> unrepaired() {
+        List<String> all = new ArrayList<>();
+        for (Group group : world.layout().groups()) {
+            for (String site : List.of(World.EAST, World.WEST)) {
+                if (world.agentsAct(group)
+                        && truth.heldAt(group, site)
+                        && !truth.isInvalid(group)
+                        && wishedRunning(group, site)) {
+                    members(group).stream()
+                            .flatMap(m -> m.claims().stream().map(pvc -> world.disk(m, pvc)))
+                            .filter(disk -> !disk.hasDivergedWithin(site))
+                            .forEach(
+                                    disk ->
+                                            disk.stuck()
+                                                    .ifPresent(
+                                                            why ->
+                                                                    all.add(
+                                                                            disk.name()
+                                                                                    + ": "
+                                                                                    + why)));
+                }
+            }
+        }
+        return all;
+    }
+
     private static boolean moving(Ownership ownership) {
         return ownership.holder() instanceof Holder.Moving;
     }
@@ -73,6 +100,7 @@ public final class EndRules {
                 found.accept("I3", failover.key() + " ended without a reason");
             }
         }
+        unrepaired().forEach(disk -> found.accept("Repair", disk));
         world.layout().groups().forEach(this::check);
         for (String site : List.of(World.EAST, World.WEST)) {
             world.at(site)

@@ -1,5 +1,6 @@
 package io.siterecovery.simulator.oracle;
 
+import io.siterecovery.events.Topics;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.simulator.world.Author;
 import io.siterecovery.simulator.world.Group;
@@ -46,6 +47,8 @@ public final class Isolation {
         } else if (own && topic.endsWith(".drbd")) {
             String[] parts = key.split("/", 3);
             own = parts.length < 3 || ownsDisk(deployment, parts[2]);
+        } else if (world.servers().anyMatch(s -> topic.equals(Topics.siteActions(s.siteId())))) {
+            own = ownsDisk(deployment, key.substring(key.indexOf('/') + 1));
         }
         if (!own) {
             found.accept("I8", deployment + " published " + key + " to " + topic);
@@ -61,10 +64,6 @@ public final class Isolation {
     }
 
     private boolean ownsDisk(String deployment, String resource) {
-        return world.layout().groups().stream()
-                .filter(g -> g.deployment().equals(deployment))
-                .flatMap(g -> g.machines().stream())
-                .flatMap(m -> m.claims().stream().map(m::resource))
-                .anyMatch(first -> resource.equals(first) || resource.startsWith(first + "-"));
+        return world.groupOf(resource).filter(g -> g.deployment().equals(deployment)).isPresent();
     }
 }

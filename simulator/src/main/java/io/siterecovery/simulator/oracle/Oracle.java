@@ -33,6 +33,8 @@ public final class Oracle {
     private final WriteRules writes;
     private final OwnershipRules ownerships;
     private final ProgressRules progress;
+    private final LossRules loss;
+    private final ConsentRules consent;
     private final BootRules boot;
     private final TaintRules taints;
     private final DiskRules disks;
@@ -44,6 +46,7 @@ public final class Oracle {
 
     private long second;
     private long lastWrite;
+    private long nextSample;
     private @Nullable Violation first;
 
     public Oracle(World world, EventQueue agenda, RunTrace story) {
@@ -52,7 +55,9 @@ public final class Oracle {
         this.story = story;
         this.truth = new StoredState(world, new UserActions(world, agenda::micros));
         this.writes = new WriteRules(world, truth, agenda::micros, this::found);
-        this.ownerships = new OwnershipRules(world, truth, writes, agenda::micros, this::found);
+        this.loss = new LossRules(world, truth, agenda::micros, this::found);
+        this.ownerships =
+                new OwnershipRules(world, truth, writes, loss, agenda::micros, this::found);
         this.progress = new ProgressRules(world, truth, ownerships, agenda::micros, this::found);
         this.boot = new BootRules(world, truth, agenda::micros, this::found);
         this.taints = new TaintRules(world, truth, agenda::micros, this::found);
@@ -63,6 +68,18 @@ public final class Oracle {
         this.machines =
                 world.layout().groups().stream().flatMap(g -> g.machines().stream()).toList();
         world.servers().forEach(server -> server.listen(this::written));
+        ActionRules actions = new ActionRules(world, agenda, this::found);
+        this.consent = new ConsentRules(world, truth, actions, this::found);
+        world.agents()
+                .values()
+                .forEach(
+                        agent ->
+                                agent.actions()
+                                        .whenAccepted(
+                                                accepted -> {
+                                                    actions.check(accepted);
+                                                    consent.check(accepted);
+                                                }));
     }
 
     public Optional<Violation> violation() {
@@ -95,6 +112,8 @@ public final class Oracle {
         disks.landed(change);
         taints.landed(change);
         progress.landed(change);
+        loss.landed(change);
+        consent.landed(change);
         boot.landed(change);
         rescue.landed(change);
         if (change.author().ours()) {
@@ -153,12 +172,19 @@ public final class Oracle {
                 found("I1", "two writers: " + world.guests(machine).map(Guest::toString).toList());
             }
         }
+        if (agenda.micros() >= nextSample) {
+            nextSample = agenda.micros() + 5 * EventQueue.SECOND;
+            loss.look();
+        }
         if (world.disksWereRemade()) {
             machines.forEach(disks::look);
         }
         for (DrbdResource resource : world.resources().values()) {
             if (!resource.olderStart().isEmpty()) {
                 found("Older", "a VM started from older data: " + resource.olderStart());
+            }
+            if (!resource.unapprovedDiscard().isEmpty()) {
+                found("Discard", "newer data was discarded: " + resource.unapprovedDiscard());
             }
             if (resource.primaryCount() > 1
                     && resource.quoratePrimaries() > 1

@@ -36,22 +36,24 @@ final class OwnershipRules {
     private final World world;
     private final StoredState truth;
     private final WriteRules writes;
+    private final LossRules loss;
     private final LongSupplier now;
     private final BiConsumer<String, String> found;
     private final RecoveryRules recovery;
     private final Set<Guest> confirmedOff = new HashSet<>();
     private final Map<Group, Long> heldSince = new HashMap<>();
-    private final Map<String, List<String>> lacking = new HashMap<>();
 
     OwnershipRules(
             World world,
             StoredState truth,
             WriteRules writes,
+            LossRules loss,
             LongSupplier now,
             BiConsumer<String, String> found) {
         this.world = world;
         this.truth = truth;
         this.writes = writes;
+        this.loss = loss;
         this.now = now;
         this.found = found;
         this.recovery = new RecoveryRules(world, truth, found);
@@ -202,7 +204,7 @@ final class OwnershipRules {
     private void grantedInEmergency(
             Group group, List<Machine> machines, Ownership next, String from, String to) {
         Stored failover = failover(next).orElseThrow();
-        boolean confirmed = truth.users().isConfirmation(failover.uid());
+        boolean confirmed = truth.users().confirmation(failover.uid()).isPresent();
         boolean recorded =
                 failover.at("status", "conditions")
                         .findValuesAsText("type")
@@ -221,12 +223,7 @@ final class OwnershipRules {
                 upToDate(machine, to);
             }
         }
-        next.lock().ifPresent(lock -> lacking.put(lock.uid(), lacking(group, machines, to)));
-    }
-
-    /** The disks that lacked writes at the target when this Failover was granted. */
-    List<String> lacking(String failover) {
-        return lacking.getOrDefault(failover, List.of());
+        loss.granted(failover.uid(), group, machines, from, to);
     }
 
     private void upToDate(Machine machine, String to) {
@@ -237,24 +234,6 @@ final class OwnershipRules {
                 found.accept("I7", "granted to " + to + ", no disk of " + machine + " is good");
             }
         }
-    }
-
-    private List<String> lacking(Group group, List<Machine> machines, String to) {
-        return machines.stream()
-                .filter(m -> truth.isMember(group, m))
-                .flatMap(m -> m.claims().stream().map(claim -> truth.toldDisk(m, claim)))
-                .filter(r -> lacks(r, to))
-                .flatMap(r -> r.replicas().stream())
-                .map(Replica::described)
-                .toList();
-    }
-
-    /** Writes that no disk has any more, because a user let DRBD discard them, were lost before. */
-    private static boolean lacks(DrbdResource resource, String to) {
-        return resource.replicas().stream().anyMatch(Replica::complete)
-                && resource.replicas().stream()
-                        .filter(r -> r.site().equals(to))
-                        .noneMatch(Replica::complete);
     }
 
     private void complete(Machine machine, String to) {

@@ -11,7 +11,6 @@ import io.siterecovery.simulator.world.ObjectKey;
 import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -85,13 +84,11 @@ final class ProgressRules {
             ended.put(now.uid(), time.getAsLong());
             lockedOut(now);
         }
-        List<String> lacking = ownerships.lacking(now.uid());
-        if (now.text("status", "dataLoss", "verdict").equals("NoLoss") && !lacking.isEmpty()) {
-            found.accept("Loss", change.key() + " says NoLoss, but writes were lost: " + lacking);
-        }
+
         if (state.equals("Completed")
                 && before.isEmpty()
-                && !now.at("spec", "dryRun").asBoolean()) {
+                && !now.at("spec", "dryRun").asBoolean()
+                && !now.at("spec", "reprotect").isObject()) {
             completed(change, now);
         }
     }

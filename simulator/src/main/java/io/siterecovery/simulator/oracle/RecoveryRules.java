@@ -62,6 +62,7 @@ final class RecoveryRules {
     private boolean isInTheWay(Guest guest, String site) {
         return !guest.site().equals(site)
                 && (guest.isStubborn()
+                        || guest.isBlocked()
                         || (guest.isOff()
                                 ? world.hears(guest.site())
                                 : !world.hears(guest.site())));

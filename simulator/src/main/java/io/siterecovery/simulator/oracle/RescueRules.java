@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
@@ -41,6 +42,12 @@ public final class RescueRules {
      * may assume that it still answers.
      */
     private static final long TO_FALL_SILENT = 15 * EventQueue.SECOND;
+
+    private static final String NOT_NOTICED = "DRBD has not noticed the loss yet";
+    private static final String STARTING_UP = "a node with its data is starting up";
+
+    /** Obstacles that end automatically. The lost site does not return before that. */
+    private static final Set<String> PASSING = Set.of(NOT_NOTICED, STARTING_UP);
 
     private final World world;
     private final StoredState truth;
@@ -250,7 +257,7 @@ public final class RescueRules {
             if (!obstacle.get().equals(told.put(machine, obstacle.get()))) {
                 story.tell("oracle", () -> machine + " stays behind: " + obstacle.get());
             }
-            return true;
+            return !PASSING.contains(obstacle.get());
         }
         long since = able.computeIfAbsent(machine, _ -> time.getAsLong());
         if (time.getAsLong() - since > SOON) {
@@ -393,13 +400,20 @@ public final class RescueRules {
     private Optional<String> disks(Machine machine) {
         List<DrbdResource> disks =
                 machine.claims().stream().map(claim -> world.disk(machine, claim)).toList();
+        if (disks.stream().anyMatch(DrbdResource::hasDeadLink)) {
+            return Optional.of(NOT_NOTICED);
+        }
         if (disks.stream().anyMatch(DrbdResource::isApart)) {
             return Optional.of("its disks have gone two ways");
         }
-        boolean there =
+        List<String> nodes =
                 world.layout().nodes(target).stream()
-                        .anyMatch(node -> disks.stream().allMatch(disk -> disk.isGoodOn(node)));
-        return there ? Optional.empty() : Optional.of("no node has its data");
+                        .filter(node -> disks.stream().allMatch(disk -> disk.isGoodOn(node)))
+                        .toList();
+        if (nodes.stream().anyMatch(world.hosts()::isStartingUp)) {
+            return Optional.of(STARTING_UP);
+        }
+        return nodes.isEmpty() ? Optional.of("no node has its data") : Optional.empty();
     }
 
     /**

@@ -11,6 +11,7 @@ import io.siterecovery.simulator.world.World;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class UserActions {
     private final World world;
     private final LongSupplier now;
-    private final Set<String> confirmations = new HashSet<>();
+    private final Map<String, Stored> confirmations = new HashMap<>();
     private final Set<String> madeByControlPlane = new HashSet<>();
     private final Set<Machine> unlisted = new HashSet<>();
     private final Set<Machine> unmarked = new HashSet<>();
@@ -38,9 +39,9 @@ final class UserActions {
         this.now = now;
     }
 
-    /** Whether a user created this Failover as an emergency with {@code force: true}. */
-    boolean isConfirmation(String failoverUid) {
-        return confirmations.contains(failoverUid);
+    /** The Failover, if a user created it as an emergency with {@code force: true}. */
+    Optional<Stored> confirmation(String failoverUid) {
+        return Optional.ofNullable(confirmations.get(failoverUid));
     }
 
     boolean isMadeByControlPlane(Stored object) {
@@ -93,7 +94,7 @@ final class UserActions {
             if (after != null
                     && after.text("spec", "failoverType").equals("emergency")
                     && after.at("spec", "force").asBoolean()) {
-                confirmations.add(after.uid());
+                confirmations.put(after.uid(), after);
             }
             return;
         }

@@ -1,11 +1,14 @@
 package io.siterecovery.simulator.world;
 
 import io.siterecovery.events.Topics;
+import io.siterecovery.events.drbd.ActionSupport;
 import io.siterecovery.events.drbd.AgentBeat;
 import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.Role;
+import io.siterecovery.events.drbd.Word;
 import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.engine.RandomSource;
+import io.siterecovery.simulator.engine.RunTrace;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Map;
@@ -39,6 +42,7 @@ public final class Agent {
     private final Set<String> changed = new TreeSet<>();
     private final Set<String> majoritySeen = new TreeSet<>();
     private final SyncNotes synced = new SyncNotes();
+    private final ActionWorker actions;
     private boolean alive;
     private boolean lost;
     private boolean module = true;
@@ -62,18 +66,24 @@ public final class Agent {
     private @Nullable Long settledOffset;
 
     Agent(
+            World world,
             String node,
             String siteId,
-            Collection<DrbdResource> resources,
-            Broker broker,
             EventQueue agenda,
-            RandomSource dice) {
+            RandomSource dice,
+            RunTrace story) {
         this.node = node;
         this.topic = Topics.siteDrbd(siteId);
-        this.resources = resources;
-        this.broker = broker;
+        this.resources = world.resources().values();
+        this.broker = world.broker();
         this.agenda = agenda;
         this.dice = dice;
+        this.actions = new ActionWorker(world, this, agenda, dice.fork(), story);
+        actions.follow(broker.topic(Topics.siteActions(siteId)));
+    }
+
+    public ActionWorker actions() {
+        return actions;
     }
 
     public String node() {
@@ -119,6 +129,7 @@ public final class Agent {
         changed.clear();
         majoritySeen.clear();
         synced.forget();
+        actions.restarted();
         resources.stream().filter(r -> r.isOn(node)).forEach(r -> changed.add(r.name()));
         int mine = incarnation;
         agenda.after(dice.between(1, 50) * EventQueue.MILLI, () -> dump(mine));
@@ -175,7 +186,8 @@ public final class Agent {
         Replica replica = resource.on(node);
         synced.look(replica, agenda.now());
         DrbdResourceState state =
-                ReplicaReport.of(replica, word(), agenda.now(), quorumWithoutPeer(replica));
+                ReplicaReport.of(replica, incarnation(), agenda.now(), quorumWithoutPeer(replica))
+                        .withLastAction(actions.lastAction(resource.name()));
         DrbdResourceState before = told.put(resource.name(), state);
         if (before != null && ReplicaReport.same(before, state)) {
             return;
@@ -244,14 +256,15 @@ public final class Agent {
         AgentBeat beat =
                 new AgentBeat(
                         node,
-                        word(),
+                        incarnation(),
                         acknowledged,
                         complete && acknowledged >= dumped,
                         agenda.now(),
                         Map.of(),
                         settledOffset,
                         module ? "Following" : "NoKernelModule",
-                        0L);
+                        0L,
+                        Word.of(ActionSupport.ENABLED));
         send(
                 mine,
                 node,
@@ -309,7 +322,7 @@ public final class Agent {
                 });
     }
 
-    private String word() {
+    public String incarnation() {
         return node + "-" + incarnation;
     }
 

@@ -4,48 +4,110 @@ import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.ReplicationState;
 import io.siterecovery.simulator.engine.EventQueue;
-import java.util.ArrayList;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
 
-/** The commands that users type on the nodes of one resource. */
+/**
+ * The commands of {@code drbdsetup} for one resource, with their traps. Those that can fail return
+ * whether they succeeded.
+ */
 public final class DrbdCommands {
 
     private final DrbdResource resource;
+    private final DrbdConnections connections;
     private final EventQueue agenda;
 
-    DrbdCommands(DrbdResource resource, EventQueue agenda) {
+    DrbdCommands(DrbdResource resource, DrbdConnections connections, EventQueue agenda) {
+        this.connections = connections;
         this.resource = resource;
         this.agenda = agenda;
     }
 
-    /**
-     * {@code connect --discard-my-data} after a split brain: the losing side discards its own
-     * writes. DRBD refuses this while the disk is in use.
-     */
-    public void discard(String losingSite) {
-        for (Replica loser : resource.replicas()) {
-            for (Link link : loser.links) {
-                boolean apart = link.connection == ConnectionState.STAND_ALONE;
-                if (apart && loser.site.equals(losingSite) && !loser.primary) {
-                    loser.generations = new ArrayList<>(link.peer.generations.subList(0, 1));
-                    loser.worsens(DiskState.INCONSISTENT, agenda.micros());
-                    link.connection = ConnectionState.CONNECTING;
-                    link.peer.to(loser).connection = ConnectionState.CONNECTING;
-                }
-            }
+    /** {@code primary --force}. It accepts any disk, even an Inconsistent one. */
+    public boolean forcePrimary(Replica replica) {
+        if (!replica.up
+                || replica.diskless
+                || replica.hasDeadLink()
+                || replica.connected().anyMatch(Link::peerIsPrimary)) {
+            return false;
         }
-        resource.reconsiderLinks();
-    }
-
-    /** {@code primary --force}, then {@code secondary}, if the quorum is lost for good. */
-    public void force(String node) {
-        Replica replica = resource.on(node);
-        if (replica.up && !replica.diskless && replica.primariesAround().findAny().isEmpty()) {
-            replica.forced = true;
-            replica.quorum = true;
+        replica.primary = true;
+        replica.promoted = true;
+        replica.forced |= !replica.quorum;
+        replica.quorum = true;
+        replica.links.forEach(link -> link.peerOutdated = !link.connected());
+        if (replica.disk != DiskState.UP_TO_DATE) {
             replica.disk = DiskState.UP_TO_DATE;
             resource.newGeneration(replica);
-            resource.touched(replica);
         }
+        resource.touched(replica);
+        return true;
+    }
+
+    /** {@code secondary}, which DRBD refuses while the device is open. */
+    public boolean secondary(Replica replica) {
+        if (replica.open) {
+            return false;
+        }
+        forceSecondary(replica);
+        return true;
+    }
+
+    /** {@code secondary --force}: the process that has the device open gets I/O errors. */
+    public void forceSecondary(Replica replica) {
+        replica.open = false;
+        replica.primary = false;
+        replica.promoted = false;
+        resource.touched(replica);
+    }
+
+    /** {@code disconnect}. The peer waits for the next connection. */
+    public void disconnect(Replica replica, Replica peer) {
+        Link link = replica.to(peer);
+        link.discards = OptionalLong.empty();
+        connections.breakOff(
+                Stream.of(link, link.back())
+                        .filter(l -> l.equals(link) ? l.connected() : l.live())
+                        .toList());
+        link.connection = ConnectionState.STAND_ALONE;
+        resource.touched(replica);
+    }
+
+    /**
+     * {@code connect}, which needs a link that is StandAlone.
+     *
+     * @param discard sets {@code --discard-my-data} until the next connection
+     */
+    public boolean connect(Replica replica, Replica peer, boolean discard) {
+        Link link = replica.to(peer);
+        if (!replica.up
+                || link.connection != ConnectionState.STAND_ALONE
+                || (discard && replica.primary)) {
+            return false;
+        }
+        link.connection = ConnectionState.CONNECTING;
+        link.discards = discard ? OptionalLong.of(replica.content) : OptionalLong.empty();
+        resource.touched(replica);
+        connections.reconsider();
+        return true;
+    }
+
+    /** What an administrator does who knows the true state, and keeps the data of this site. */
+    public void repair(String activeSite) {
+        resource.primaries().toList().forEach(this::secondary);
+        for (Link link : resource.links().filter(Link::isStale).toList()) {
+            disconnect(link.owner, link.peer);
+        }
+        for (Link link : resource.links().filter(l -> l.owner.up && l.peer.up).toList()) {
+            if (link.peer.site.equals(activeSite)
+                    && !link.owner.site.equals(activeSite)
+                    && !link.connected()
+                    && link.owner.hasDivergedFrom(link.peer)) {
+                disconnect(link.owner, link.peer);
+                connect(link.owner, link.peer, true);
+            }
+        }
+        resource.links().toList().forEach(link -> connect(link.owner, link.peer, false));
     }
 
     /** {@code verify}, which takes a while. Writes continue as before. */

@@ -2,11 +2,16 @@ package io.siterecovery.simulator.world;
 
 import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.DiskState;
-import io.siterecovery.events.drbd.ReplicationState;
 import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.engine.RandomSource;
+import io.siterecovery.simulator.world.WriteLog.Missing;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -28,15 +33,14 @@ public final class DrbdResource {
     private final Options options;
     private final EventQueue agenda;
     private final RandomSource dice;
-    private final BiPredicate<String, String> sitesReachOneAnother;
+    private final DrbdConnections connections;
+    private final WriteLog writes = new WriteLog();
+    private final Set<Quirk> quirks = EnumSet.noneOf(Quirk.class);
     private final List<Replica> replicas = new ArrayList<>();
     private Consumer<Replica> changed = r -> {};
-    private long writes;
-    private long acknowledged;
+
     private long generations;
     private String olderStart = "";
-    private boolean hesitates;
-    private boolean attachedTwice;
 
     DrbdResource(
             String name,
@@ -48,7 +52,7 @@ public final class DrbdResource {
         this.options = options;
         this.agenda = agenda;
         this.dice = dice;
-        this.sitesReachOneAnother = sitesReachOneAnother;
+        this.connections = new DrbdConnections(this, agenda, dice, sitesReachOneAnother);
     }
 
     void place(String site, String node) {
@@ -57,20 +61,17 @@ public final class DrbdResource {
 
     /** Adds a tie-breaker, as LINSTOR does for an even number of replicas. */
     void breakTies(String site, String node) {
-        replicas.add(new Replica(this, site, node, true));
+        Replica tieBreaker = new Replica(this, site, node, true);
+        tieBreaker.up = !site.equals(Layout.NOWHERE);
+        replicas.add(tieBreaker);
     }
 
-    /**
-     * Behaves like some versions of DRBD: a replica that loses its Primary is Consistent for a
-     * while.
-     */
-    public void hesitate() {
-        hesitates = true;
+    public void add(Quirk quirk) {
+        quirks.add(quirk);
     }
 
-    /** Sets {@code allow-two-primaries}, as for live migrations. */
-    public void attachTwice() {
-        attachedTwice = true;
+    boolean has(Quirk quirk) {
+        return quirks.contains(quirk);
     }
 
     /** Starts all replicas in sync, as after a finished initial sync. */
@@ -78,6 +79,8 @@ public final class DrbdResource {
         for (Replica a : replicas) {
             replicas.stream().filter(b -> !b.equals(a)).forEach(b -> a.links.add(new Link(a, b)));
         }
+        links().filter(l -> !l.owner.up || !l.peer.up)
+                .forEach(l -> l.lose(ConnectionState.CONNECTING));
         changed = whenChanged;
     }
 
@@ -85,9 +88,9 @@ public final class DrbdResource {
         return name;
     }
 
-    /** The commands that users type on its nodes. */
+    /** The commands that users and node agents run on its nodes. */
     public DrbdCommands commands() {
-        return new DrbdCommands(this, agenda);
+        return new DrbdCommands(this, connections, agenda);
     }
 
     Options options() {
@@ -100,7 +103,35 @@ public final class DrbdResource {
 
     /** The last write that was acknowledged to a guest. */
     long acknowledged() {
-        return acknowledged;
+        return writes.last();
+    }
+
+    Stream<Link> links() {
+        return replicas.stream().flatMap(r -> r.links.stream());
+    }
+
+    Missing missing(long head, long content) {
+        return writes.missing(head, content);
+    }
+
+    /** The acknowledged writes of one site that the best running disk of the other site lacks. */
+    public Missing missingAt(String target, String source) {
+        long head = disksAt(source).mapToLong(r -> r.content).max().orElse(0);
+        boolean anyUp = disksAt(target).anyMatch(r -> r.up);
+        return disksAt(target)
+                .filter(r -> r.up || !anyUp)
+                .map(r -> missing(head, r.content))
+                .min(Comparator.comparingLong(Missing::bytes))
+                .orElseThrow();
+    }
+
+    private Stream<Replica> disksAt(String site) {
+        return replicas.stream().filter(r -> r.site.equals(site) && !r.diskless);
+    }
+
+    /** The discard of writes that were made after it was set up; empty if there was none. */
+    public String unapprovedDiscard() {
+        return connections.unapprovedDiscard();
     }
 
     public Stream<Replica> primaries() {
@@ -116,18 +147,18 @@ public final class DrbdResource {
     }
 
     /**
-     * The number of Primaries with a quorum. A Primary without one keeps its role, but cannot
+     * The number of open Primaries with a quorum. A Primary without one keeps its role, but cannot
      * write.
      */
     public long quoratePrimaries() {
-        return replicas.stream().filter(r -> r.primary && r.quorum).count();
+        return replicas.stream().filter(r -> r.open && r.quorum).count();
     }
 
-    Replica on(String node) {
+    public Replica on(String node) {
         return replicas.stream().filter(r -> r.node.equals(node)).findFirst().orElseThrow();
     }
 
-    boolean isOn(String node) {
+    public boolean isOn(String node) {
         return replicas.stream().anyMatch(r -> r.node.equals(node));
     }
 
@@ -152,7 +183,8 @@ public final class DrbdResource {
 
     /** Opens the device for writing, which promotes the replica. Returns whether it is open. */
     boolean open(Replica replica) {
-        if (!replica.up || (!replica.open && !replica.mayPromote(attachedTwice))) {
+        boolean promotes = replica.mayPromote(has(Quirk.TWO_PRIMARIES)) && !replica.hasDeadLink();
+        if (!replica.up || !(replica.open || promotes || (replica.promoted && replica.quorum))) {
             return false;
         }
         if (!replica.open) {
@@ -164,10 +196,14 @@ public final class DrbdResource {
         return true;
     }
 
-    /** Remembers a guest that begins without writes which another disk of its site has. */
+    /**
+     * Remembers a guest that begins without writes which another disk of its site has. If the
+     * source failed before it noticed the cut, no report can tell the two disks apart.
+     */
     private void noteOlderStart(Replica replica) {
         replicas.stream()
                 .filter(_ -> replica.farCut && replica.disk == DiskState.UP_TO_DATE)
+                .filter(_ -> !has(Quirk.NOTICES_LATE) || replica.knownToLack > replica.content)
                 .filter(other -> other.site.equals(replica.site) && !replica.sees(other))
                 .filter(other -> other.upToDate() || other.isConsistent())
                 .filter(other -> other.content > replica.content)
@@ -184,7 +220,7 @@ public final class DrbdResource {
     void close(Replica replica) {
         if (replica.open) {
             replica.open = false;
-            replica.primary = false;
+            replica.primary = replica.promoted;
             touched(replica);
         }
     }
@@ -209,12 +245,22 @@ public final class DrbdResource {
 
     /** A guest writes once. */
     void write(Replica replica) {
-        if (!replica.canWrite()) {
+        if (!replica.canWrite()
+                || replica.connected()
+                        .anyMatch(l -> l.dead && l.carriesData() && !l.isAsynchronous())) {
             return;
         }
-        long number = ++writes;
-        acknowledged = number;
+        long base =
+                replica.upToDate()
+                        ? replica.content
+                        : replica.connected()
+                                .filter(l -> l.peer.upToDate())
+                                .mapToLong(l -> l.peer.content)
+                                .max()
+                                .orElse(replica.content);
+        long number = writes.add(base, agenda.micros());
         replica.content = number;
+        replica.written++;
         boolean somebodyMissesIt = false;
         for (Link link : replica.links) {
             if (link.peer.diskless) {
@@ -222,12 +268,16 @@ public final class DrbdResource {
             }
             if (!link.connected()) {
                 link.outOfSync++;
+                link.peer.knownToLack = number;
                 somebodyMissesIt = true;
-            } else if (options.asynchronous && !link.peer.site.equals(replica.site)) {
+            } else if (link.dead) {
+                link.unsent++;
+            } else if (link.isAsynchronous()) {
                 send(link, number);
             } else if (link.established() || replica.disk == DiskState.INCONSISTENT) {
                 // A replica that is being synced writes through its source.
                 link.peer.content = number;
+                link.peer.written++;
             }
         }
         if (somebodyMissesIt && !replica.ownLine) {
@@ -244,7 +294,10 @@ public final class DrbdResource {
                 () -> {
                     if (link.epoch == epoch) {
                         link.inFlight--;
-                        if (link.established()) {
+                        if (link.dead) {
+                            link.unsent++;
+                        } else if (link.established()) {
+                            link.peer.written++;
                             link.peer.content = Math.max(link.peer.content, number);
                         }
                     }
@@ -253,180 +306,34 @@ public final class DrbdResource {
 
     /** Breaks connections that are no longer possible, and makes those that are possible again. */
     void reconsiderLinks() {
-        List<Link> broken =
-                replicas.stream()
-                        .flatMap(r -> r.links.stream())
-                        .filter(link -> link.connected() && !reachable(link))
-                        .toList();
-        breakOff(broken);
-        for (Replica replica : replicas) {
-            for (Link link : replica.links) {
-                if (link.connection == ConnectionState.CONNECTING && reachable(link)) {
-                    connect(link);
-                }
-            }
+        connections.reconsider();
+    }
+
+    /** Whether DRBD shows a link as Connected that has failed. */
+    public boolean hasDeadLink() {
+        return replicas.stream().anyMatch(Replica::hasDeadLink);
+    }
+
+    /** Whether two replicas of one site have a split brain, which only a user can settle. */
+    public boolean hasDivergedWithin(String site) {
+        return disksAt(site).anyMatch(a -> disksAt(site).anyMatch(a::hasDivergedFrom));
+    }
+
+    /** A state that DRBD does not leave without a command; empty if there is none. */
+    public Optional<String> stuck() {
+        if (isApart()) {
+            return Optional.of("a link is StandAlone");
         }
-    }
-
-    private boolean reachable(Link link) {
-        return link.owner.up
-                && link.peer.up
-                && (link.owner.site.equals(link.peer.site)
-                        ? !link.owner.nearCut && !link.peer.nearCut
-                        : !link.owner.farCut
-                                && !link.peer.farCut
-                                && sitesReachOneAnother.test(link.owner.site, link.peer.site));
-    }
-
-    /**
-     * Breaks several connections at once, so that no replica uses the outdated state of a peer that
-     * has also lost the writer.
-     */
-    private void breakOff(List<Link> links) {
-        links.forEach(link -> link.lose(ConnectionState.CONNECTING));
-        List<Replica> sides = links.stream().map(link -> link.owner).distinct().toList();
-        for (Replica side : sides) {
-            side.ownLine = false;
-            settle(side);
+        if (links().anyMatch(Link::isStale)) {
+            return Optional.of("a link stays out of sync");
         }
-        sides.forEach(this::reconcile);
-        sides.forEach(this::touched);
+        return primaries()
+                .filter(r -> !r.open)
+                .findFirst()
+                .map(r -> r.node + " is a leftover Primary");
     }
 
-    /**
-     * Secondaries that lose their Primary compare what they have received from it, and copy the
-     * difference: DRBD's reconciliation resync.
-     */
-    private void reconcile(Replica replica) {
-        if (replica.diskless || replica.primariesAround().findAny().isPresent()) {
-            return;
-        }
-        replica.connected()
-                .filter(link -> link.established() && !link.peer.diskless)
-                .forEach(link -> replica.content = Math.max(replica.content, link.peer.content));
-    }
-
-    /** Sets the disk state after the loss of a peer. */
-    private void settle(Replica replica) {
-        replica.quorum = hasQuorum(replica);
-        if (replica.primary || replica.disk == DiskState.INCONSISTENT) {
-            return;
-        }
-        boolean writerSeenByAPeer =
-                replica.links.stream()
-                        .filter(l -> !l.connected() && l.peer.primary)
-                        .anyMatch(l -> replica.connected().anyMatch(c -> c.peer.sees(l.peer)));
-        if (writerSeenByAPeer) {
-            replica.worsens(DiskState.OUTDATED, agenda.micros());
-        } else if (!replica.quorum && replica.disk == DiskState.UP_TO_DATE) {
-            replica.worsens(DiskState.CONSISTENT, agenda.micros());
-        }
-    }
-
-    private boolean hasQuorum(Replica replica) {
-        return !options.majority || replica.forced || replica.hasMajority();
-    }
-
-    private void connect(Link link) {
-        Link back = link.peer.to(link.owner);
-        Replica a = link.owner;
-        Replica b = link.peer;
-        boolean diskless = a.diskless || b.diskless;
-        boolean aFollowsB = diskless || b.precedes(a);
-        boolean bFollowsA = diskless || a.precedes(b);
-        if (wouldHaveTwoPrimaries(a, b) || (!aFollowsB && !bFollowsA)) {
-            link.lose(ConnectionState.STAND_ALONE);
-            back.lose(ConnectionState.STAND_ALONE);
-            touched(a);
-            touched(b);
-            return;
-        }
-        link.connection = ConnectionState.CONNECTED;
-        back.connection = ConnectionState.CONNECTED;
-        a.forced = false;
-        b.forced = false;
-        a.quorum = hasQuorum(a);
-        b.quorum = hasQuorum(b);
-        boolean same = aFollowsB && bFollowsA;
-        long behind = Math.max(link.outOfSync, back.outOfSync);
-        boolean whole = a.disk != DiskState.INCONSISTENT && b.disk != DiskState.INCONSISTENT;
-        if (diskless || (same && behind == 0 && whole)) {
-            establish(link, back);
-        } else {
-            boolean fromA = same ? isSource(a, link) : aFollowsB;
-            resync(fromA ? link : back, fromA ? back : link);
-        }
-        touched(a);
-        touched(b);
-    }
-
-    /** DRBD refuses a connection between two Primaries. */
-    private static boolean wouldHaveTwoPrimaries(Replica a, Replica b) {
-        return a.primariesAround().anyMatch(p -> b.primariesAround().anyMatch(q -> !p.equals(q)));
-    }
-
-    private static boolean isSource(Replica a, Link link) {
-        return a.primary
-                || (!link.peer.primary
-                        && a.disk != DiskState.INCONSISTENT
-                        && (link.outOfSync > 0 || link.peer.disk == DiskState.INCONSISTENT));
-    }
-
-    private void establish(Link link, Link back) {
-        link.replication = ReplicationState.ESTABLISHED;
-        back.replication = ReplicationState.ESTABLISHED;
-        boolean diskless = link.owner.diskless || link.peer.diskless;
-        for (Replica side : List.of(link.owner, link.peer)) {
-            // A replica without a disk knows nothing of the data. It only has a vote.
-            boolean good = diskless ? side.isConsistent() : side.disk != DiskState.INCONSISTENT;
-            if (side.quorum && good) {
-                side.disk = DiskState.UP_TO_DATE;
-            }
-        }
-    }
-
-    private void resync(Link source, Link target) {
-        source.outOfSync = Math.max(1, Math.max(source.outOfSync, target.outOfSync));
-        target.outOfSync = source.outOfSync;
-        source.replication = ReplicationState.SYNC_SOURCE;
-        target.replication = ReplicationState.SYNC_TARGET;
-        if (source.owner.quorum && source.owner.disk != DiskState.INCONSISTENT) {
-            source.owner.disk = DiskState.UP_TO_DATE;
-        }
-        target.owner.worsens(DiskState.INCONSISTENT, agenda.micros());
-        int epoch = source.epoch;
-        agenda.after(
-                dice.around(3 * EventQueue.SECOND),
-                () -> {
-                    if (source.epoch == epoch
-                            && source.replication == ReplicationState.SYNC_SOURCE) {
-                        finish(source, target);
-                    }
-                });
-    }
-
-    private void finish(Link source, Link target) {
-        target.owner.content = source.owner.content;
-        target.owner.generations = new ArrayList<>(source.owner.generations);
-        target.owner.disk = DiskState.UP_TO_DATE;
-        // After the last block from one peer, no data is missing from the other peers either.
-        target.owner.links.stream()
-                .filter(l -> l.replication == ReplicationState.SYNC_TARGET)
-                .forEach(this::inSync);
-        touched(target.owner);
-    }
-
-    /** Writes that were made during the sync arrived over every connection. */
-    private void inSync(Link target) {
-        Link source = target.peer.to(target.owner);
-        source.outOfSync = 0;
-        target.outOfSync = 0;
-        target.owner.content = Math.max(target.owner.content, source.owner.content);
-        establish(source, target);
-        touched(source.owner);
-    }
-
-    /** Whether two replicas have diverged and do not connect any more. */
+    /** Whether a link is StandAlone, with or without a split brain. */
     public boolean isApart() {
         return replicas.stream()
                 .flatMap(r -> r.links.stream())
@@ -442,19 +349,26 @@ public final class DrbdResource {
         replica.generations.add(generation);
         replica.ownLine = true;
         replica.connected()
-                .filter(Link::established)
+                .filter(l -> l.live() && l.established())
                 .forEach(l -> l.peer.generations = new ArrayList<>(replica.generations));
     }
 
     void power(Replica replica, boolean on) {
         boolean writerLost = replica.primary && !on;
+        replica.links.forEach(link -> link.back().remember());
         replica.up = on;
         if (!on) {
             replica.worsens(replica.disk, agenda.micros());
             replica.open = false;
             replica.primary = false;
+            replica.promoted = false;
+            replica.written = 0;
+            replica.links.forEach(link -> link.discards = OptionalLong.empty());
         } else {
-            replica.quorum = hasQuorum(replica);
+            replica.links.stream()
+                    .filter(link -> link.connection == ConnectionState.STAND_ALONE)
+                    .forEach(link -> link.connection = ConnectionState.CONNECTING);
+            replica.quorum = connections.hasQuorum(replica);
             if (replica.disk == DiskState.UP_TO_DATE && !replica.links.isEmpty()) {
                 replica.disk = DiskState.CONSISTENT;
             }
@@ -466,7 +380,7 @@ public final class DrbdResource {
             }
             touched(replica);
         }
-        if (writerLost && hesitates) {
+        if (writerLost && has(Quirk.HESITATES)) {
             replicas.stream().filter(Replica::upToDate).forEach(this::holdBack);
         }
     }
@@ -477,7 +391,7 @@ public final class DrbdResource {
         agenda.after(
                 dice.between(100, LONGEST_DOUBT) * EventQueue.MILLI,
                 () -> {
-                    if (survivor.isConsistent() && survivor.quorum) {
+                    if (survivor.isConsistent() && (survivor.quorum || survivor.hasCurrentPeer())) {
                         survivor.disk = DiskState.UP_TO_DATE;
                         touched(survivor);
                     }

@@ -85,6 +85,16 @@ public final class Guest {
         return stubborn;
     }
 
+    /** Whether it was told to shut down. */
+    public boolean isStopping() {
+        return stopping;
+    }
+
+    /** Whether it waits for DRBD in the kernel, so that not even a kill ends it. */
+    public boolean isBlocked() {
+        return !off && devices.stream().anyMatch(Replica::blocksItsUser);
+    }
+
     /** Whether it can never use a disk again. */
     public boolean isOff() {
         return off;

@@ -19,6 +19,7 @@ public final class Hosts {
     private final Map<String, StartupTaint> startupTaints = new TreeMap<>();
     private final Set<String> withoutModule = new TreeSet<>();
     private final Set<String> lost = new TreeSet<>();
+    private final Set<String> off = new TreeSet<>();
     private final Map<String, Map<String, String>> formerPrimaries = new TreeMap<>();
     private Optional<Duration> longestWait = Optional.empty();
 
@@ -118,6 +119,17 @@ public final class Hosts {
         world.kubeVirt(world.layout().siteOf(node)).scheduler().shun(node, !loaded);
     }
 
+    /** Whether the node has just started, and takes no VM yet. */
+    public boolean isStartingUp(String node) {
+        return Optional.ofNullable(startupTaints.get(node))
+                .filter(StartupTaint::isWaiting)
+                .isPresent();
+    }
+
+    boolean isOn(String node) {
+        return !off.contains(node);
+    }
+
     private Agent agent(String node) {
         Agent agent = world.agents().get(node);
         if (agent == null) {
@@ -133,7 +145,9 @@ public final class Hosts {
         story.tell("power", () -> node + (on ? " is back" : " is off"));
         KubeVirt kubeVirt = world.kubeVirt(world.layout().siteOf(node));
         Agent agent = world.agents().get(node);
+        off.remove(node);
         if (!on) {
+            off.add(node);
             notePrimaries(world.layout().siteOf(node));
             kubeVirt.lost(node);
         }

@@ -327,6 +327,10 @@ public final class KubeVirt {
         if (guest.off) {
             return;
         }
+        if (guest.isBlocked()) {
+            agenda.after(WRITES, () -> off(guest));
+            return;
+        }
         noteReady(guest);
         guest.off = true;
         guest.running = false;

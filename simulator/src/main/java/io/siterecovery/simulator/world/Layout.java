@@ -28,6 +28,9 @@ public record Layout(
         String tieBreaker,
         boolean bare) {
 
+    /** The place of a tie-breaker that never connects. */
+    public static final String NOWHERE = "nowhere";
+
     /** One group of two VMs; the first cluster has admission policies, the second has none. */
     public static Layout plain() {
         return new Layout(

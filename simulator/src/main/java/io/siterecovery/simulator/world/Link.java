@@ -1,7 +1,9 @@
 package io.siterecovery.simulator.world;
 
 import io.siterecovery.events.drbd.ConnectionState;
+import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.ReplicationState;
+import java.util.OptionalLong;
 
 /** The state of a replica's connection to one peer. */
 final class Link {
@@ -20,6 +22,24 @@ final class Link {
     /** Number of the connection. Writes that were in flight on an earlier connection are lost. */
     int epoch;
 
+    /** Whether the network or the peer has failed, and DRBD has not noticed it yet. */
+    boolean dead;
+
+    /** When DRBD notices that the link is dead. */
+    long deadline;
+
+    /** Protocol A: acknowledged writes in the send buffer of a dead link. No figure shows them. */
+    long unsent;
+
+    /** Whether the owner was promoted by force, and has regarded the peer as Outdated since. */
+    boolean peerOutdated;
+
+    /** The owner's content when {@code --discard-my-data} was set; empty if it is not set. */
+    OptionalLong discards = OptionalLong.empty();
+
+    private boolean sawPrimary;
+    private DiskState sawDisk = DiskState.DUNKNOWN;
+
     Link(Replica owner, Replica peer) {
         this.owner = owner;
         this.peer = peer;
@@ -27,6 +47,48 @@ final class Link {
 
     boolean connected() {
         return connection == ConnectionState.CONNECTED;
+    }
+
+    boolean live() {
+        return connected() && !dead;
+    }
+
+    Link back() {
+        return peer.to(owner);
+    }
+
+    /** Notes the peer's state as the last one that arrives. */
+    void remember() {
+        if (!dead) {
+            sawPrimary = peer.primary;
+            sawDisk = peer.disk;
+        }
+    }
+
+    boolean peerIsPrimary() {
+        return dead ? sawPrimary : peer.primary;
+    }
+
+    /** The peer's disk as the owner reports it. */
+    DiskState peerDisk() {
+        if (!connected()) {
+            return peerOutdated ? DiskState.OUTDATED : DiskState.DUNKNOWN;
+        }
+        return dead ? sawDisk : peer.disk;
+    }
+
+    boolean isAsynchronous() {
+        return owner.resource.options().asynchronous() && !peer.site.equals(owner.site);
+    }
+
+    /** Whether both ends have a disk. */
+    boolean carriesData() {
+        return !owner.diskless && !peer.diskless;
+    }
+
+    /** Whether blocks are marked out of sync although no resync runs. */
+    boolean isStale() {
+        return live() && established() && outOfSync > 0;
     }
 
     /** Whether writes go to the peer at once. They also do during a verification. */
@@ -41,8 +103,10 @@ final class Link {
     void lose(ConnectionState how) {
         connection = how;
         replication = ReplicationState.OFF;
-        outOfSync += inFlight;
+        outOfSync += inFlight + unsent;
         inFlight = 0;
+        unsent = 0;
+        dead = false;
         epoch++;
     }
 }

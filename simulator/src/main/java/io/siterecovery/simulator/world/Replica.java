@@ -1,7 +1,10 @@
 package io.siterecovery.simulator.world;
 
+import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.DiskState;
+import io.siterecovery.events.drbd.Generation;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -23,6 +26,15 @@ public final class Replica {
     boolean open;
     boolean primary;
     boolean quorum = true;
+
+    /** Whether a command made it Primary. It then stays Primary when its device is closed. */
+    boolean promoted;
+
+    /** The last write that a Primary made after it had noticed the loss of this replica. */
+    long knownToLack;
+
+    /** The blocks written since the node started. */
+    long written;
 
     /** Whether the replication network connects it to no node of the other site. */
     boolean farCut;
@@ -76,6 +88,58 @@ public final class Replica {
 
     public boolean isPrimary() {
         return primary;
+    }
+
+    public boolean isUp() {
+        return up;
+    }
+
+    public DrbdResource resource() {
+        return resource;
+    }
+
+    public DiskState disk() {
+        return disk;
+    }
+
+    public long content() {
+        return content;
+    }
+
+    /** The peers that it really reaches. */
+    public Stream<Replica> livePeers() {
+        return links.stream().filter(Link::live).map(link -> link.peer);
+    }
+
+    public boolean isStandAloneToward(Replica peer) {
+        return to(peer).connection == ConnectionState.STAND_ALONE;
+    }
+
+    public boolean isEstablishedWith(Replica peer) {
+        return to(peer).connected() && to(peer).established();
+    }
+
+    public boolean isOpen() {
+        return open;
+    }
+
+    public boolean hasQuorum() {
+        return quorum;
+    }
+
+    /** Whether I/O is suspended for lack of quorum. */
+    public boolean isFrozen() {
+        return up && !quorum && resource.has(Quirk.SUSPENDS_IO);
+    }
+
+    /** Whether a process that has the device open waits in the kernel, so that it cannot end. */
+    boolean blocksItsUser() {
+        return open && (isFrozen() || hasDeadLink());
+    }
+
+    /** A change of role needs the consent of all peers, and waits for one that is dead. */
+    boolean hasDeadLink() {
+        return links.stream().anyMatch(link -> link.dead);
     }
 
     public boolean upToDate() {
@@ -145,7 +209,12 @@ public final class Replica {
 
     boolean reachesData() {
         return disk == DiskState.UP_TO_DATE
-                || connected().anyMatch(l -> l.peer.disk == DiskState.UP_TO_DATE);
+                || connected().anyMatch(l -> l.peerDisk() == DiskState.UP_TO_DATE);
+    }
+
+    /** Whether it is in sync with an UpToDate disk. */
+    boolean hasCurrentPeer() {
+        return links.stream().anyMatch(l -> l.live() && l.established() && l.peer.upToDate());
     }
 
     boolean mayPromote() {
@@ -159,7 +228,7 @@ public final class Replica {
         return !primary
                 && quorum
                 && reachesData()
-                && (besideOthers || connected().noneMatch(l -> l.peer.primary));
+                && (besideOthers || connected().noneMatch(Link::peerIsPrimary));
     }
 
     /** Connected Primaries. Normally connected replicas have only one. */
@@ -174,8 +243,31 @@ public final class Replica {
                 && other.generations.subList(0, generations.size()).equals(generations);
     }
 
+    /** Whether both disks have data generations that the other one lacks: a split brain. */
+    public boolean hasDivergedFrom(Replica other) {
+        return !diskless && !other.diskless && !precedes(other) && !other.precedes(this);
+    }
+
+    /** What {@code drbdsetup get-gi} and the {@code written} counter show toward a peer. */
+    Generation generation(Replica peer) {
+        int shared = 0;
+        while (shared < Math.min(generations.size(), peer.generations.size())
+                && generations.get(shared).equals(peer.generations.get(shared))) {
+            shared++;
+        }
+        long bitmap = shared < generations.size() ? generations.get(shared - 1) + 1 : 0;
+        return new Generation(
+                uuid(generations.getLast() + 1),
+                uuid(bitmap),
+                written * WriteLog.BLOCK_BYTES / 1024);
+    }
+
+    private static String uuid(long number) {
+        return HexFormat.of().withUpperCase().toHexDigits(2 * number);
+    }
+
     boolean sees(Replica other) {
-        return connected().anyMatch(l -> l.peer.equals(other));
+        return !other.equals(this) && to(other).live();
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.siterecovery.simulator.world;
 
-import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.DrbdResourceState.Options;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Converts a replica to the state that its node's agent publishes. */
 final class ReplicaReport {
 
-    private static final long BLOCK = 4096;
+    private static final long BLOCK = WriteLog.BLOCK_BYTES;
 
     /**
      * @param quorumWithoutPeer what the agent derived from the history of the quorum
@@ -24,35 +23,35 @@ final class ReplicaReport {
     static DrbdResourceState of(
             Replica replica, String incarnation, Instant now, @Nullable Boolean quorumWithoutPeer) {
         List<Peer> peers = new ArrayList<>();
-        int id = 0;
+
         for (Link link : replica.links) {
             boolean there = link.connected();
             peers.add(
                     new Peer(
                             link.peer.node,
-                            ++id,
+                            replica.resource.replicas().indexOf(link.peer),
                             Word.of(link.connection),
                             Word.of(
                                     !there
                                             ? Role.UNKNOWN
-                                            : link.peer.primary ? Role.PRIMARY : Role.SECONDARY),
+                                            : link.peerIsPrimary() ? Role.PRIMARY : Role.SECONDARY),
                             link.inFlight * BLOCK,
                             List.of(
                                     new PeerVolume(
                                             0,
                                             Word.of(link.replication),
-                                            Word.of(there ? link.peer.disk : DiskState.DUNKNOWN),
+                                            Word.of(link.peerDisk()),
                                             List.of("no"),
                                             null,
                                             link.outOfSync * BLOCK,
                                             0L,
                                             0L,
                                             link.peer.diskless ? true : null,
-                                            null)),
-                            replica.resource.options().asynchronous()
-                                            && !link.peer.site.equals(replica.site)
-                                    ? "A"
-                                    : "C",
+                                            null,
+                                            !there && link.carriesData()
+                                                    ? replica.generation(link.peer)
+                                                    : null)),
+                            link.isAsynchronous() ? "A" : "C",
                             false,
                             null,
                             null));
@@ -64,10 +63,7 @@ final class ReplicaReport {
                 0,
                 now,
                 Word.of(replica.primary ? Role.PRIMARY : Role.SECONDARY),
-                List.of(
-                        replica.suspended
-                                ? "user"
-                                : replica.primary && !replica.quorum ? "quorum" : "no"),
+                List.of(replica.suspended ? "user" : replica.isFrozen() ? "quorum" : "no"),
                 false,
                 replica.mayPromote(),
                 null,
@@ -81,7 +77,9 @@ final class ReplicaReport {
                                 0L,
                                 replica.diskless ? true : null)),
                 peers,
-                new Options(replica.resource.options().majority() ? "majority" : "off", null),
+                new Options(
+                        replica.resource.options().majority() ? "majority" : "off",
+                        replica.resource.has(Quirk.SUSPENDS_IO) ? "suspend-io" : "io-error"),
                 quorumWithoutPeer);
     }
 
@@ -90,6 +88,7 @@ final class ReplicaReport {
         return a.role().equals(b.role())
                 && a.suspended().equals(b.suspended())
                 && java.util.Objects.equals(a.mayPromote(), b.mayPromote())
+                && java.util.Objects.equals(a.lastAction(), b.lastAction())
                 && a.volumes().equals(b.volumes())
                 && a.peers().equals(b.peers());
     }

@@ -51,7 +51,7 @@ final class Scheduler {
                                 node ->
                                         disks.stream()
                                                 .map(disk -> disk.on(node))
-                                                .allMatch(Replica::mayPromote))
+                                                .allMatch(r -> r.mayPromote() || r.promoted))
                         .toList();
         return best.isEmpty() ? able : best;
     }

@@ -30,6 +30,7 @@ final class StartupTaint {
     private final Instant started;
     private final NodeReadiness readiness;
     private boolean stopped;
+    private boolean closed = true;
 
     /**
      * @param longestWait after which a planted bug opens the node without a release
@@ -63,6 +64,11 @@ final class StartupTaint {
         readiness.expect(replicas().map(r -> r.resource.name()).collect(Collectors.toSet()));
     }
 
+    /** Whether the node is closed, and its agent may still be waiting for DRBD. */
+    boolean isWaiting() {
+        return closed && agenda.now().isBefore(started.plus(LIMIT));
+    }
+
     /** The node has lost power. */
     void stop() {
         stopped = true;
@@ -83,7 +89,11 @@ final class StartupTaint {
                         .collect(
                                 Collectors.toMap(
                                         Function.identity(),
-                                        peer -> Optional.of(site(peer).equals(site(node))))));
+                                        peer ->
+                                                Optional.of(
+                                                        world.layout()
+                                                                .nodes(site(node))
+                                                                .contains(peer)))));
         readiness.nodeRead(new Memory(Set.of(), Set.of(), Set.of(), Set.of()), released());
         Wish wish = readiness.decide(agenda.now());
         world.at(site(node))
@@ -91,7 +101,8 @@ final class StartupTaint {
                         Author.SYSTEM,
                         new ObjectKey(ResourceKind.NODE, "", node),
                         tree -> write(tree, wish));
-        if (wish.closed()) {
+        closed = wish.closed();
+        if (closed) {
             agenda.after(EventQueue.SECOND, this::look);
         }
     }

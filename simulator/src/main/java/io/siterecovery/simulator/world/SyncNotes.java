@@ -43,21 +43,7 @@ final class SyncNotes {
         for (int i = 0; i < replica.links.size(); i++) {
             peers.add(noted(replica.links.get(i), report.peers().get(i)));
         }
-        return new DrbdResourceState(
-                report.node(),
-                report.resource(),
-                report.incarnation(),
-                report.sequence(),
-                report.observedAt(),
-                report.role(),
-                report.suspended(),
-                report.forceIoFailures(),
-                report.mayPromote(),
-                report.promotionScore(),
-                report.volumes(),
-                peers,
-                report.options(),
-                report.quorumWithoutPeer());
+        return report.withPeers(peers);
     }
 
     private Peer noted(Link link, Peer peer) {
@@ -82,6 +68,6 @@ final class SyncNotes {
                 && link.outOfSync == 0
                 && link.inFlight == 0
                 && link.owner.disk == DiskState.UP_TO_DATE
-                && link.peer.disk == DiskState.UP_TO_DATE;
+                && link.peerDisk() == DiskState.UP_TO_DATE;
     }
 }

@@ -8,6 +8,7 @@ import io.siterecovery.simulator.engine.RandomSource;
 import io.siterecovery.simulator.engine.RunTrace;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,6 +43,7 @@ public final class World {
     private Optional<Linstor> linstor = Optional.empty();
     private final Hosts hosts;
     private final Set<DrbdResource> visible = new HashSet<>();
+    private final Set<Quirk> quirks = EnumSet.noneOf(Quirk.class);
     private boolean replicationCut;
     private boolean factsMayBeLate;
 
@@ -92,8 +94,18 @@ public final class World {
                 resource.breakTies(site, nodes.get(replicas));
             }
         }
+        if (layout.tieBreaker().equals(Layout.NOWHERE)) {
+            resource.breakTies(Layout.NOWHERE, Layout.NOWHERE + "-node1");
+        }
+        quirks.forEach(resource::add);
         resources.put(name, resource);
         return resource;
+    }
+
+    /** Gives all disks this behaviour, including those that are created later. */
+    public void add(Quirk quirk) {
+        quirks.add(quirk);
+        resources.values().forEach(resource -> resource.add(quirk));
     }
 
     /** Whether the site holds the group and no operation moves it. */
@@ -185,6 +197,10 @@ public final class World {
         factsMayBeLate = true;
     }
 
+    public boolean mayDelayFacts() {
+        return factsMayBeLate;
+    }
+
     /** Whether nothing kept the control plane from learning of a disk that was created again. */
     public boolean wasVisible(DrbdResource disk) {
         return visible.contains(disk);
@@ -245,15 +261,7 @@ public final class World {
         server.create(Author.SYSTEM, ResourceKind.STORAGE_CLASS, Objects.storageClass());
         for (String node : layout.nodes(site)) {
             server.create(Author.SYSTEM, ResourceKind.NODE, Objects.node(node));
-            agents.put(
-                    node,
-                    new Agent(
-                            node,
-                            server.siteId(),
-                            resources.values(),
-                            broker,
-                            agenda,
-                            dice.fork()));
+            agents.put(node, new Agent(this, node, server.siteId(), agenda, dice.fork(), story));
         }
     }
 
@@ -279,6 +287,41 @@ public final class World {
                                 null,
                                 null,
                                 null)));
+    }
+
+    /** Sets {@code drbdActions: Agent}, before the control plane starts. */
+    public void letAgentsAct(String deployment) {
+        tenants.replaceAll(
+                t ->
+                        t.name().equals(deployment)
+                                ? new Tenant(
+                                        t.name(),
+                                        t.namespace(),
+                                        t.zone().withDrbdActions(ProtectionZoneSpec.AGENT))
+                                : t);
+    }
+
+    public boolean agentsAct(Group group) {
+        return tenants.stream()
+                .anyMatch(
+                        t ->
+                                t.name().equals(group.deployment())
+                                        && t.zone().agentsRunDrbdActions());
+    }
+
+    /** The group of the VM that has or had this DRBD resource. */
+    public Optional<Group> groupOf(String resource) {
+        return layout.groups().stream()
+                .filter(
+                        g ->
+                                g.machines().stream()
+                                        .flatMap(m -> m.claims().stream().map(m::resource))
+                                        .anyMatch(
+                                                first ->
+                                                        resource.equals(first)
+                                                                || resource.startsWith(
+                                                                        first + "-")))
+                .findFirst();
     }
 
     private void group(Group group) {

@@ -1,0 +1,213 @@
+package io.siterecovery.simulator;
+
+import io.siterecovery.events.drbd.DrbdAction;
+import io.siterecovery.events.drbd.DrbdActionRequest;
+import io.siterecovery.events.drbd.DrbdActionRequest.Expected;
+import io.siterecovery.events.drbd.DrbdActionRequest.PeerRef;
+import io.siterecovery.events.drbd.DrbdResourceState;
+import io.siterecovery.events.drbd.DrbdResourceState.Peer;
+import io.siterecovery.events.drbd.Generation;
+import io.siterecovery.events.drbd.Word;
+import io.siterecovery.model.ResourceKind;
+import io.siterecovery.simulator.control.Bugs;
+import io.siterecovery.simulator.engine.EventQueue;
+import io.siterecovery.simulator.engine.RandomSource;
+import io.siterecovery.simulator.engine.RunTrace;
+import io.siterecovery.simulator.oracle.ActionRules;
+import io.siterecovery.simulator.oracle.Violation;
+import io.siterecovery.simulator.world.Agent;
+import io.siterecovery.simulator.world.DrbdResource;
+import io.siterecovery.simulator.world.Group;
+import io.siterecovery.simulator.world.Layout;
+import io.siterecovery.simulator.world.Machine;
+import io.siterecovery.simulator.world.ObjectKey;
+import io.siterecovery.simulator.world.Quirk;
+import io.siterecovery.simulator.world.Replica;
+import io.siterecovery.simulator.world.World;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends arbitrary requests to the node agents while VMs start and stop at both sites and links
+ * fail. There is no control plane: a correct one sends hardly any request that the guard has to
+ * refuse, so other schedules would not notice a missing check.
+ */
+final class GuardSchedule extends ScheduledActions {
+    private static final long LENGTH = 150 * EventQueue.SECOND;
+    private static final long BETWEEN_REQUESTS = 100 * EventQueue.MILLI;
+    private static final Duration VALID_FOR = Duration.ofSeconds(20);
+
+    private static final Word<DrbdAction> UNKNOWN = Word.parse(DrbdAction.class, "Future");
+
+    /** What is wrong with a request, apart from its time of arrival. */
+    private enum Defect {
+        NONE,
+        ACTION,
+        NODE,
+        OWNER,
+        RESOURCE,
+        PEER
+    }
+
+    private final long seed;
+    private final Group group;
+    private final Machine machine;
+    private final DrbdResource disk;
+    private final ActionRules rules;
+    private final Map<String, Integer> accepted = new TreeMap<>();
+    private @Nullable Violation first;
+    private long requests;
+
+    static Outcome run(long seed, Bugs bugs, boolean tell) {
+        EventQueue agenda = new EventQueue();
+        RandomSource dice = new RandomSource(seed);
+        RunTrace story = new RunTrace(agenda, tell);
+        Layout layout =
+                Layout.of(1)
+                        .wide(World.EAST, dice.between(1, 2))
+                        .wide(World.WEST, dice.between(1, 2));
+        layout = dice.of(List.of(layout, layout.withMajority(), layout.withTieBreaker(World.WEST)));
+        story.tell("", layout::toString);
+        return new GuardSchedule(
+                        seed, agenda, dice, story, new World(layout, agenda, dice.fork(), story))
+                .play(bugs);
+    }
+
+    private GuardSchedule(
+            long seed, EventQueue agenda, RandomSource dice, RunTrace story, World world) {
+        super(agenda, dice, story, world, LENGTH);
+        this.seed = seed;
+        this.group = world.layout().groups().getFirst();
+        this.machine = group.machines().getFirst();
+        this.disk = world.disk(machine, machine.claims().getFirst());
+        this.rules = new ActionRules(world, agenda, this::found);
+    }
+
+    private Outcome play(Bugs bugs) {
+        Stream.of(Quirk.values()).filter(_ -> dice.chance(0.3)).forEach(world::add);
+        for (Agent agent : world.agents().values()) {
+            bugs.skippedCheck().ifPresent(agent.actions()::skip);
+            agent.actions().inject(2);
+            agent.actions()
+                    .whenAccepted(
+                            action -> {
+                                accepted.merge(
+                                        "DRBD action " + action.request().action().raw(),
+                                        1,
+                                        Integer::sum);
+                                rules.check(action);
+                            });
+        }
+        every(6, () -> world.replicationCut(dice.chance(0.6)));
+        every(3, this::startOrStopVm);
+        every(20, () -> dice.of(List.copyOf(world.agents().values())).start());
+        send();
+        long steps = 0;
+        while (first == null && agenda.step(LENGTH)) {
+            steps++;
+        }
+        return new Outcome(
+                seed,
+                Optional.ofNullable(first),
+                steps,
+                agenda.micros() / 1e6,
+                accepted,
+                story.lines());
+    }
+
+    private void found(String rule, String what) {
+        if (first == null) {
+            first = new Violation(rule, what);
+            story.tell("ORACLE", () -> rule + ": " + what);
+        }
+    }
+
+    private void startOrStopVm() {
+        world.at(anySite())
+                .update(
+                        PERSON,
+                        new ObjectKey(
+                                ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name()),
+                        vm -> spec(vm).put("running", dice.chance(0.6)));
+    }
+
+    private void send() {
+        Replica replica = dice.of(disk.replicas());
+        Agent agent = agent(replica.node());
+        agent.actions()
+                .state(disk.name())
+                .map(state -> request(replica, state))
+                .ifPresent(
+                        request -> {
+                            rules.approved(request.operation(), group);
+                            long delay =
+                                    dice.chance(0.4)
+                                            ? dice.between(1, 30_000) * EventQueue.MILLI
+                                            : 0;
+                            agenda.after(delay, () -> agent.actions().receive(request));
+                            if (dice.chance(0.2)) {
+                                agenda.after(
+                                        delay + EventQueue.SECOND,
+                                        () -> agent.actions().receive(request));
+                            }
+                        });
+        agenda.after(BETWEEN_REQUESTS, this::send);
+    }
+
+    private DrbdActionRequest request(Replica replica, DrbdResourceState state) {
+        Defect defect = dice.chance(0.1) ? dice.of(List.of(Defect.values())) : Defect.NONE;
+        Peer peer = dice.of(state.peers());
+        String id = "request-" + ++requests;
+        return new DrbdActionRequest(
+                id,
+                defect == Defect.ACTION ? UNKNOWN : Word.of(dice.of(List.of(DrbdAction.values()))),
+                defect == Defect.NODE ? peer.name() : replica.node(),
+                defect == Defect.RESOURCE ? disk.name() + "-deleted" : disk.name(),
+                defect == Defect.PEER ? new PeerRef("removed-node", 31) : PeerRef.of(peer),
+                state.incarnation(),
+                defect == Defect.OWNER ? "other" : group.deployment(),
+                group.namespace(),
+                group.name(),
+                id,
+                agenda.micros() / (30 * EventQueue.SECOND),
+                expected(replica, state, peer),
+                agenda.now(),
+                agenda.now().plus(VALID_FOR),
+                null);
+    }
+
+    private Expected expected(Replica replica, DrbdResourceState state, Peer peer) {
+        boolean namesSources = dice.chance(0.5);
+        List<PeerRef> sources =
+                state.peers().stream()
+                        .filter(
+                                p ->
+                                        namesSources
+                                                && !world.layout()
+                                                        .siteOf(p.name())
+                                                        .equals(replica.site()))
+                        .map(PeerRef::of)
+                        .toList();
+        Generation peers =
+                agent(peer.name()).actions().state(disk.name()).stream()
+                        .flatMap(s -> s.peers().stream())
+                        .filter(p -> p.name().equals(replica.node()))
+                        .findFirst()
+                        .map(GuardSchedule::generation)
+                        .orElse(null);
+        return new Expected(sources, dice.chance(0.2), generation(peer), peers);
+    }
+
+    private static @Nullable Generation generation(Peer peer) {
+        return peer.volumes().getFirst().generation();
+    }
+
+    private Agent agent(String node) {
+        return java.util.Objects.requireNonNull(world.agents().get(node));
+    }
+}

@@ -1,0 +1,178 @@
+package io.siterecovery.simulator.oracle;
+
+import io.siterecovery.events.drbd.DiskState;
+import io.siterecovery.events.drbd.DrbdAction;
+import io.siterecovery.events.drbd.DrbdActionRequest;
+import io.siterecovery.simulator.engine.EventQueue;
+import io.siterecovery.simulator.world.ActionWorker.Accepted;
+import io.siterecovery.simulator.world.DrbdResource;
+import io.siterecovery.simulator.world.Group;
+import io.siterecovery.simulator.world.Replica;
+import io.siterecovery.simulator.world.World;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+
+/**
+ * Action: an agent runs a request only if it is meant for this run of this agent, is still valid,
+ * and does no harm in the true state of the disks. Discard: it discards only the data of a split
+ * brain, and only as it was when a user approved that.
+ */
+public final class ActionRules {
+    /** An agent remembers only its latest requests, but at least those of this time. */
+    private static final long RECENT = 2 * EventQueue.SECOND;
+
+    private record LastRun(String incarnation, long epoch, long micros) {}
+
+    private final World world;
+    private final EventQueue agenda;
+    private final BiConsumer<String, String> found;
+    private final Set<String> run = new HashSet<>();
+    private final Map<Replica, LastRun> lastRuns = new HashMap<>();
+
+    /** The content of each replica with a split brain at the time of each approval. */
+    private final Map<String, Map<Replica, Long>> approvals = new HashMap<>();
+
+    public ActionRules(World world, EventQueue agenda, BiConsumer<String, String> found) {
+        this.world = world;
+        this.agenda = agenda;
+        this.found = found;
+    }
+
+    /** A user approves discarding what has diverged in this group so far. */
+    public void approved(String operation, Group group) {
+        Map<Replica, Long> diverged = new HashMap<>();
+        for (DrbdResource resource : world.resources().values()) {
+            for (Replica replica : resource.replicas()) {
+                if (resource.replicas().stream().anyMatch(replica::hasDivergedFrom)
+                        && world.groupOf(resource.name()).equals(Optional.of(group))) {
+                    diverged.put(replica, replica.content());
+                }
+            }
+        }
+        approvals.put(operation, diverged);
+    }
+
+    public void check(Accepted accepted) {
+        DrbdActionRequest request = accepted.request();
+        String fault = invalid(accepted);
+        if (fault.isEmpty()) {
+            Replica replica = accepted.replica().orElseThrow();
+            fault = harm(request.action().known().orElseThrow(), request, replica, accepted.peer());
+            lastRuns.put(
+                    replica, new LastRun(accepted.incarnation(), request.epoch(), agenda.micros()));
+        }
+        if (!fault.isEmpty()) {
+            found.accept(
+                    request.action().is(DrbdAction.DISCARD_DIVERGED_DATA) ? "Discard" : "Action",
+                    "%s ran %s on %s, although %s"
+                            .formatted(
+                                    accepted.node(),
+                                    request.action().raw(),
+                                    request.resource(),
+                                    fault));
+        }
+    }
+
+    private String invalid(Accepted accepted) {
+        DrbdActionRequest request = accepted.request();
+        if (request.action().known().isEmpty()) {
+            return "the action is unknown";
+        }
+        if (!request.node().equals(accepted.node())) {
+            return "the request is for another node";
+        }
+        if (!request.incarnation().equals(accepted.incarnation())) {
+            return "the agent has restarted";
+        }
+        if (!agenda.now().isBefore(request.expiresAt())) {
+            return "the request has expired";
+        }
+        if (!run.add(request.id())) {
+            return "it has run the request before";
+        }
+        if (world.groupOf(request.resource())
+                .filter(
+                        g ->
+                                g.deployment().equals(request.deployment())
+                                        && g.namespace().equals(request.namespace()))
+                .isEmpty()) {
+            return "the disk belongs to another deployment";
+        }
+        if (accepted.replica().isEmpty()) {
+            return "it has no such resource";
+        }
+        LastRun last = lastRuns.get(accepted.replica().get());
+        boolean superseded =
+                last != null
+                        && last.incarnation().equals(accepted.incarnation())
+                        && last.epoch() > request.epoch()
+                        && agenda.micros() - last.micros() < RECENT;
+        return superseded ? "it has just run a request of a later epoch" : "";
+    }
+
+    private String harm(
+            DrbdAction action, DrbdActionRequest request, Replica replica, Optional<Replica> peer) {
+        String noPeer = "it has no such peer";
+        return switch (action) {
+            case REGAIN_QUORUM -> ofPromotion(request, replica);
+            case RELEASE_FROZEN_SOURCE ->
+                    replica.isPrimary() && replica.isFrozen() ? "" : "it is no frozen Primary";
+            case DEMOTE ->
+                    replica.isPrimary() && !replica.isOpen() ? "" : "it is no leftover Primary";
+            case CONNECT ->
+                    peer.map(p -> replica.isStandAloneToward(p) ? "" : "the link is not StandAlone")
+                            .orElse(noPeer);
+            case RECONNECT -> peer.map(p -> ofReconnect(replica, p)).orElse(noPeer);
+            case DISCARD_DIVERGED_DATA -> peer.map(_ -> ofDiscard(request, replica)).orElse(noPeer);
+        };
+    }
+
+    private static String ofPromotion(DrbdActionRequest request, Replica replica) {
+        List<String> sources =
+                request.expected().sourceNodes().stream()
+                        .map(DrbdActionRequest.PeerRef::name)
+                        .toList();
+        boolean usable =
+                replica.upToDate()
+                        || replica.isConsistent()
+                        || (replica.disk() == DiskState.OUTDATED
+                                && request.expected().outdatedAllowed());
+        if (!usable) {
+            return "its disk is " + replica.disk().word();
+        }
+        if (replica.isPrimary() || replica.livePeers().anyMatch(Replica::isPrimary)) {
+            return "there is a Primary";
+        }
+        if (replica.livePeers().map(Replica::node).anyMatch(sources::contains)) {
+            return "the source has returned";
+        }
+        return replica.hasQuorum() && replica.upToDate() ? "it has quorum" : "";
+    }
+
+    private static String ofReconnect(Replica replica, Replica peer) {
+        if (replica.isPrimary()
+                || replica.livePeers().filter(peer::equals).anyMatch(Replica::isPrimary)) {
+            return "a VM writes over the link";
+        }
+        return replica.isEstablishedWith(peer) ? "" : "a resync needs the link";
+    }
+
+    private String ofDiscard(DrbdActionRequest request, Replica replica) {
+        Long approved = approvals.getOrDefault(request.operation(), Map.of()).get(replica);
+        if (approved == null) {
+            return "no user has approved it for a split brain";
+        }
+        if (approved != replica.content()) {
+            return "the disk has changed since the approval";
+        }
+        boolean inUse =
+                replica.isPrimary()
+                        || (replica.upToDate() && replica.livePeers().anyMatch(Replica::isPrimary));
+        return inUse ? "a VM uses the disk" : "";
+    }
+}

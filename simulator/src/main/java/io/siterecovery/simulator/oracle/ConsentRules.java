@@ -1,0 +1,123 @@
+package io.siterecovery.simulator.oracle;
+
+import io.siterecovery.events.drbd.DrbdActionRequest;
+import io.siterecovery.model.ResourceKind;
+import io.siterecovery.simulator.world.ActionWorker.Accepted;
+import io.siterecovery.simulator.world.ApiServer.Change;
+import io.siterecovery.simulator.world.Group;
+import io.siterecovery.simulator.world.Guest;
+import io.siterecovery.simulator.world.Replica;
+import io.siterecovery.simulator.world.Stored;
+import io.siterecovery.simulator.world.World;
+import java.util.function.BiConsumer;
+
+/**
+ * Consent: the control plane has an agent run only what a user's setting or confirmation covers.
+ */
+final class ConsentRules {
+    private final World world;
+    private final StoredState truth;
+    private final ActionRules actions;
+    private final BiConsumer<String, String> found;
+
+    ConsentRules(
+            World world, StoredState truth, ActionRules actions, BiConsumer<String, String> found) {
+        this.world = world;
+        this.truth = truth;
+        this.actions = actions;
+        this.found = found;
+    }
+
+    void landed(Change change) {
+        Stored created = change.now();
+        if (created != null
+                && change.before() == null
+                && change.author().human()
+                && !created.at("spec", "reprotect", "discard").isEmpty()) {
+            world.layout().groups().stream()
+                    .filter(g -> isFor(g, created))
+                    .forEach(g -> actions.approved(created.uid(), g));
+        }
+    }
+
+    private static boolean isFor(Group group, Stored failover) {
+        return failover.key().namespace().equals("dr-" + group.deployment())
+                && failover.text("spec", "protectionGroup").equals(group.name());
+    }
+
+    void check(Accepted accepted) {
+        DrbdActionRequest request = accepted.request();
+        accepted.replica()
+                .flatMap(
+                        replica ->
+                                world.groupOf(request.resource())
+                                        .map(group -> lack(group, request, replica)))
+                .filter(lack -> !lack.isEmpty())
+                .ifPresent(
+                        lack ->
+                                found.accept(
+                                        "Consent",
+                                        "%s ran %s on %s, although %s"
+                                                .formatted(
+                                                        accepted.node(),
+                                                        request.action().raw(),
+                                                        request.resource(),
+                                                        lack)));
+    }
+
+    private String lack(Group group, DrbdActionRequest request, Replica replica) {
+        if (!world.agentsAct(group)) {
+            return "the deployment has drbdActions: Manual";
+        }
+        return request.action()
+                .known()
+                .map(
+                        action ->
+                                switch (action) {
+                                    case REGAIN_QUORUM ->
+                                            isConfirmed(group, request, replica)
+                                                    ? ""
+                                                    : "no user has confirmed a failover to this site";
+                                    case RELEASE_FROZEN_SOURCE ->
+                                            world.guestsOf(replica.resource())
+                                                            .filter(
+                                                                    g ->
+                                                                            g.node()
+                                                                                    .equals(
+                                                                                            replica
+                                                                                                    .node()))
+                                                            .allMatch(this::wasToldToStop)
+                                                    ? ""
+                                                    : "its VM was not told to stop";
+                                    case DISCARD_DIVERGED_DATA ->
+                                            truth.heldAt(group, replica.site())
+                                                    ? "it is at the active site"
+                                                    : "";
+                                    case DEMOTE, RECONNECT, CONNECT -> "";
+                                })
+                .orElse("");
+    }
+
+    private boolean isConfirmed(Group group, DrbdActionRequest request, Replica replica) {
+        return truth.users()
+                .confirmation(request.operation())
+                .filter(
+                        f ->
+                                isFor(group, f)
+                                        && !f.at("spec", "dryRun").asBoolean()
+                                        && f.text("spec", "targetCluster").equals(replica.site()))
+                .isPresent();
+    }
+
+    private boolean wasToldToStop(Guest guest) {
+        return guest.isStopping()
+                || guest.isOff()
+                || world.at(guest.site())
+                        .get(
+                                ResourceKind.VIRTUAL_MACHINE,
+                                guest.machine().namespace(),
+                                guest.machine().name())
+                        .map(WriteRules::halted)
+                        .orElse(true);
+    }
+}

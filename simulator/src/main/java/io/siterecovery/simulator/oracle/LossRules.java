@@ -1,0 +1,150 @@
+package io.siterecovery.simulator.oracle;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.model.ResourceKind;
+import io.siterecovery.simulator.engine.EventQueue;
+import io.siterecovery.simulator.world.ApiServer.Change;
+import io.siterecovery.simulator.world.Group;
+import io.siterecovery.simulator.world.Machine;
+import io.siterecovery.simulator.world.Stored;
+import io.siterecovery.simulator.world.World;
+import io.siterecovery.simulator.world.WriteLog.Missing;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/** Loss: a reported loss of data is never below the true one. */
+final class LossRules {
+    /** DRBD's timeout, the agent's next figures, and the write of the status. */
+    private static final long TIME_TO_REPORT = 40 * EventQueue.SECOND;
+
+    private final World world;
+    private final StoredState truth;
+    private final LongSupplier now;
+    private final BiConsumer<String, String> found;
+
+    /** What the target lacked at Grant, by the uid of the Failover. */
+    private final Map<String, Missing> lost = new HashMap<>();
+
+    /** Since when the status of each group has claimed less than the truth. */
+    private final Map<Group, Long> understatedSince = new HashMap<>();
+
+    LossRules(World world, StoredState truth, LongSupplier now, BiConsumer<String, String> found) {
+        this.world = world;
+        this.truth = truth;
+        this.now = now;
+        this.found = found;
+    }
+
+    void granted(String failoverUid, Group group, List<Machine> machines, String from, String to) {
+        lost.put(failoverUid, missing(group, machines, from, to));
+    }
+
+    private Missing missing(Group group, List<Machine> machines, String from, String to) {
+        return machines.stream()
+                .filter(machine -> truth.isMember(group, machine))
+                .flatMap(m -> m.claims().stream().map(pvc -> truth.toldDisk(m, pvc)))
+                .map(disk -> disk.missingAt(to, from))
+                .reduce(Missing.NOTHING, Missing::plus);
+    }
+
+    void landed(Change change) {
+        Stored failover = change.now();
+        if (failover == null || !change.key().kind().equals(ResourceKind.FAILOVER)) {
+            return;
+        }
+        Missing missing = lost.getOrDefault(failover.uid(), Missing.NOTHING);
+        JsonNode loss = failover.at("status", "dataLoss");
+        boolean completed = failover.text("status", "state").equals("Completed");
+        if (missing.bytes() == 0 || !(loss.isObject() || completed)) {
+            return;
+        }
+        String verdict = loss.path("verdict").asText();
+        boolean covered =
+                switch (verdict) {
+                    case "Unknown" ->
+                            !loss.hasNonNull("bytes")
+                                    || loss.get("bytes").asLong() >= missing.bytes();
+                    case "Lossy" -> loss.path("bytes").asLong() >= missing.bytes();
+                    default -> false;
+                };
+        if (!covered || isTooLate(loss, missing)) {
+            found.accept(
+                    "Loss",
+                    "%s reports %s, %s bytes, in sync at %s, but %s"
+                            .formatted(
+                                    change.key(),
+                                    verdict,
+                                    loss.path("bytes"),
+                                    loss.path("since"),
+                                    shown(missing)));
+        }
+    }
+
+    private static boolean isTooLate(JsonNode reported, Missing missing) {
+        return reported.hasNonNull("since")
+                && StoredState.micros(reported.get("since").asText()) > missing.since();
+    }
+
+    /** Checks the data at risk of all groups. A status follows the truth with a delay. */
+    void look() {
+        for (Group group : world.layout().groups()) {
+            Optional<String> understated =
+                    world.mayDelayFacts() ? Optional.empty() : understated(group);
+            if (understated.isEmpty()) {
+                understatedSince.remove(group);
+            } else if (now.getAsLong()
+                            - understatedSince.computeIfAbsent(group, _ -> now.getAsLong())
+                    > TIME_TO_REPORT) {
+                found.accept("Loss", understated.get());
+            }
+        }
+    }
+
+    private Optional<String> understated(Group group) {
+        String active = world.isHeldAt(group, World.EAST) ? World.EAST : World.WEST;
+        if (!world.isHeldAt(group, active)) {
+            return Optional.empty();
+        }
+        List<Machine> running =
+                group.machines().stream()
+                        .filter(m -> world.kubeVirt(active).guest(m).isPresent())
+                        .toList();
+        Missing missing =
+                missing(
+                        group,
+                        running,
+                        active,
+                        active.equals(World.EAST) ? World.WEST : World.EAST);
+        // Protocol A always has the writes of the last moment in flight.
+        if (missing.since() > now.getAsLong() - EventQueue.SECOND) {
+            return Optional.empty();
+        }
+        return Stream.of(active, World.QUORUM)
+                .map(world::at)
+                .filter(server -> !server.isOff())
+                .flatMap(server -> server.list(ResourceKind.PROTECTION_GROUP, null))
+                .filter(object -> StoredState.isOf(group, object))
+                .map(object -> object.at("status", "dataAtRisk"))
+                .filter(JsonNode::isObject)
+                .filter(
+                        risk ->
+                                isTooLate(risk, missing)
+                                        || (!risk.path("unknown").asBoolean()
+                                                && risk.path("bytes").asLong() < missing.bytes()))
+                .findFirst()
+                .map(
+                        risk ->
+                                "%s reports %s at risk, but %s"
+                                        .formatted(group, risk, shown(missing)));
+    }
+
+    private static String shown(Missing missing) {
+        return "%d bytes are missing since %s"
+                .formatted(missing.bytes(), EventQueue.instant(missing.since()));
+    }
+}
