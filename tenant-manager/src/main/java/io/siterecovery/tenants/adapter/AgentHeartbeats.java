@@ -4,6 +4,7 @@ import static io.vertx.core.Future.await;
 
 import io.siterecovery.events.Topics;
 import io.siterecovery.events.drbd.AgentBeat;
+import io.siterecovery.events.drbd.Word;
 import io.siterecovery.platform.EventReader;
 import io.siterecovery.platform.ReceivedEvent;
 import io.siterecovery.platform.Subscription;
@@ -11,6 +12,7 @@ import io.siterecovery.tenants.core.InspectionResult.Agent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
@@ -42,7 +44,13 @@ public record AgentHeartbeats(EventReader reader) {
                     AgentBeat.FAILING.equals(beat.stream())
                             ? Agent.UNREADABLE
                             : beat.versions().getOrDefault("drbd-kernel", "unknown");
-            agents.put(event.key(), new Agent(beat.node(), event.appendedAt(), drbd));
+            agents.put(
+                    event.key(),
+                    new Agent(
+                            beat.node(),
+                            event.appendedAt(),
+                            drbd,
+                            Optional.ofNullable(beat.actions()).flatMap(Word::known)));
         } else if (event.data() == null) {
             agents.remove(event.key());
         }

@@ -1,5 +1,6 @@
 package io.siterecovery.tenants.core;
 
+import io.siterecovery.events.drbd.ActionSupport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -94,8 +95,13 @@ public sealed interface InspectionResult {
      * The agent of one node.
      *
      * @param drbd the version of DRBD there, or {@link #UNREADABLE}
+     * @param actions absent for an agent that is too old to run DRBD actions
      */
-    record Agent(String node, Instant lastBeat, String drbd) {
+    record Agent(String node, Instant lastBeat, String drbd, Optional<ActionSupport> actions) {
+
+        public Agent(String node, Instant lastBeat, String drbd) {
+            this(node, lastBeat, drbd, Optional.empty());
+        }
 
         /** The agent runs, but cannot read DRBD's state. */
         public static final String UNREADABLE = "unreadable";

@@ -3,6 +3,7 @@ package io.siterecovery.tenants.reconciler;
 import static io.vertx.core.Future.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.model.ProtectionZoneSpec;
 import io.siterecovery.model.SecretText;
 import io.siterecovery.platform.AddressRules;
 import io.siterecovery.platform.AddressRules.Cidr;
@@ -10,6 +11,7 @@ import io.siterecovery.tenants.adapter.AgentHeartbeats;
 import io.siterecovery.tenants.adapter.CredentialReader;
 import io.siterecovery.tenants.adapter.Inspection;
 import io.siterecovery.tenants.adapter.Quorum;
+import io.siterecovery.tenants.core.AgentActionCheck;
 import io.siterecovery.tenants.core.GrantedTerms;
 import io.siterecovery.tenants.core.InspectionResult;
 import io.siterecovery.tenants.core.InspectionResult.Answered;
@@ -71,8 +73,11 @@ public record ClusterChecks(
                     .map(CredentialReader::life)
                     .map(life -> life.finding(role, clock.instant()))
                     .ifPresent(found::add);
-            if (cluster instanceof Answered) {
+            if (cluster instanceof Answered answered) {
                 found.add(fence(deployment, zone, role, terms));
+                if (zone.at("/spec/drbdActions").asText().equals(ProtectionZoneSpec.AGENT)) {
+                    AgentActionCheck.of(answered.agents()).ifPresent(found::add);
+                }
             }
             findings.put(role, List.copyOf(found));
         }

@@ -1,0 +1,40 @@
+package io.siterecovery.tenants.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.siterecovery.events.drbd.ActionSupport;
+import io.siterecovery.tenants.core.InspectionResult.Agent;
+import io.siterecovery.tenants.core.Preflight.Finding;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class AgentActionCheckTest {
+
+    private static final Agent ABLE = agent("n1", ActionSupport.ENABLED);
+
+    @Test
+    void says_nothing_if_all_agents_can_act() {
+        assertThat(AgentActionCheck.of(List.of(ABLE))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "DISABLED, n2 has them switched off",
+        "NO_ACCESS, n2 cannot read",
+        ", n2 is too old"
+    })
+    void warns_with_the_cause(@Nullable ActionSupport support, String cause) {
+        Finding finding = AgentActionCheck.of(List.of(ABLE, agent("n2", support))).orElseThrow();
+        assertThat(finding.outcome()).isEqualTo(Preflight.Outcome.WARNING);
+        assertThat(finding.message()).startsWith("1 of 2 node agents").contains(cause);
+    }
+
+    private static Agent agent(String node, @Nullable ActionSupport support) {
+        return new Agent(node, Instant.EPOCH, "9.3.3", Optional.ofNullable(support));
+    }
+}
