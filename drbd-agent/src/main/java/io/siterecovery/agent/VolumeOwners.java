@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Confirms on the node's own cluster that a resource belongs to the sender of a request: its
@@ -30,11 +31,16 @@ final class VolumeOwners {
     private static final String VOLUMES = "/api/v1/persistentvolumes";
     private static final int PAGE_ITEMS = 50;
     private static final int MAX_PAGES = 400;
+    private static final int MAX_SINGLE_READS = 8;
+    private static final long FAILURE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long CACHE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final KubernetesCalls calls;
     private final Set<Owner> confirmed = new HashSet<>();
-    private final Map<String, Set<String>> namespacesByResource = new HashMap<>();
+    private Map<String, Set<String>> listed = Map.of();
+    private int singleReads;
+    private @Nullable IOException failure;
+    private long failedAt;
     private long cachedAt = System.nanoTime();
 
     VolumeOwners(KubernetesAccess access) {
@@ -50,36 +56,58 @@ final class VolumeOwners {
             throws IOException, InterruptedException {
         if (System.nanoTime() - cachedAt > CACHE_NANOS) {
             confirmed.clear();
-            namespacesByResource.clear();
+            listed = Map.of();
+            singleReads = 0;
             cachedAt = System.nanoTime();
         }
+        // Otherwise each waiting request would sit through a timeout of its own.
+        if (failure != null && System.nanoTime() - failedAt < FAILURE_NANOS) {
+            throw failure;
+        }
         Owner sender = new Owner(request.deployment(), request.namespace());
-        return namespaces(request.resource()).equals(Set.of(sender.namespace()))
-                        && protectsVms(sender)
-                ? Optional.of(sender)
-                : Optional.empty();
+        try {
+            return namespaces(request.resource()).equals(Set.of(sender.namespace()))
+                            && protectsVms(sender)
+                    ? Optional.of(sender)
+                    : Optional.empty();
+        } catch (IOException e) {
+            failure = e;
+            failedAt = System.nanoTime();
+            throw e;
+        }
     }
 
     /** LINSTOR names a resource after its volume. Other volumes are found by their handles. */
     private Set<String> namespaces(String resource) throws IOException, InterruptedException {
-        KubernetesCalls.Answer named = calls.get(VOLUMES + "/" + resource);
-        if (named.succeeded() && resourceOf(named.body()).equals(resource)) {
-            return Set.of(namespaceOf(named.body()));
+        if (listed.isEmpty() && ++singleReads <= MAX_SINGLE_READS) {
+            KubernetesCalls.Answer named = calls.get(VOLUMES + "/" + resource);
+            if (named.succeeded() && resourceOf(named.body()).equals(resource)) {
+                return Set.of(namespaceOf(named.body()));
+            }
         }
-        if (!namespacesByResource.containsKey(resource)) {
-            Map<String, Set<String>> listed = new HashMap<>();
-            search(
-                    VOLUMES,
-                    false,
-                    volume -> {
-                        listed.computeIfAbsent(resourceOf(volume), _ -> new HashSet<>())
-                                .add(namespaceOf(volume));
-                        return false;
-                    });
-            namespacesByResource.putAll(listed);
+        if (listed.isEmpty()) {
+            listed = listVolumes();
             cachedAt = System.nanoTime();
         }
-        return namespacesByResource.getOrDefault(resource, Set.of());
+        return listed.getOrDefault(resource, Set.of());
+    }
+
+    /** The namespaces by resource. A volume with the resource's name overrules any other. */
+    private Map<String, Set<String>> listVolumes() throws IOException, InterruptedException {
+        Map<String, Set<String>> byHandle = new HashMap<>();
+        Map<String, Set<String>> byName = new HashMap<>();
+        search(
+                VOLUMES,
+                false,
+                volume -> {
+                    String resource = resourceOf(volume);
+                    (volume.at("/metadata/name").asText().equals(resource) ? byName : byHandle)
+                            .computeIfAbsent(resource, _ -> new HashSet<>(2))
+                            .add(namespaceOf(volume));
+                    return false;
+                });
+        byHandle.putAll(byName);
+        return byHandle;
     }
 
     private boolean protectsVms(Owner sender) throws IOException, InterruptedException {
