@@ -58,9 +58,11 @@ spec:
             - name: KAFKA_CA_FILE
               value: /etc/site-recovery/kafka/ca.crt
             {{- end }}
+          {{- /* Hundreds of actions at once take 120 MiB, plus their drbdsetup processes. */}}
+          {{- $memory := ternary "192Mi" .Values.memory (and (not (not .Values.drbdActions)) (eq .Values.memory "128Mi")) }}
           resources:
-            requests: {cpu: {{ .Values.cpu }}, memory: {{ .Values.memory }}}
-            limits: {memory: {{ .Values.memory }}}
+            requests: {cpu: {{ .Values.cpu }}, memory: {{ $memory }}}
+            limits: {memory: {{ $memory }}}
           volumeMounts:
             - {name: tmp, mountPath: /tmp}
             - {name: login, mountPath: /etc/site-recovery/login, readOnly: true}

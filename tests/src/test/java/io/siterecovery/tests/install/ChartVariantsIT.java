@@ -155,6 +155,7 @@ class ChartVariantsIT {
                 rendered("drbd-agent", " --set drbdActions=true -a security.openshift.io/v1");
         JsonNode pod = ofKind(objects, "DaemonSet").at("/spec/template/spec");
         JsonNode security = pod.at("/containers/0/securityContext");
+        assertThat(pod.at("/containers/0/resources/limits/memory").asText()).isEqualTo("192Mi");
         assertThat(pod.at("/securityContext/runAsUser").asInt(-1)).isZero();
         assertThat(pod.at("/securityContext/runAsNonRoot").asBoolean()).isFalse();
         assertThat(security.path("allowPrivilegeEscalation").asBoolean()).isTrue();
