@@ -62,6 +62,7 @@ public final class SampleReplica {
     private final ClusterId cluster;
     private final String node;
     private final Map<String, Link> links = new LinkedHashMap<>();
+    public String resource = RESOURCE;
     public Role role = Role.SECONDARY;
     public boolean open;
     public boolean quorum = true;
@@ -90,7 +91,7 @@ public final class SampleReplica {
         DrbdResourceState state =
                 new DrbdResourceState(
                         node,
-                        RESOURCE,
+                        resource,
                         incarnation,
                         7,
                         NOW,

@@ -60,7 +60,7 @@ public final class BlockingReason {
         Optional<PendingCommands> pending =
                 FailoverPolicy.pending(s, seen, deployment).filter(p -> !p.all().isEmpty());
         if (pending.isPresent()) {
-            return pending.get().manual().isEmpty()
+            return pending.get().awaitsAgents()
                     ? ""
                     : "no node agent runs them: " + pending.get().whyManual();
         }

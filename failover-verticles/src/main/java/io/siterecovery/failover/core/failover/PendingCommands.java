@@ -74,8 +74,18 @@ record PendingCommands(FailoverPlan plan, List<DrbdCommand> all, boolean overdue
                 : cause + "; " + DrbdCommands.manualAction(manual);
     }
 
+    /** Whether node agents are still expected to run some of the commands. */
+    boolean awaitsAgents() {
+        return !overdue && all.stream().anyMatch(this::isForAgent);
+    }
+
     List<DrbdCommand> manual() {
         return all.stream().filter(command -> overdue || !isForAgent(command)).toList();
+    }
+
+    /** The commands in the status. Administrators are asked only when the agents have finished. */
+    List<String> printed() {
+        return awaitsAgents() ? List.of() : DrbdCommands.texts(all);
     }
 
     List<Effect> effects() {

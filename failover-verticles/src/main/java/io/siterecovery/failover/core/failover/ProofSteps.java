@@ -68,11 +68,14 @@ final class ProofSteps {
         if (tally.anyMayPass() && !over) {
             return inspectSource(s);
         }
-        if (tally.anyProven() || tally.commands().isEmpty()) {
+        // VMs that are ready wait for node agents, which take seconds, but not for an
+        // administrator.
+        Instant deadline = seen.now().plus(operatorTimeout());
+        if (tally.commands().isEmpty()
+                || (tally.anyProven() && !pending(tally, deadline).awaitsAgents())) {
             return grantProvenOrUndo(tally, s.proofFrom(), evidence);
         }
-        return Decision.of(
-                awaitingOperator(tally, s.proofFrom(), seen.now().plus(operatorTimeout())));
+        return Decision.of(awaitingOperator(tally, s.proofFrom(), deadline));
     }
 
     /** The VMs of a planned failover are down meanwhile, and can start again at the source. */
@@ -98,7 +101,7 @@ final class ProofSteps {
         return new AwaitingOperator(
                 plan.mayPart() ? plan.leavingAlso(tally.lacking(plan.target())) : plan,
                 from,
-                DrbdCommands.texts(pending(tally, deadline).manual()),
+                pending(tally, deadline).printed(),
                 deadline);
     }
 
@@ -154,7 +157,11 @@ final class ProofSteps {
             return grantProvenOrUndo(tally, s.proofFrom(), evidence);
         }
         PendingCommands pending = pending(tally, s.deadline());
-        boolean same = DrbdCommands.texts(pending.manual()).equals(s.commands());
+        boolean same = pending.printed().equals(s.commands());
+        boolean agentsGaveUp = s.commands().isEmpty() && !same;
+        if (agentsGaveUp && tally.anyProven() && !tally.anyMayPass()) {
+            return grantProvenOrUndo(tally, s.proofFrom(), evidence);
+        }
         // While a user types the commands, VMs may join the group, and hosts may fail or return. If
         // no command is needed any more, the proof is repeated. It is also repeated if a VM lacks
         // something that may come by itself: otherwise that VM would be left behind.

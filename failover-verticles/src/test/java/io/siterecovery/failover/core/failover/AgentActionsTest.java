@@ -26,10 +26,15 @@ import io.siterecovery.failover.core.failover.FailoverState.RollingBack;
 import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
 import io.siterecovery.failover.core.failover.FailoverState.StoppingVms;
 import io.siterecovery.failover.core.failover.Observation.Power;
+import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.proof.AgentActions;
 import io.siterecovery.failover.core.proof.DrbdCommand;
+import io.siterecovery.failover.core.proof.Replication;
+import io.siterecovery.failover.core.proof.Replication.GroupVolume;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -111,6 +116,45 @@ class AgentActionsTest extends FailoverScene {
         assertThat(reason(late))
                 .contains("n2: the node agent could not run the action: exit code 11");
         assertThat(requested(late)).as("the agent is still asked").hasSize(1);
+    }
+
+    @Test
+    void vms_that_are_ready_wait_for_node_agents_but_not_for_an_administrator() {
+        theSiteIsLost();
+        SampleReplica quorate = new SampleReplica(TARGET, "n3", "n1");
+        quorate.resource = "pvc-2";
+        quorate.to("n1").down(CONNECTING);
+        world.target = new Side(true, List.of(vm("vm", Power.DOWN, ""), vm("web", Power.DOWN, "")));
+        Supplier<Replication> disks =
+                () ->
+                        new Replication(
+                                List.of(
+                                        new GroupVolume(
+                                                "vm", "vm-disk", Optional.of("pvc-1"), 0, ""),
+                                        new GroupVolume(
+                                                "web", "web-disk", Optional.of("pvc-2"), 0, "")),
+                                List.of(source.report(), target.report(), quorate.report()));
+        Proving proving = new Proving(of(Kind.CONFIRMED_EMERGENCY), CLOSED_AT, LATER);
+
+        world.replication = disks.get();
+        AwaitingOperator waiting = (AwaitingOperator) decide(proving).next();
+        assertThat(waiting.plan().leftBehind()).isEmpty();
+        assertThat(decide(waiting).effects())
+                .singleElement()
+                .isInstanceOf(RequestDrbdActions.class);
+
+        AwaitingOperator overdue =
+                new AwaitingOperator(
+                        waiting.plan(), CLOSED_AT, List.of(), waiting.deadline().minusSeconds(31));
+        assertThat(((Granting) decide(overdue).next()).plan().leftBehind())
+                .extracting(LeftBehind::vm)
+                .containsExactly("vm");
+
+        target.actions = AgentActions.MANUAL;
+        world.replication = disks.get();
+        assertThat(((Granting) decide(proving).next()).plan().leftBehind())
+                .extracting(LeftBehind::vm)
+                .containsExactly("vm");
     }
 
     @Test
