@@ -136,7 +136,7 @@ export function Evacuation({name, deployment: {moves, dryRuns}, from, to, groups
 }
 
 function Planned({group, plan, answer}: {group: Group, plan?: Plan, answer?: Move}) {
-  return <span className="muted">priority {group.priority}; {plan ? described(plan) : 'checking'}{answer?.loss && `; Data loss: ${lossText(answer.loss, answer.orderedAt)}`}</span>
+  return <span className="muted">priority {group.priority}; {plan ? described(plan) : 'checking'}{answer?.loss && `; Data loss: ${lossText(answer)}`}</span>
 }
 
 function Fate({outcome, move}: {outcome?: Outcome, move?: Move}) {

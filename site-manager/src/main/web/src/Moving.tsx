@@ -110,7 +110,7 @@ function Operation({name, deployment: {moves, groups}, may, now, ask, move, brie
         {move.vms.length === 0 && <p className="muted">not known</p>}
         {move.checks.length > 0 && <><h3>Safety checks</h3><ul className="vms">{move.checks.map(check => <li key={check.what}>
           <Label isCompact status={check.outcome === 'good' ? 'success' : check.outcome === 'passed over' ? 'warning' : 'info'}>{check.what}</Label> <bdi>{check.message}</bdi></li>)}</ul></>}
-        {move.loss && <p>Data loss: {lossText(move.loss, move.orderedAt)}</p>}
+        {move.loss && <p>Data loss: {lossText(move)}</p>}
         <p>Ordered by: <UserName name={orderer(move)}/></p>
         {move.reason && <p>Reason: <bdi>{move.reason}</bdi></p>}
       </div>

@@ -71,7 +71,7 @@ export function OrderDialog({name, deployment, now, wish, dryRunOnly, close}: Su
       {!answer && !fault && <p className="checking"><Spinner size="md" aria-label="Checking"/> {late
         ? `No control plane has answered for ${duration((at - question.at) / 1000)}. Nothing was changed.` : 'Asking what would happen. Nothing is changed by this.'}</p>}
       {answer && plan && <Alert isInline isLiveRegion component="h2" variant={answer.state === 'completed' ? variantOf(plan, lossless) : 'danger'}
-        title={answer.state === 'completed' ? `${described(plan)}. Data loss: ${lossText(answer.loss, answer.orderedAt)}` : 'It would be refused'}>
+        title={answer.state === 'completed' ? `${described(plan)}. Data loss: ${lossText(answer)}` : 'It would be refused'}>
         <Message text={refusal(answer)}/>
         {answer.state === 'completed' && plan.notes.length > 0 && <ul>{plan.notes.map(note => <li key={note}><Message text={note}/></li>)}</ul>}
       </Alert>}

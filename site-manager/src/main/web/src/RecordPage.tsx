@@ -96,7 +96,7 @@ function Entry({index, printing, move}: {index: number, printing: boolean, move:
     <Cell label="From, to">{move.from && <><bdi>{move.from}</bdi> → </>}<bdi>{move.to}</bdi></Cell>
     <Cell label="Result"><State move={move}/></Cell>
     <Cell label="Took" className="pf-m-nowrap">{took(move) === undefined ? isOpen(move) ? 'under way' : '' : duration(took(move)!)}</Cell>
-    <Cell label="Data loss">{move.loss ? lossText(move.loss, move.orderedAt) : ''}</Cell>
+    <Cell label="Data loss">{move.loss ? lossText(move) : ''}</Cell>
     <Cell label="What happened" className="why"><Message text={move.message}/>{move.reason && <><br/><span className="muted">Reason: <bdi>{move.reason}</bdi></span></>}</Cell>
   </tr>
 }

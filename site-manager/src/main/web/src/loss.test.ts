@@ -1,15 +1,17 @@
 import {expect, test} from 'vitest'
-import {lossText, plotted, riskOfAll, riskText} from './loss'
+import {type Loss, lossText, plotted, riskOfAll, riskText} from './loss'
 
 const since = '2026-12-26T21:39:46Z'
 const today = Date.parse(since)
+const text = (loss: Loss | undefined, orderedAt: number, state = 'Running') => lossText({loss, orderedAt, vms: [{state}]})
 
 test('a loss has the wording of statuses and pgctl', () => {
-  expect(lossText({verdict: 'NoLoss', bytes: 0, since}, today)).toBe('none')
-  expect(lossText({verdict: 'Lossy', bytes: 4097}, today)).toBe('at most 5 KiB')
-  expect(lossText({verdict: 'Unknown', bytes: 0, since}, today)).toBe('unknown (last in sync at 21:39:46 UTC)')
-  expect(lossText({verdict: 'Unknown', since}, today + 86_400_000)).toBe('unknown (last in sync at 2026-12-26 21:39:46 UTC)')
-  expect(lossText(undefined, today)).toBe('unknown')
+  expect(text({verdict: 'NoLoss', bytes: 0, since}, today)).toBe('none')
+  expect(text({verdict: 'Lossy', bytes: 4097}, today)).toBe('at most 5 KiB')
+  expect(text({verdict: 'Unknown', bytes: 0, since}, today)).toBe('unknown (last in sync at 21:39:46 UTC)')
+  expect(text({verdict: 'Unknown', since}, today + 86_400_000)).toBe('unknown (last in sync at 2026-12-26 21:39:46 UTC)')
+  expect(text({verdict: 'NoLoss'}, today, 'LeftBehind')).toBe('none for the VMs that fail over')
+  expect(text(undefined, today)).toBe('unknown')
 })
 
 test('one group with an unknown risk makes the sum unknown', () => {

@@ -25,11 +25,15 @@ function details(measured: number, since: string | undefined, today: number): st
   return parts.length ? ` (${parts.join(', ')})` : ''
 }
 
-/** A time on another day than `today` is shown with its date. */
-export function lossText(loss: Loss | undefined, today: number): string {
-  if (loss?.verdict === 'NoLoss') return 'none'
+/** What is read of a failover or a dry run. */
+interface Run {loss?: Loss, orderedAt: number, vms: {state: string, forecast?: {outcome: string}}[]}
+
+/** A time on another day than that of the request has its date. A figure says nothing about VMs that are not recovered. */
+export function lossText({loss, orderedAt, vms}: Run): string {
+  const scope = vms.some(vm => vm.forecast ? vm.forecast.outcome === 'Blocked' : vm.state === 'LeftBehind') ? ' for the VMs that fail over' : ''
+  if (loss?.verdict === 'NoLoss') return `none${scope}`
   const bound = loss?.verdict === 'Lossy' ? loss.bytes : undefined
-  return `${bound === undefined ? 'unknown' : `at most ${size(bound)}`}${details(0, loss?.since, today)}`
+  return `${bound === undefined ? 'unknown' : `at most ${size(bound)}${scope}`}${details(0, loss?.since, orderedAt)}`
 }
 
 export function riskText(risk: Risk | undefined, today: number): string {

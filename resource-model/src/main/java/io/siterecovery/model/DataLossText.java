@@ -1,6 +1,7 @@
 package io.siterecovery.model;
 
 import io.siterecovery.model.FailoverStatus.DataLoss;
+import io.siterecovery.model.FailoverStatus.MemberProgress;
 import io.siterecovery.model.ProtectionGroupStatus.DataAtRisk;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -30,23 +31,35 @@ public final class DataLossText {
 
     /** The loss of a failover or a dry run: "none", "at most 8 KiB (…)" or "unknown (…)". */
     public static String of(FailoverStatus status) {
-        return of(status.dataLoss(), status.startedAt());
+        boolean partial =
+                status.virtualMachines() != null
+                        && status.virtualMachines().stream().anyMatch(DataLossText::staysBehind);
+        return of(status.dataLoss(), status.startedAt(), partial);
+    }
+
+    /** The loss of a dry run includes the VMs that only need confirmation. */
+    private static boolean staysBehind(MemberProgress vm) {
+        return vm.forecast() == null
+                ? vm.state().equals("LeftBehind")
+                : vm.forecast().outcome().equals(FailoverStatus.Forecast.BLOCKED);
     }
 
     /**
      * The loss of a failover or a dry run.
      *
      * @param today a time on another day than this is shown with its date
+     * @param partial whether some VMs are not recovered. The figure says nothing about their data
      */
-    public static String of(@Nullable DataLoss loss, @Nullable Instant today) {
+    public static String of(@Nullable DataLoss loss, @Nullable Instant today, boolean partial) {
+        String scope = partial ? " for the VMs that fail over" : "";
         if (loss == null) {
             return "unknown";
         }
         if (loss.verdict().equals("NoLoss")) {
-            return "none";
+            return "none" + scope;
         }
         Long bound = loss.verdict().equals("Lossy") ? loss.bytes() : null;
-        return (bound == null ? "unknown" : "at most " + bytes(bound))
+        return (bound == null ? "unknown" : "at most " + bytes(bound) + scope)
                 + details(0, loss.since(), today);
     }
 

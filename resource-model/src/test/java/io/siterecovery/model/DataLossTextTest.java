@@ -13,14 +13,21 @@ class DataLossTextTest {
 
     @Test
     void only_a_proven_figure_is_worded_as_one() {
-        assertThat(DataLossText.of(new DataLoss("NoLoss", 0L, AT, null), AT)).isEqualTo("none");
-        assertThat(DataLossText.of(new DataLoss("Lossy", 4097L, null, null), AT))
+        assertThat(DataLossText.of(new DataLoss("NoLoss", 0L, AT, null), AT, false))
+                .isEqualTo("none");
+        assertThat(DataLossText.of(new DataLoss("Lossy", 4097L, null, null), AT, false))
                 .isEqualTo("at most 5 KiB");
-        assertThat(DataLossText.of(new DataLoss("Lossy", null, null, null), AT))
+        assertThat(DataLossText.of(new DataLoss("Lossy", null, null, null), AT, false))
                 .isEqualTo("unknown");
-        assertThat(DataLossText.of(new DataLoss("Unknown", 0L, AT, null), AT))
+        assertThat(DataLossText.of(new DataLoss("Unknown", 0L, AT, null), AT, false))
                 .isEqualTo("unknown (last in sync at 21:39:46 UTC)");
-        assertThat(DataLossText.of(null, AT)).isEqualTo("unknown");
+        assertThat(DataLossText.of(null, AT, false)).isEqualTo("unknown");
+    }
+
+    @Test
+    void no_loss_is_not_claimed_for_vms_that_are_not_recovered() {
+        assertThat(DataLossText.of(new DataLoss("NoLoss", 0L, AT, null), AT, true))
+                .isEqualTo("none for the VMs that fail over");
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.siterecovery.model.FailoverSpec;
 import io.siterecovery.model.FailoverStatus.Forecast;
 import io.siterecovery.model.FailoverStatus.MemberProgress;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,9 @@ public final class DryRunForecast {
     private final Optional<FailoverPlan> requested;
     private final Optional<FailoverPlan> confirmed;
 
+    /** By VM. An emergency with a reachable source needs less than one with a lost source. */
+    private final Map<String, String> ifSourceIsLost;
+
     private DryRunForecast(
             GroupObservation group,
             Site source,
@@ -40,6 +44,12 @@ public final class DryRunForecast {
         this.target = target;
         this.requested = requested;
         this.confirmed = confirmed;
+        this.ifSourceIsLost =
+                source.reachable()
+                                && confirmed.filter(FailoverPlan::isEmergency).isPresent()
+                                && group.holder().filter(source.cluster()::equals).isPresent()
+                        ? SiteLossOutlook.of(group).map(SiteLossOutlook::caveats).orElse(Map.of())
+                        : Map.of();
     }
 
     /**
@@ -131,7 +141,8 @@ public final class DryRunForecast {
                         staysOff ? true : null,
                         arrived || staysOff || outcome.equals(Forecast.BLOCKED)
                                 ? null
-                                : warning(vm)));
+                                : Optional.ofNullable(warning(vm))
+                                        .orElse(ifSourceIsLost.get(vm.name()))));
     }
 
     private boolean hasArrived(Member vm) {

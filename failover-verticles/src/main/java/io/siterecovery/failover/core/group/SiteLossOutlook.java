@@ -16,7 +16,9 @@ import io.siterecovery.failover.core.proof.ResourceOutlook;
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.DataLossText;
 import io.siterecovery.model.ProtectionGroupStatus.DataAtRisk;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -104,6 +106,30 @@ final class SiteLossOutlook {
             case DATA_AT_RISK -> condition(READY, "False", "DataAtRisk", message);
             case NOT_RECOVERABLE -> condition(READY, "False", "NotRecoverable", message);
         };
+    }
+
+    /** For each VM that would need more than an emergency request: a clause that says what. */
+    Map<String, String> caveats() {
+        Map<String, String> caveats = new HashMap<>();
+        emergency()
+                .byVm()
+                .forEach(
+                        (vm, forecast) -> {
+                            if (forecast.outcome() != Emergency.UNATTENDED) {
+                                caveats.put(
+                                        vm,
+                                        "%s if %s is lost (%.600s)"
+                                                .formatted(
+                                                        caveat(forecast.outcome()),
+                                                        active.cluster(),
+                                                        forecast.why()));
+                            }
+                        });
+        return caveats;
+    }
+
+    private static String caveat(Emergency outcome) {
+        return outcome == Emergency.CONFIRMATION_NEEDED ? "needs confirmation" : predicate(outcome);
     }
 
     private VmForecasts<Emergency> emergency() {

@@ -31,6 +31,10 @@ final class VmForecasts<O extends Enum<O>> {
         }
     }
 
+    Map<String, Forecast<O>> byVm() {
+        return Map.copyOf(byVm);
+    }
+
     Optional<O> worst() {
         return byVm.values().stream().map(Forecast::outcome).max(Comparator.naturalOrder());
     }

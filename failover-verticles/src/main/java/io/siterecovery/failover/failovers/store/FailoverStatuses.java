@@ -204,7 +204,9 @@ final class FailoverStatuses {
     static String message(
             FailoverOrder order, FailoverState state, @Nullable DataLoss loss, String holdup) {
         boolean tellsLoss = state instanceof Granting || state instanceof Completed;
-        String words = DataLossText.LABEL + DataLossText.of(loss, order.orderedAt());
+        FailoverPlan plan = planOf(state);
+        boolean partial = plan != null && !plan.leftBehind().isEmpty();
+        String words = DataLossText.LABEL + DataLossText.of(loss, order.orderedAt(), partial);
         return Sentences.joined(
                 message(order, state), tellsLoss && loss != null ? words : "", holdup);
     }

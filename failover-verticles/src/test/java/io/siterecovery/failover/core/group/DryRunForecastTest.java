@@ -14,6 +14,7 @@ import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.failover.Limits;
 import io.siterecovery.failover.core.failover.Preflight;
 import io.siterecovery.failover.core.failover.Preflight.Subject;
+import io.siterecovery.failover.core.proof.Layout;
 import io.siterecovery.failover.core.proof.LostSource;
 import io.siterecovery.failover.core.taint.Taints;
 import io.siterecovery.model.FailoverSpec;
@@ -90,6 +91,16 @@ class DryRunForecastTest extends GroupScene {
         ownership = Optional.of(AT_SOURCE.grant(TARGET));
         target.up().marked(ownership.get());
         assertThat(first().outcome()).isEqualTo(Forecast.AT_TARGET);
+    }
+
+    @Test
+    void with_a_reachable_source_a_vm_whose_disk_would_lose_quorum_is_named() {
+        source.known = true;
+        replication = new Layout("a1 a2:tb b1").replication();
+        assertThat(first().outcome()).isEqualTo(Forecast.READY);
+        assertThat(first().warning()).startsWith("needs confirmation if cluster1 is lost");
+        replication = new Layout("a1 b1 t1:tb").replication();
+        assertThat(first().warning()).isNull();
     }
 
     private Forecast first() {

@@ -1,0 +1,102 @@
+package io.siterecovery.tests.failover;
+
+import static io.siterecovery.tests.failover.FailoverWorld.CANONICAL;
+import static io.siterecovery.tests.failover.FailoverWorld.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.siterecovery.sandbox.players.DrbdBehavior;
+import io.siterecovery.sandbox.quickstart.DiskLayout;
+import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** The group, the zone, a dry run and the failover say the same about a loss, and it is true. */
+class DataLossE2E {
+
+    private static final String NAMESPACE = "production";
+    private static final String ASYNC = "async";
+    private static final String FORCED = "forced";
+    private static final Map<String, DiskLayout> VMS =
+            Map.of(
+                    ASYNC, DiskLayout.parse("tiebreaker-dr+protocol-a"),
+                    FORCED, DiskLayout.parse("diskless-vm"));
+
+    private static final List<String> PRIMARY_NODES =
+            List.of("cluster1-node1", "cluster1-node2", "cluster1-node3");
+    private static final List<String> OTHER_NODES =
+            List.of("cluster2-node1", "cluster2-node2", "cluster2-node3", "third-node1");
+
+    @Test
+    void writes_that_were_lost_before_drbd_noticed_are_never_reported_as_none() {
+        try (var in =
+                new FailoverWorld(
+                        (folder, home, stop, boot) ->
+                                EmbeddedWorld.withLayouts(folder, home, stop, boot, VMS))) {
+            var drbd = in.world.drbd();
+            drbd.behave(DrbdBehavior.RECORDED.withPeerTimeout(Duration.ofHours(1)));
+            var pgctl = new PgctlPrompt(in.world);
+            VMS.keySet()
+                    .forEach(
+                            vm ->
+                                    in.primary.apply(
+                                            FailoverWorld.group(CANONICAL, NAMESPACE, vm, vm)));
+            VMS.keySet().forEach(vm -> FailoverWorld.healthy(in.primary, NAMESPACE, vm));
+            eventually(() -> assertThat(forecast(in.primary, ASYNC)).startsWith("Unattended"));
+            eventually(
+                    () ->
+                            assertThat(forecast(in.primary, FORCED))
+                                    .startsWith("ConfirmationNeeded")
+                                    .contains("linstor resource modify --drbd-client"));
+            assertThat(pgctl.type("failover forced -n production --emergency --dry-run").text())
+                    .contains("production/forced needs confirmation if cluster1 is lost");
+
+            Instant cut = Instant.now();
+            drbd.cutLinks(PRIMARY_NODES, OTHER_NODES);
+            FailoverWorld.last(Duration.ofMillis(1500));
+            in.world.powerOff("cluster1");
+            drbd.healLinks(PRIMARY_NODES, OTHER_NODES);
+            drbd.admin().expireTimeouts();
+
+            eventually(
+                    () ->
+                            assertThat(forecast(in.dr, ASYNC))
+                                    .startsWith("Unattended: cluster1 is unreachable"));
+            String since = in.dr.field("pg", ASYNC, NAMESPACE, "{.status.dataAtRisk.since}");
+            assertThat(Instant.parse(since)).isBefore(cut);
+            String unknown =
+                    "unknown \\(last in sync at [-\\d ]*%s UTC\\)"
+                            .formatted(since.substring(11, 19));
+            assertThat(forecast(in.dr, ASYNC)).containsPattern(unknown);
+            assertThat(pgctl.type("get pg -n production -o wide").text()).containsPattern(unknown);
+            assertThat(in.quorum.field("pz", "prod", "dr-prod", "{.status.dataAtRisk[*].unknown}"))
+                    .contains("true");
+
+            String result =
+                    pgctl.type("failover async -n production --emergency --yes --accept-loss")
+                            .text();
+            assertThat(result)
+                    .containsPattern("Data loss: " + unknown)
+                    .doesNotContain("Data loss: none");
+            eventually(() -> assertThat(drbd.writes().lost()).isNotEmpty());
+        }
+    }
+
+    private static String forecast(Kubectl cluster, String group) {
+        String condition = ".status.conditions[?(@.type==\"ReadyForEmergency\")]";
+        return cluster.field(
+                "pg",
+                group,
+                NAMESPACE,
+                "{%s.reason}: {%s.message}".formatted(condition, condition));
+    }
+
+    private static void eventually(Runnable assertion) {
+        await().pollInterval(Duration.ofMillis(500))
+                .atMost(TIMEOUT.dividedBy(3))
+                .untilAsserted(assertion::run);
+    }
+}
