@@ -23,7 +23,7 @@ record RemainingReplication(Replication all, TargetReplicas replicas) {
     Replication of(String resource) {
         LostPeers lostPeers = replicas.lostPeers();
         Stream<String> passedOver =
-                replicas.mayPassOverOthers()
+                replicas.hasEnoughFit()
                         ? Stream.concat(replicas.flaws().stream().map(Flaw::node), resyncing())
                         : replicas.hostsWithLastingFlaws().stream();
         Set<String> out =

@@ -94,7 +94,12 @@ final class TargetReplicas {
 
     /** With {@code force: true}, the other hosts are passed over as soon as one replica is fit. */
     boolean mayPassOverOthers() {
-        return at.confirmed() && !fit.isEmpty() && !mayNewerHostReturn();
+        return hasEnoughFit() && !mayNewerHostReturn();
+    }
+
+    /** Whether flaws of other hosts can only delay the start, and not prevent it. */
+    boolean hasEnoughFit() {
+        return at.confirmed() && !fit.isEmpty();
     }
 
     /**

@@ -75,6 +75,35 @@ class SilentHostsTest extends EmergencyScene {
         assertThat(judge().lacks()).as("all hosts are asked").anyMatch(l -> !l.mayPass());
     }
 
+    @Test
+    void a_host_without_drbd_does_not_end_the_wait_for_an_agent_that_restarts() {
+        theSourceIsStoppedAndConnected();
+        confirmed = true;
+        target.quorum = false;
+        target.mayPromote = false;
+        third.heardAt = NOW.minusSeconds(5);
+        NodeReport last = new Node().report("n4", "n1", TARGET);
+        NodeReport withoutModule =
+                new NodeReport(
+                        TARGET,
+                        last.siteId(),
+                        last.node(),
+                        last.state(),
+                        new Replication.Beat.Heard("run-2", NOW, false, false),
+                        last.seenThrough());
+
+        Evidence evidence =
+                judge(
+                        replication(
+                                source.report("n1", "n2", SOURCE),
+                                target.report("n2", "n1", TARGET),
+                                third.report("n3", "n1", TARGET),
+                                withoutModule));
+
+        assertThat(evidence.commands()).isEmpty();
+        assertThat(evidence.lacks()).isNotEmpty().allMatch(ProofGap::mayPass);
+    }
+
     /** If Kafka or the control plane was down, no single host is at fault. */
     @Test
     void where_no_host_is_heard_their_records_are_late_and_waited_for() {
