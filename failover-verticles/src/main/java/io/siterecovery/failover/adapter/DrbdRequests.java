@@ -91,6 +91,11 @@ public final class DrbdRequests {
                         ofGroup.put(target, attempt(ofGroup.get(target), command, origin, seen)));
     }
 
+    /** Whether {@link #collectResults} may have work for the group. */
+    public boolean hasAttempts(GroupId group) {
+        return attempts.containsKey(group);
+    }
+
     /**
      * Publishes the outcomes that agents have reported since the last call.
      *

@@ -110,7 +110,6 @@ public final class ProtectionGroups implements Capability {
         }
         for (GroupId group : batch.groups()) {
             actions.wake(group);
-            repairs.enqueue(group);
             tell(group);
         }
         for (Change change : batch.changes()) {
@@ -126,7 +125,6 @@ public final class ProtectionGroups implements Capability {
     public void lookAt(GroupId group) {
         actions.wake(group);
         returned.lookAt(group);
-        repairs.enqueue(group);
         if (!statusesWait.getAsBoolean()) {
             statuses.renewWithAll(group);
         }
@@ -190,6 +188,7 @@ public final class ProtectionGroups implements Capability {
                 .map(effect -> new GroupAt(group, effect.site()))
                 .distinct()
                 .forEach(calls::wake);
+        repairs.enqueueIfNeeded(seen);
         return Optional.empty();
     }
 

@@ -52,6 +52,16 @@ final class ReplicaRepairs {
         queue.wake(group);
     }
 
+    /** Enqueues a group only if it has work. Most changes of most groups need no repair. */
+    void enqueueIfNeeded(GroupObservation seen) {
+        if (dueSince.containsKey(seen.group())
+                || requests.hasAttempts(seen.group())
+                || !new DrbdRepairs(seen).due().isEmpty()
+                || new StuckReplicas(seen.replication(), seen.now()).nextChange().isPresent()) {
+            enqueue(seen.group());
+        }
+    }
+
     void close() {
         queue.close();
     }
