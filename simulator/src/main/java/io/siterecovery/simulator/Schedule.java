@@ -283,10 +283,12 @@ public final class Schedule {
         return rescue.isPresent() ? QUIET_AFTER_A_RESCUE : QUIET;
     }
 
+    /** A node that starts waits up to two minutes for a peer that never connects. */
     private boolean settled() {
         return oracle.end().open().isEmpty()
                 && !oracle.end().anyLocked()
-                && oracle.end().unrepaired().isEmpty();
+                && oracle.end().unrepaired().isEmpty()
+                && world.agents().keySet().stream().noneMatch(world.hosts()::isStartingUp);
     }
 
     private boolean failed() {

@@ -122,6 +122,10 @@ final class DrbdConnections {
             settle(side);
         }
         sides.forEach(this::reconcile);
+        // A disk that is in sync with an UpToDate one is not in doubt, with or without a quorum.
+        sides.stream()
+                .filter(side -> side.isConsistent() && side.hasCurrentPeer())
+                .forEach(side -> side.disk = DiskState.UP_TO_DATE);
         sides.forEach(resource::touched);
     }
 
@@ -218,12 +222,19 @@ final class DrbdConnections {
         }
         loser.generations = new ArrayList<>(link.peer.generations);
         loser.worsens(DiskState.INCONSISTENT, agenda.micros());
-        for (Link other : loser.connected().filter(l -> loser.hasDivergedFrom(l.peer)).toList()) {
+        leaveDivergedPeers(loser);
+    }
+
+    /** A disk that takes over the data of one peer cannot stay connected to other data. */
+    private void leaveDivergedPeers(Replica replica) {
+        for (Link other :
+                replica.connected().filter(l -> replica.hasDivergedFrom(l.peer)).toList()) {
             other.lose(ConnectionState.STAND_ALONE);
             other.back().lose(ConnectionState.STAND_ALONE);
             other.peer.quorum = hasQuorum(other.peer);
             resource.touched(other.peer);
         }
+        replica.quorum = hasQuorum(replica);
     }
 
     /** DRBD refuses a connection between two Primaries. */
@@ -271,7 +282,7 @@ final class DrbdConnections {
                             || source.replication != ReplicationState.SYNC_SOURCE) {
                         return;
                     }
-                    if (source.dead) {
+                    if (source.dead || followsAnotherPrimary(target)) {
                         finishLater(source, target, epoch);
                     } else {
                         finish(source, target);
@@ -279,10 +290,19 @@ final class DrbdConnections {
                 });
     }
 
+    /** Whether the disk also gets the writes of a Primary that has diverged from this source. */
+    private static boolean followsAnotherPrimary(Link target) {
+        return target.owner
+                .connected()
+                .filter(l -> l.replication == ReplicationState.SYNC_TARGET && l.peer.primary)
+                .anyMatch(l -> l.peer.hasDivergedFrom(target.peer));
+    }
+
     private void finish(Link source, Link target) {
         target.owner.content = source.owner.content;
         target.owner.generations = new ArrayList<>(source.owner.generations);
         target.owner.disk = DiskState.UP_TO_DATE;
+        leaveDivergedPeers(target.owner);
         // After the last block from one peer, no data is missing from the other peers either.
         target.owner.links.stream()
                 .filter(l -> l.replication == ReplicationState.SYNC_TARGET)
