@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The progress of a deployment in the status of its ProtectionZone: a phase and four conditions.
@@ -23,6 +24,9 @@ public final class ZoneProgress {
     public static final String PROVISIONED = "Provisioned";
     public static final String PREFLIGHT = "PreflightPassed";
     public static final String REMOVABLE = "Removable";
+
+    /** Reason of the condition about Kafka where the tenant-manager has written it. */
+    public static final String NO_BROKER = "NoBroker";
 
     /** Present only if the brokers have lacked a user of the deployment before. */
     public static final String USERS = "KafkaUsersExist";
@@ -91,6 +95,31 @@ public final class ZoneProgress {
             conditions.add(condition(one, old, generation, now));
         }
         conditions.sort(Comparator.comparing(Condition::type));
+        return with(before, phase, conditions);
+    }
+
+    /** Adds or removes our condition about Kafka. One that the control plane has written stays. */
+    public static ProtectionZoneStatus withKafka(
+            ProtectionZoneStatus before, boolean reachable, Instant now) {
+        List<Condition> conditions =
+                new ArrayList<>(Objects.requireNonNullElse(before.conditions(), List.of()));
+        if (reachable) {
+            conditions.removeIf(c -> c.reason().equals(NO_BROKER));
+        } else if (!has(before, ZoneConditions.KAFKA)) {
+            conditions.add(
+                    new Condition(
+                            ZoneConditions.KAFKA,
+                            "False",
+                            NO_BROKER,
+                            "Kafka is unavailable (no broker responds to the tenant-manager), so node agents cannot report\nNext: restore Kafka; its data is not needed. See: pgctl explain kafka",
+                            now,
+                            before.observedGeneration()));
+        }
+        return with(before, before.phase(), conditions);
+    }
+
+    private static ProtectionZoneStatus with(
+            ProtectionZoneStatus before, @Nullable String phase, List<Condition> conditions) {
         return new ProtectionZoneStatus(
                         before.observedGeneration(),
                         phase,

@@ -73,6 +73,7 @@ public final class DeploymentReconciler {
     private final AgentKafkaResources sites;
     private final Kubeconfigs kubeconfigs;
     private final KafkaLosses losses;
+    private final KafkaOutages kafkaOutages;
 
     /**
      * The inputs for which each deployment's resources were last created. They are checked again
@@ -113,6 +114,7 @@ public final class DeploymentReconciler {
         this.removals = new Removals(quorum, kafka, deployments, checks, zones, clock);
         this.kubeconfigs = new Kubeconfigs(quorum);
         this.losses = new KafkaLosses(kafka);
+        this.kafkaOutages = new KafkaOutages(deployments, zones);
         this.sites = new AgentKafkaResources(kafka, credentials, deployments);
         this.queue = new ReconcileQueue(vertx, context, this::reconcile);
     }
@@ -208,7 +210,7 @@ public final class DeploymentReconciler {
             return Optional.empty();
         }
         if (deployment.equals(KafkaLosses.QUEUE_KEY)) {
-            for (String affected : losses.look()) {
+            for (String affected : kafkaOutages.during(losses::look)) {
                 established.remove(affected);
                 queue.add(affected);
             }

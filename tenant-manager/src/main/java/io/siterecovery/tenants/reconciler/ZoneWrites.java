@@ -19,8 +19,10 @@ import io.siterecovery.tenants.core.Role;
 import io.siterecovery.tenants.core.ZoneProgress;
 import io.siterecovery.tenants.core.ZoneProgress.Observed;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 
 /** Writes the progress and the finalizer of ProtectionZones. */
 record ZoneWrites(Quorum quorum, Clock clock) {
@@ -90,14 +92,14 @@ record ZoneWrites(Quorum quorum, Clock clock) {
     }
 
     void report(JsonNode zone, String phase, List<Observed> observed) {
+        long generation = zone.at("/metadata/generation").asLong();
+        change(zone, (before, now) -> ZoneProgress.with(before, phase, observed, generation, now));
+    }
+
+    void change(
+            JsonNode zone, BiFunction<ProtectionZoneStatus, Instant, ProtectionZoneStatus> change) {
         ProtectionZoneStatus before = status(zone);
-        ProtectionZoneStatus next =
-                ZoneProgress.with(
-                        before,
-                        phase,
-                        observed,
-                        zone.at("/metadata/generation").asLong(),
-                        clock.instant());
+        ProtectionZoneStatus next = change.apply(before, clock.instant());
         if (next.equals(before)) {
             return;
         }

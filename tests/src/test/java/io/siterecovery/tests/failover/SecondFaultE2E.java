@@ -157,7 +157,6 @@ class SecondFaultE2E {
 
         assertThat(run("status")).contains("pgctl force-start --from cluster1");
         Kubectl.Answer first = pgctl.type("force-start --from cluster1 --accept-loss --timeout 3");
-        System.out.println(first.text());
         assertThat(first.code()).as(first.text()).isEqualTo(4);
         assertThat(first.text())
                 .contains(
@@ -174,7 +173,7 @@ class SecondFaultE2E {
         assertThat(in.dr.ok("get", "cm", "site-recovery-fence", "-n", NS, "-o", "jsonpath={.data}"))
                 .contains("archive")
                 .doesNotContain("\"db\"");
-        assertThat(run("status")).containsPattern("production/shop +cluster2 +2/3 .*Frozen");
+        assertThat(run("status")).containsPattern("production/shop .* cluster2 +2/3 .*Frozen");
 
         in.world.apiServer("cluster3").resume();
         follow("pgctl unfreeze");
@@ -226,6 +225,18 @@ class SecondFaultE2E {
 
         in.world.powerOff("cluster1");
         in.world.controlPlane().kill();
+        // As if the control plane had died before it could report the outage.
+        in.quorum.ok(
+                "patch",
+                "pz",
+                "prod",
+                "-n",
+                "dr-prod",
+                "--subresource=status",
+                "--type=merge",
+                "-p",
+                "{\"status\":{\"conditions\":null}}");
+        awaitZone("KafkaAvailable", "False");
         in.world.startEmptyKafka();
         in.world.controlPlane().revive();
 
@@ -240,6 +251,7 @@ class SecondFaultE2E {
                 .doesNotContain("Data loss: none");
         assertThat(List.of("db", "app")).allMatch(vm -> phase(in.dr, NS, vm).equals("Running"));
         assertThat(phase(in.dr, NS, "spare")).isEmpty();
+        awaitZone("KafkaAvailable", "");
     }
 
     /** Runs a command as soon as {@code pgctl status} prints it. */
