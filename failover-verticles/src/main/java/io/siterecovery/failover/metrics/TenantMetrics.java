@@ -70,6 +70,13 @@ public final class TenantMetrics {
                 Metric.DATA_AT_RISK_SECONDS,
                 Map.of(),
                 () -> GroupCounts.unlessUnknown(secondsAtRisk(), sums().riskUnknown()));
+        Map.of("primary", tenant.primary(), "dr", tenant.dr())
+                .forEach(
+                        (role, cluster) ->
+                                meters.gauge(
+                                        Metric.CREDENTIAL_REJECTED,
+                                        Map.of(Label.SITE, role),
+                                        () -> rejecting.contains(cluster) ? 1 : 0));
         totals.begins(this);
     }
 

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -111,7 +110,6 @@ class SecondFaultE2E {
 
     @Test
     @Order(1)
-    @Tag("full")
     void a_revoked_token_is_named_and_the_printed_command_replaces_it() throws Exception {
         run("deployment replace-credential prod --site cluster2");
         // Only a token can be revoked. The control plane uses it once it guards the fence with it.
@@ -131,8 +129,12 @@ class SecondFaultE2E {
         awaitZone("PreflightPassed", "False");
         assertThat(in.quorum.field("pz", "prod", "dr-prod", "{.status.sites[1].verdict}"))
                 .isEqualTo("Unknown");
-        assertThat(metrics())
-                .contains("site_recovery_credential_rejected{site=\"dr\",tenant=\"prod\"} 1.0");
+        await().atMost(TIMEOUT)
+                .untilAsserted(
+                        () ->
+                                assertThat(metrics())
+                                        .contains(
+                                                "site_recovery_credential_rejected{site=\"dr\",tenant=\"prod\"} 1.0"));
         assertThat(pgctl.type("failover shop -n production --yes").text())
                 .contains("cluster2 rejects the control plane's credential (HTTP 401")
                 .doesNotContain("quorum");
@@ -214,7 +216,6 @@ class SecondFaultE2E {
 
     @Test
     @Order(3)
-    @Tag("full")
     void a_site_is_recovered_although_kafka_and_the_control_plane_have_forgotten_it() {
         awaitCondition(in.dr, "pg", "shop", NS, "ReadyForFailover", "True");
         in.world.stopKafka();
@@ -266,7 +267,6 @@ class SecondFaultE2E {
 
     private String run(String words) {
         Kubectl.Answer answer = pgctl.type(words);
-        System.out.println("$ pgctl " + words + "\n" + answer.text());
         assertThat(answer.code()).as("pgctl %s: %s", words, answer.text()).isZero();
         return answer.text();
     }
