@@ -48,10 +48,8 @@ final class ReprotectCommand implements CommandSyntax.Command {
                         "--discard",
                         "Discard the data that has diverged at the standby site.",
                         value -> discard = value)
-                .flag(
-                        "-y, --yes, --accept-loss",
-                        "Do not ask for confirmation.",
-                        value -> approved = value)
+                .flag("-y, --yes", "Do not ask for confirmation.", value -> approved |= value)
+                .flag("--accept-loss", "The same as --yes.", value -> approved |= value)
                 .text(
                         "--reason",
                         "TEXT",
