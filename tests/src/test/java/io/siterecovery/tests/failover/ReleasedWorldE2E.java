@@ -12,6 +12,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.siterecovery.sandbox.players.WorkloadPlayers;
+import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -53,7 +54,10 @@ class ReleasedWorldE2E {
 
     @Test
     void is_taken_over_from_the_first_format_too() throws IOException {
-        takesOver(RECORDED.resolveSibling("world-format-1"));
+        // Both recordings have the same names, so this one needs a world of its own.
+        try (var own = new FailoverWorld(EmbeddedWorld::start)) {
+            new ReleasedWorldE2E(own).takesOver(RECORDED.resolveSibling("world-format-1"));
+        }
     }
 
     private void takesOver(Path recorded) throws IOException {
