@@ -1,0 +1,54 @@
+package io.siterecovery.tests.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The runbook's drill, as printed, on the real quickstart. */
+class DrillE2E {
+
+    @TempDir Path dir;
+
+    @Test
+    void the_whole_estate_is_recovered_and_fails_back_without_a_shell_on_a_node() throws Exception {
+        Path log = dir.resolve("quickstart.log");
+        Path state = dir.resolve("state");
+        ProcessBuilder command =
+                new ProcessBuilder(
+                                Path.of("../quickstart").toAbsolutePath().toString(),
+                                "--vm-stop-seconds=0",
+                                "--vm-boot-seconds=0",
+                                "--state=" + state)
+                        .redirectErrorStream(true)
+                        .redirectOutput(log.toFile());
+        command.environment().put("SITE_RECOVERY_SKIP_BUILD", "1");
+        Process quickstart = command.start();
+        try {
+            await().atMost(Duration.ofMinutes(5))
+                    .until(
+                            () ->
+                                    !quickstart.isAlive()
+                                            || Files.readString(log)
+                                                    .contains("Ctrl-C stops everything"));
+            assertThat(quickstart.isAlive()).as(Files.readString(log)).isTrue();
+
+            String output = new Terminal(state).type("runbook.md", "Rehearse the loss of a site");
+
+            assertThat(output)
+                    .containsSubsequence(
+                            "cluster1 is down",
+                            "11 of 11 VMs recovered",
+                            "11 of 11 VMs failed back")
+                    .doesNotContain("drbdadm");
+        } finally {
+            quickstart.destroy();
+            assertThat(quickstart.waitFor(1, TimeUnit.MINUTES)).isTrue();
+        }
+    }
+}

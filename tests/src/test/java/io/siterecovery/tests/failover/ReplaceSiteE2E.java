@@ -1,0 +1,187 @@
+package io.siterecovery.tests.failover;
+
+import static io.siterecovery.tests.failover.FailoverWorld.CANONICAL;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.siterecovery.sandbox.quickstart.DiskLayout;
+import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** The primary site is destroyed. An operator follows the printed advice up to the failback. */
+class ReplaceSiteE2E {
+
+    private static final String NAMESPACE = "production";
+    private static final Map<String, DiskLayout> VMS =
+            Map.of("web", DiskLayout.parse("tiebreaker-dr"), "db", DiskLayout.parse("two-at-dr"));
+
+    @AutoClose
+    private final FailoverWorld in =
+            new FailoverWorld(
+                    (folder, home, stop, boot) ->
+                            EmbeddedWorld.withLayouts(folder, home, stop, boot, VMS));
+
+    private PgctlPrompt pgctl = new PgctlPrompt(in.world);
+
+    @Test
+    void a_new_cluster_takes_the_role_while_the_vms_keep_running() throws Exception {
+        in.primary.apply(FailoverWorld.group(CANONICAL, NAMESPACE, "shop", "web", "db"));
+        awaitReady(in.primary);
+        String oldCluster = primaryInZone();
+
+        String sandbox = in.world.rebuild("cluster1");
+        String replace = find(sandbox, "pgctl (deployment replace-site .*)").getFirst() + " --yes";
+        String status = awaitStatus("pgctl failover --all");
+        assertThat(status).contains("Only if cluster1 never returns");
+        awaitText(() -> pgctl.type(replace).text(), "production/shop (still active there)");
+        run(find(status, "pgctl (failover --all .*)").getFirst() + " --yes --accept-loss");
+        String instances = instances(in.dr);
+        assertThat(instances).contains("db Running", "web Running");
+
+        run(replace);
+        pgctl = new PgctlPrompt(in.world);
+        status = awaitStatus("linstor resource create");
+        assertThat(status)
+                .contains(
+                        "disk db-disk of VM db: no replica", "disk web-disk of VM web: no replica");
+        assertThat(status).doesNotContain("pgctl failback");
+        assertThat(in.dr.field("pg", "shop", NAMESPACE, "{.metadata.annotations}"))
+                .doesNotContain("copy-of");
+        theOldClusterCannotRejoin(oldCluster);
+        awaitText(() -> pgctl.type(replace).text(), "The new cluster is now cluster1");
+        awaitText(
+                () ->
+                        in.primary
+                                .run(
+                                        "get",
+                                        "configmap",
+                                        "site-recovery-fence",
+                                        "-n",
+                                        NAMESPACE,
+                                        "-o",
+                                        "jsonpath={.data}")
+                                .text(),
+                "web");
+        awaitText(
+                () ->
+                        in.primary
+                                .run(
+                                        "patch",
+                                        "vm",
+                                        "web",
+                                        "-n",
+                                        NAMESPACE,
+                                        "--dry-run=server",
+                                        "--type=merge",
+                                        "-p",
+                                        "{\"spec\":{\"running\":null,\"runStrategy\":\"Always\"}}")
+                                .text(),
+                "denied");
+
+        shell(find(sandbox, "(export PATH=.*)").getFirst(), find(status, "(?m)^\\s*(linstor .*)$"));
+        status = awaitStatus("pgctl failback");
+        assertThat(instances(in.dr)).as("no VM was restarted").isEqualTo(instances);
+        run(find(status, "pgctl (failback .*)").getFirst() + " --yes");
+
+        assertThat(instances(in.primary)).contains("db Running", "web Running");
+        awaitReady(in.primary);
+        assertThat(pgctl.type("status").text()).doesNotContain("linstor node lost", "new cluster");
+        assertThat(
+                        VmHistories.onBothSites(
+                                in.world.apiServer("cluster1"), in.world.apiServer("cluster2")))
+                .isEmpty();
+        assertThat(in.world.apiServer("cluster2").history())
+                .filteredOn(entry -> entry.verb().equals("delete"))
+                .noneMatch(
+                        entry ->
+                                entry.resource()
+                                        .matches(
+                                                "protectiongroups.*|virtualmachines\\..*|persistentvolume.*"));
+        assertThat(in.world.drbd().doubleUses()).isEmpty();
+        assertThat(in.world.drbd().writes().lost()).isEmpty();
+    }
+
+    /**
+     * The zone names the old cluster if the tenant-manager died half-way, or if Git restores it.
+     */
+    private void theOldClusterCannotRejoin(String oldCluster) {
+        String newCluster = primaryInZone();
+        assertThat(newCluster).isNotEqualTo(oldCluster);
+        in.world.tenantManager().kill();
+        in.quorum.ok(
+                "patch",
+                "protectionzone",
+                "prod",
+                "-n",
+                "dr-prod",
+                "--type=merge",
+                "-p",
+                "{\"spec\":{\"primary\":{\"clusterId\":\"%s\"}}}".formatted(oldCluster));
+        in.world.tenantManager().revive();
+        awaitText(this::primaryInZone, newCluster);
+    }
+
+    private static void awaitReady(Kubectl cluster) {
+        String ready = "jsonpath={.status.conditions[?(@.type=='ReadyForFailover')].status}";
+        awaitText(
+                () -> cluster.run("get", "pg", "shop", "-n", NAMESPACE, "-o", ready).text(),
+                "True");
+    }
+
+    private String primaryInZone() {
+        return in.quorum.field("protectionzone", "prod", "dr-prod", "{.spec.primary.clusterId}");
+    }
+
+    private static String instances(Kubectl cluster) {
+        return cluster.ok(
+                "get",
+                "vmi",
+                "-n",
+                NAMESPACE,
+                "-o",
+                "jsonpath={range .items[*]}{.metadata.name} {.status.phase} {.metadata.uid};{end}");
+    }
+
+    private void run(String command) {
+        Kubectl.Answer answer = pgctl.type(command);
+        assertThat(answer.code()).as(answer.text()).isZero();
+    }
+
+    private String awaitStatus(String expected) {
+        String status = awaitText(() -> pgctl.type("status").text(), expected);
+        return status;
+    }
+
+    private static String awaitText(Supplier<String> output, String expected) {
+        return await().pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(500))
+                .atMost(Duration.ofSeconds(80))
+                .until(output::get, text -> text.contains(expected));
+    }
+
+    private static List<String> find(String text, String pattern) {
+        return Pattern.compile(pattern)
+                .matcher(text)
+                .results()
+                .map(found -> found.group(1))
+                .toList();
+    }
+
+    private static void shell(String preparation, List<String> commands)
+            throws IOException, InterruptedException {
+        Process bash =
+                new ProcessBuilder("bash", "-ec", preparation + "\n" + String.join("\n", commands))
+                        .redirectErrorStream(true)
+                        .start();
+        String output = new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(bash.waitFor()).as(output).isZero();
+    }
+}
