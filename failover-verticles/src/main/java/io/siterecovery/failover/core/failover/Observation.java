@@ -191,6 +191,7 @@ public record Observation(
      * @param startTimeout the VM's own timeout; empty: the deployment's
      * @param remains its VMI, pods and attachments, which could still write
      * @param rests the owner keeps the VM off
+     * @param missingPvcs PVCs that its definition names, and that the site does not have
      */
     public record Vm(
             String name,
@@ -201,7 +202,12 @@ public record Observation(
             String waitsFor,
             Optional<Duration> startTimeout,
             Remains remains,
-            boolean rests) {
+            boolean rests,
+            List<String> missingPvcs) {
+
+        public Vm {
+            missingPvcs = List.copyOf(missingPvcs);
+        }
 
         public Vm(
                 String name,
@@ -212,7 +218,17 @@ public record Observation(
                 String waitsFor,
                 Optional<Duration> startTimeout,
                 Remains remains) {
-            this(name, exists, power, claim, fencedBy, waitsFor, startTimeout, remains, false);
+            this(
+                    name,
+                    exists,
+                    power,
+                    claim,
+                    fencedBy,
+                    waitsFor,
+                    startTimeout,
+                    remains,
+                    false,
+                    List.of());
         }
 
         public Vm(
@@ -249,7 +265,8 @@ public record Observation(
                             waitsFor,
                             startTimeout,
                             Remains.NONE,
-                            rests)
+                            rests,
+                            missingPvcs)
                     : this;
         }
 

@@ -105,6 +105,7 @@ record Proofs(
         if (plan.isEmergency()) {
             Evidence evidence = EmergencyProof.judge(situation(seen));
             lacks.addAll(evidence.lacks());
+            lacks.addAll(missingPvcs(seen));
             return new Evidence(
                     evidence.rule(), lacks, commandsToStart(seen, evidence), evidence.passedOver());
         }
@@ -119,6 +120,18 @@ record Proofs(
                             seen.now()));
         }
         return new Evidence(Rule.P, lacks, List.of());
+    }
+
+    /**
+     * Preflight has not checked a VM that joined the group after Close. Definitions are copied only
+     * from the active site, so a PVC that is missing at Grant would never arrive.
+     */
+    private List<ProofGap> missingPvcs(Observation seen) {
+        return seen.target().vms().stream()
+                .filter(_ -> seen.target().reachable())
+                .flatMap(vm -> vm.missingPvcs().stream())
+                .map(pvc -> ProofGap.forNow(plan.target() + " lacks PVC " + pvc))
+                .toList();
     }
 
     /**

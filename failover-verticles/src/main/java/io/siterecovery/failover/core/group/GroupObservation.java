@@ -313,7 +313,11 @@ public record GroupObservation(
                                                 waiting.shown(m.name()),
                                                 Optional.ofNullable(timeouts.get(m.name())),
                                                 new Remains(m.hosts(), m.halted(), m.problem()),
-                                                resting.areMeantToRest(site, m)))
+                                                resting.areMeantToRest(site, m),
+                                                m.disks().stream()
+                                                        .filter(d -> d.pvc().isEmpty())
+                                                        .map(d -> d.claim())
+                                                        .toList()))
                         .toList(),
                 meant(site),
                 false,

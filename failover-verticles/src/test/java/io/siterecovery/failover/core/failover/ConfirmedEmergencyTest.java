@@ -115,7 +115,8 @@ class ConfirmedEmergencyTest extends FailoverScene {
                 "",
                 Optional.empty(),
                 Remains.NONE,
-                true);
+                true,
+                List.of());
     }
 
     @Test

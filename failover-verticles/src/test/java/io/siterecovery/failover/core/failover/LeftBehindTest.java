@@ -114,6 +114,36 @@ class LeftBehindTest extends FailoverScene {
     }
 
     @Test
+    void an_emergency_leaves_behind_a_vm_that_joined_without_its_pvc() {
+        Vm joined =
+                new Vm(
+                        "b",
+                        true,
+                        Power.DOWN,
+                        Optional.empty(),
+                        Optional.empty(),
+                        "",
+                        Optional.empty(),
+                        Observation.Remains.NONE,
+                        false,
+                        List.of("disk-b"));
+        world.source = new Side(true, List.of(vm("vm", Power.DOWN, ""), vm("b", Power.DOWN, "")));
+        world.target = new Side(true, List.of(vm("vm", Power.DOWN, ""), joined));
+        GroupVolume first = world.replication.volumes().getFirst();
+        world.replication =
+                new Replication(
+                        List.of(first, new GroupVolume("b", "disk-b", first.resource(), 0, "")),
+                        world.replication.reports());
+
+        Proving early = new Proving(emergency(), CLOSED_AT, LATER);
+        assertThat(decide(early).next()).as("a copy may be on its way").isEqualTo(early);
+
+        Granting granting = (Granting) decide(new Proving(emergency(), CLOSED_AT, PAST)).next();
+        assertThat(LeftBehind.names(granting.plan().leftBehind())).containsExactly("b");
+        assertThat(LeftBehind.shown(granting.plan().leftBehind())).contains("lacks PVC disk-b");
+    }
+
+    @Test
     void an_emergency_leaves_behind_what_does_not_stop() {
         world.source =
                 new Side(true, List.of(vm("vm", Power.DOWN, ""), vm("hung", Power.BETWEEN, "")));
