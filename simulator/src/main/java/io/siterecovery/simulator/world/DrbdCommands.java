@@ -40,6 +40,10 @@ public final class DrbdCommands {
             replica.disk = DiskState.UP_TO_DATE;
             resource.newGeneration(replica);
         }
+        // Peers that are in sync with it are no longer in doubt, but they gain no quorum.
+        replica.livePeers()
+                .filter(peer -> peer.isConsistent() && peer.hasCurrentPeer())
+                .forEach(peer -> peer.disk = DiskState.UP_TO_DATE);
         resource.touched(replica);
         return true;
     }
