@@ -1,6 +1,5 @@
 package io.siterecovery.failover.core.proof;
 
-
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.proof.Evidence.Rule;

@@ -180,7 +180,8 @@ class FailoverStatusesTest {
                 plan().leaving(List.of(new LeftBehind("db", why), new LeftBehind("web", why)));
         store(new Completed(plan), told(null, SOME));
         assertThat(status.message())
-                .contains("db: nothing proves that it has stopped; web: nothing proves", "Data loss")
+                .contains(
+                        "db: nothing proves that it has stopped; web: nothing proves", "Data loss")
                 .endsWith("\n" + typed);
         dryRun = true;
         store(new Rehearsed(plan, List.of("estimate: 6 s")), Progress.NONE);
