@@ -117,7 +117,7 @@ spec:
                 - Allow
                 default: Refuse
               reprotect:
-                description: "Reconnects DRBD replicas that are StandAlone, instead of failing the group over. targetCluster must be the group's active site, whose data is kept. Requires drbdActions: Agent."
+                description: "Reconnects DRBD replicas that are StandAlone, instead of failing the group over. targetCluster must be the group's active site, whose data is kept. Requires drbdActions: Agent. Takes effect only if it is set when the Failover is created; force and failoverType are ignored."
                 type: object
                 properties:
                   discard:
@@ -127,6 +127,9 @@ spec:
                       type: string
                       maxLength: 32
                     maxItems: 2048
+                x-kubernetes-validations:
+                - rule: self == oldSelf
+                  message: "reprotect is immutable: create a new Failover"
             required:
             - protectionGroup
             - targetCluster
@@ -147,10 +150,6 @@ spec:
               message: "dryRun is immutable: make another Failover"
             - rule: "(has(self.partial) ? self.partial : 'Refuse') == (has(oldSelf.partial) ? oldSelf.partial : 'Refuse')"
               message: "partial is immutable: make another Failover"
-            - rule: has(self.reprotect) == has(oldSelf.reprotect) && (!has(self.reprotect) || self.reprotect == oldSelf.reprotect)
-              message: "reprotect is immutable: create a new Failover"
-            - rule: '!has(self.reprotect) || (self.failoverType == ''planned'' && !self.force)'
-              message: "reprotect cannot be combined with force or failoverType: emergency"
             - rule: self.cancel || !oldSelf.cancel
               message: "cancel cannot be taken back: make another Failover"
           status:

@@ -37,13 +37,6 @@ import org.jspecify.annotations.Nullable;
                         + " == (has(oldSelf.partial) ? oldSelf.partial : 'Refuse')",
         message = "partial is immutable: make another Failover")
 @Rule(
-        value =
-                "has(self.reprotect) == has(oldSelf.reprotect) && (!has(self.reprotect) || self.reprotect == oldSelf.reprotect)",
-        message = "reprotect is immutable: create a new Failover")
-@Rule(
-        value = "!has(self.reprotect) || (self.failoverType == 'planned' && !self.force)",
-        message = "reprotect cannot be combined with force or failoverType: emergency")
-@Rule(
         value = "self.cancel || !oldSelf.cancel",
         message = "cancel cannot be taken back: make another Failover")
 public record FailoverSpec(
@@ -105,7 +98,10 @@ public record FailoverSpec(
                         byDefault = "\"Refuse\"")
                 @Nullable String partial,
         @Schema(
-                        "Reconnects DRBD replicas that are StandAlone, instead of failing the group over. targetCluster must be the group's active site, whose data is kept. Requires drbdActions: Agent.")
+                        "Reconnects DRBD replicas that are StandAlone, instead of failing the group over. targetCluster must be the group's active site, whose data is kept. Requires drbdActions: Agent. Takes effect only if it is set when the Failover is created; force and failoverType are ignored.")
+                @Rule(
+                        value = "self == oldSelf",
+                        message = "reprotect is immutable: create a new Failover")
                 @Nullable Reprotect reprotect) {
 
     /** The approval for a repair of the replication. */

@@ -1,6 +1,7 @@
 package io.siterecovery.failover.failovers.store;
 
 import io.siterecovery.events.cluster.CustomResourceFact;
+import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.failover.core.failover.FailoverOrder;
 import io.siterecovery.failover.core.failover.FailoverPlan;
 import io.siterecovery.failover.core.failover.FailoverState;
@@ -82,7 +83,7 @@ public final class FailoverRecords {
                         requested ? parts[0] + "/" + parts[1] : "quorum/" + tenant.namespace(),
                         requested ? parts[2] : name,
                         InheritedOrder.orderedAt(fact.meta()),
-                        meant(spec, requested ? parts[1] : null, fact.meta().deleting()),
+                        meant(spec, requested ? parts[1] : null, fact.meta()),
                         RequestPolicy.isRestored(fact));
         Limits limits = limits(fact.meta().annotations());
         return new Stored(fact, order, state(fact, order, status, limits), status, limits);
@@ -90,10 +91,10 @@ public final class FailoverRecords {
 
     /**
      * The order as it is meant. A request refers to a group of its own namespace. A deleted order
-     * counts as cancelled.
+     * counts as cancelled. An approval that was added later is not that of the recorded requester.
      */
     private static FailoverSpec meant(
-            FailoverSpec spec, @Nullable String requestedIn, boolean deleting) {
+            FailoverSpec spec, @Nullable String requestedIn, ObjectMeta meta) {
         return new FailoverSpec(
                 spec.protectionGroup(),
                 spec.protectionGroupNamespace() == null
@@ -104,9 +105,9 @@ public final class FailoverRecords {
                 spec.force(),
                 spec.reason(),
                 spec.dryRun(),
-                deleting || Boolean.TRUE.equals(spec.cancel()),
+                meta.deleting() || Boolean.TRUE.equals(spec.cancel()),
                 spec.partial(),
-                spec.reprotect());
+                meta.generation() <= 1 ? spec.reprotect() : null);
     }
 
     private static FailoverState state(

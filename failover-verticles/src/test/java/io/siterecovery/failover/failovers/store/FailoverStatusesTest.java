@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.ObjectMeta;
+import io.siterecovery.failover.SampleTenant;
 import io.siterecovery.failover.core.failover.FailoverOrder;
 import io.siterecovery.failover.core.failover.FailoverPlan;
 import io.siterecovery.failover.core.failover.FailoverState;
@@ -218,6 +219,32 @@ class FailoverStatusesTest {
         assertThat(status.result()).isEqualTo("DryRun, refused: Cancelled");
         assertThat(status.message())
                 .isEqualTo("dry run, nothing was changed: it would be refused: cancelled");
+    }
+
+    @Test
+    void an_approval_counts_only_if_the_failover_was_created_with_it() {
+        FailoverSpec spec =
+                new FailoverSpec(
+                        "web",
+                        null,
+                        "dr",
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        new FailoverSpec.Reprotect(List.of("id")));
+        FailoverRecords records = new FailoverRecords(SampleTenant.between("east", "west"));
+        for (long generation : List.of(1L, 2L)) {
+            CustomResourceFact fact =
+                    new CustomResourceFact(
+                            new ObjectMeta("uid-1", "1", generation, NOW, null, Map.of()),
+                            List.of(),
+                            ResourceJson.write(spec),
+                            JsonNodeFactory.instance.objectNode());
+            assertThat(records.read("fo", fact).order().isReprotect()).isEqualTo(generation == 1);
+        }
     }
 
     private void begin(String fence) {
