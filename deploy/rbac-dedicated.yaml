@@ -10,6 +10,11 @@ rules:
     resources: [secrets]
     resourceNames: [primary-kubeconfig, dr-kubeconfig]
     verbs: [get, list, watch]
+  # Credentials for spec.linstor.url of the ProtectionZone.
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: [linstor-credentials]
+    verbs: [get]
   - apiGroups: [siterecovery.trilio.io]
     resources: [groupownerships]
     verbs: [get, list, watch, create, patch, delete]

@@ -20,6 +20,11 @@ rules:
     resources: [secrets]
     resourceNames: [primary-kubeconfig, dr-kubeconfig]
     verbs: [get, list, watch]
+  # Credentials for spec.linstor.url of the ProtectionZone.
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: [linstor-credentials]
+    verbs: [get]
   # delete: when a group that never moved is deleted, or when the deployment is removed.
   - apiGroups: [siterecovery.trilio.io]
     resources: [groupownerships]

@@ -144,10 +144,11 @@ rules:
     resources: [namespaces]
     resourceNames: [dr-test-isolated]
     verbs: [get, delete]
+  # list: finds other policies that would open the test's namespace.
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
-    verbs: [create]
-  # Runs verification.probes[] beside the copies.
+    verbs: [list, create]
+  # Runs the isolation check, and verification.probes[] beside the copies.
   - apiGroups: [batch]
     resources: [jobs]
     verbs: [get, create]

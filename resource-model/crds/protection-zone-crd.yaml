@@ -227,12 +227,32 @@ spec:
                     minimum: 0
                     maximum: 100
                     default: 10
+                  url:
+                    description: "URL of the controller, such as https://linstor.example.com:3371. If set, it is called directly, with the credentials in the Secret linstor-credentials of this namespace, and cluster, namespace and service are ignored."
+                    type: string
+                    pattern: "^https?://([A-Za-z0-9]([-A-Za-z0-9.]*[A-Za-z0-9])?|\\[[0-9A-Fa-f:.]+\\])(:[0-9]{1,5})?/?$"
+                    maxLength: 280
               drbdActions:
                 description: "Who runs the DRBD commands that a recovery needs. Agent: the node agents. Manual: an administrator, from the commands in the status. Absent: Manual."
                 type: string
                 enum:
                 - Agent
                 - Manual
+              testIsolation:
+                description: The check of network isolation that runs before a test failover starts VMs.
+                type: object
+                properties:
+                  policy:
+                    description: "What happens if isolation is not confirmed. Enforce: the test fails before any VM starts. Warn: the VMs start, and the result has a warning. Absent: Enforce."
+                    type: string
+                    enum:
+                    - Enforce
+                    - Warn
+                  image:
+                    description: "Image of the check, with bash and timeout. Absent: docker.io/library/bash:5.2."
+                    type: string
+                    minLength: 1
+                    maxLength: 512
             required:
             - primary
             - dr

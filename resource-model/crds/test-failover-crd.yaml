@@ -401,6 +401,24 @@ spec:
                     x-kubernetes-list-type: map
                     x-kubernetes-list-map-keys:
                     - name
+                  isolation:
+                    description: The check of network isolation that ran before the VMs started.
+                    type: object
+                    properties:
+                      state:
+                        description: The result of the check.
+                        type: string
+                        enum:
+                        - Checking
+                        - Isolated
+                        - NotIsolated
+                        - Unknown
+                      message:
+                        description: "What is reachable, or why the check did not run."
+                        type: string
+                        maxLength: 1024
+                    required:
+                    - state
               orderedBy:
                 description: The user who ordered the test. Absent if no API server vouches for the name.
                 type: string

@@ -97,13 +97,44 @@ public record ProtectionZoneSpec(
                         value =
                                 "Who runs the DRBD commands that a recovery needs. Agent: the node agents. Manual: an administrator, from the commands in the status. Absent: Manual.",
                         words = {"Agent", "Manual"})
-                @Nullable String drbdActions) {
+                @Nullable String drbdActions,
+        @Schema("The check of network isolation that runs before a test failover starts VMs.")
+                @Nullable TestIsolation testIsolation) {
 
     /** The {@code drbdActions} with which node agents run DRBD commands. */
     public static final String AGENT = "Agent";
 
     /** The {@code drbdActions} with which an administrator runs DRBD commands. */
     public static final String MANUAL = "Manual";
+
+    public ProtectionZoneSpec(
+            Site primary,
+            Site dr,
+            @Nullable String storageModel,
+            @Nullable List<String> namespaces,
+            @Nullable String failureResponse,
+            @Nullable Integer automaticDelaySeconds,
+            @Nullable String taintPolicy,
+            @Nullable List<String> drbdTaints,
+            @Nullable List<StorageClassMapping> storageClassMappings,
+            @Nullable Map<String, Integer> timeouts,
+            @Nullable LinstorService linstor,
+            @Nullable String drbdActions) {
+        this(
+                primary,
+                dr,
+                storageModel,
+                namespaces,
+                failureResponse,
+                automaticDelaySeconds,
+                taintPolicy,
+                drbdTaints,
+                storageClassMappings,
+                timeouts,
+                linstor,
+                drbdActions,
+                null);
+    }
 
     public ProtectionZoneSpec(
             Site primary,
@@ -171,7 +202,8 @@ public record ProtectionZoneSpec(
                 storageClassMappings,
                 timeouts,
                 linstor,
-                drbdActions);
+                drbdActions,
+                testIsolation);
     }
 
     public ProtectionZoneSpec withDrbdActions(@Nullable String mode) {
@@ -187,7 +219,8 @@ public record ProtectionZoneSpec(
                 storageClassMappings,
                 timeouts,
                 linstor,
-                mode);
+                mode,
+                testIsolation);
     }
 
     /** Whether the control plane may ask node agents to run DRBD commands. */
@@ -196,8 +229,8 @@ public record ProtectionZoneSpec(
     }
 
     /**
-     * The Kubernetes service of LINSTOR's controller. It is called through the API server of its
-     * cluster, with the credential that the control plane has there.
+     * The address of LINSTOR's controller: a URL, or a Kubernetes service that is called through
+     * the API server of its cluster.
      */
     public record LinstorService(
             @Schema(
@@ -227,7 +260,22 @@ public record ProtectionZoneSpec(
                             min = 0,
                             max = 100,
                             byDefault = "10")
-                    @Nullable Integer testSpacePercent) {
+                    @Nullable Integer testSpacePercent,
+            @Schema(
+                            value =
+                                    "URL of the controller, such as https://linstor.example.com:3371. If set, it is called directly, with the credentials in the Secret linstor-credentials of this namespace, and cluster, namespace and service are ignored.",
+                            pattern =
+                                    "^https?://([A-Za-z0-9]([-A-Za-z0-9.]*[A-Za-z0-9])?|\\[[0-9A-Fa-f:.]+\\])(:[0-9]{1,5})?/?$",
+                            maxLength = 280)
+                    @Nullable String url) {
+
+        public LinstorService(
+                @Nullable String cluster,
+                @Nullable String namespace,
+                @Nullable String service,
+                @Nullable Integer testSpacePercent) {
+            this(cluster, namespace, service, testSpacePercent, null);
+        }
 
         public LinstorService(
                 @Nullable String cluster, @Nullable String namespace, @Nullable String service) {

@@ -215,7 +215,27 @@ public record TestFailoverStatus(
             @Schema("Seconds that a whole failover of the group usually took before.")
                     @Nullable Long estimateSeconds,
             @Schema(value = "The probes, one by one.", maxItems = 16, key = "name")
-                    @Nullable List<ProbeResult> probes) {}
+                    @Nullable List<ProbeResult> probes,
+            @Schema("The check of network isolation that ran before the VMs started.")
+                    @Nullable Isolation isolation) {
+
+        public Report(
+                @Nullable Boolean inconclusive,
+                @Nullable Long recoverySeconds,
+                @Nullable Long estimateSeconds,
+                @Nullable List<ProbeResult> probes) {
+            this(inconclusive, recoverySeconds, estimateSeconds, probes, null);
+        }
+    }
+
+    /** Whether pods in the test's namespace can connect to addresses outside it. */
+    public record Isolation(
+            @Schema(
+                            value = "The result of the check.",
+                            words = {"Checking", "Isolated", "NotIsolated", "Unknown"})
+                    String state,
+            @Schema(value = "What is reachable, or why the check did not run.", maxLength = 1024)
+                    @Nullable String message) {}
 
     /** The result of a probe. */
     public record ProbeResult(

@@ -55,11 +55,10 @@ class RightsTest {
     void a_service_is_called_by_its_name_only() throws Exception {
         assertThat(rules(QUORUM))
                 .filteredOn(rule -> words(rule, "resources").contains("services/proxy"))
-                .isNotEmpty()
-                .allMatch(
-                        rule ->
-                                words(rule, "resourceNames")
-                                        .equals(List.of("linstor-controller:3370")));
+                .map(rule -> words(rule, "resourceNames") + " " + words(rule, "verbs"))
+                .containsExactly(
+                        "[primary-kubeconfig, dr-kubeconfig] [get, list, watch]",
+                        "[linstor-credentials] [get]");
     }
 
     @Test
@@ -107,7 +106,7 @@ class RightsTest {
     }
 
     @Test
-    void on_the_quorum_cluster_no_secret_but_the_kubeconfigs_is_read() throws Exception {
+    void on_the_quorum_cluster_only_secrets_with_fixed_names_are_read() throws Exception {
         assertThat(verbs(QUORUM, ResourceKind.SECRET)).containsExactly("get", "list", "watch");
         assertThat(rules(QUORUM))
                 .filteredOn(rule -> words(rule, "resources").contains("secrets"))

@@ -1,0 +1,26 @@
+package io.siterecovery.model;
+
+import io.siterecovery.model.crd.Schema;
+import org.jspecify.annotations.Nullable;
+
+/** Settings of the check that the namespace of a test failover is isolated from the network. */
+public record TestIsolation(
+        @Schema(
+                        value =
+                                "What happens if isolation is not confirmed. Enforce: the test fails before any VM starts. Warn: the VMs start, and the result has a warning. Absent: Enforce.",
+                        words = {"Enforce", "Warn"})
+                @Nullable String policy,
+        @Schema(
+                        value =
+                                "Image of the check, with bash and timeout. Absent: docker.io/library/bash:5.2.",
+                        minLength = 1,
+                        maxLength = 512)
+                @Nullable String image) {
+
+    public static final TestIsolation DEFAULT = new TestIsolation(null, null);
+
+    /** Whether VMs start only in a namespace whose isolation is confirmed. */
+    public boolean enforces() {
+        return !"Warn".equals(policy);
+    }
+}
