@@ -152,7 +152,7 @@ final class ForcedBoot {
         boolean byAgent = awaited && order.asksGuestAgent(vm);
         Predicate<JsonNode> up =
                 object ->
-                        awaited && !byAgent
+                        (awaited && !byAgent)
                                 ? object.at("/status/ready").asBoolean()
                                 : isRunning(object);
         ObjectWatch watch =

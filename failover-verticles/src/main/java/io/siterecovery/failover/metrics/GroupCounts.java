@@ -39,7 +39,7 @@ record GroupCounts(
     static GroupCounts of(long version, Collection<GroupMetrics> copies, Set<String> unreachable) {
         Comparator<GroupMetrics> rank =
                 Comparator.comparing((GroupMetrics copy) -> !unreachable.contains(copy.cluster()))
-                        .thenComparing(GroupMetrics::rank);
+                        .thenComparingInt(GroupMetrics::rank);
         Map<String, GroupMetrics> groups = new HashMap<>();
         for (GroupMetrics copy : copies) {
             groups.merge(copy.group(), copy, BinaryOperator.maxBy(rank));

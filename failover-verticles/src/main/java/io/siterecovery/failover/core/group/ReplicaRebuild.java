@@ -170,7 +170,7 @@ final class ReplicaRebuild {
                 .map(
                         done ->
                                 "syncing to %s, %d%% done"
-                                        .formatted(target.node(), (int) (done / 10) * 10))
+                                        .formatted(target.node(), ((int) (done / 10)) * 10))
                 .orElse("the replica on %s is waiting to be synced".formatted(target.node()));
     }
 

@@ -74,9 +74,10 @@ final class SiteLossOutlook {
 
     Condition ready() {
         if (!standby.known()) {
-            String message = "The standby site %s is unreachable, so no failover can start";
-            return condition(
-                    READY, "Unknown", "StandbyUnreachable", message.formatted(standby.cluster()));
+            String message =
+                    "The standby site %s is unreachable, so no failover can start"
+                            .formatted(standby.cluster());
+            return condition(READY, "Unknown", "StandbyUnreachable", message);
         }
         VmForecasts<Emergency> vms = emergency();
         String summary = vms.summary(SiteLossOutlook::predicate);
