@@ -77,6 +77,12 @@ public final class ApiGroups {
     /** On a copy, or an object made from an alias: uid of the original. */
     public static final String COPY_OF = PREFIX + "copy-of";
 
+    /** On an object that we created from another one: its own uid, which a clone cannot have. */
+    public static final String SEAL = PREFIX + "seal";
+
+    /** On a VM or its configuration: digests of both sites' objects when they last agreed. */
+    public static final String LAST_SYNC = PREFIX + "last-sync";
+
     /** On the copy of a ProtectionGroup: id of the physical cluster that has the original. */
     public static final String COPIED_FROM = PREFIX + "copied-from";
 

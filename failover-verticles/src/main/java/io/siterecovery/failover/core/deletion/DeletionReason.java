@@ -1,0 +1,31 @@
+package io.siterecovery.failover.core.deletion;
+
+/**
+ * All reasons for which the control plane deletes an object. None of them is that the standby site
+ * lacks something. docs/deletions.md holds each of them against the rule.
+ */
+public enum DeletionReason {
+    MEMBER_REMOVED("it was a copy for a VM that is no longer in its group"),
+    COPY_REPLACED("it was a copy that cannot be updated in place, and is created again"),
+    DISK_REPLACED("it was a copy for a disk that the VM no longer uses"),
+    GROUP_COPY_ORPHANED("it was a copy of a ProtectionGroup that was deleted or released"),
+    GROUP_RELEASED("its group was deleted, and all VMs are released"),
+    LOCK_RELEASED("its Failover has ended"),
+    ALIAS_DELETED("the same object was deleted under its other API group"),
+    FAILOVER_RETRIED("it moved nothing, and a new Failover has its name"),
+    PROTECTION_REMOVED("its ProtectionRequest was deleted or rolled back"),
+    MIRROR_ORPHANED("it showed a DRBDVolume that no longer exists"),
+    HISTORY_LIMIT("it has ended, and is older than the history that is kept"),
+    TEST_ENDED("its test failover is being cleaned up");
+
+    private final String explanation;
+
+    DeletionReason(String explanation) {
+        this.explanation = explanation;
+    }
+
+    /** Completes the message of the Event. */
+    public String explanation() {
+        return explanation;
+    }
+}
