@@ -61,5 +61,11 @@ public record VirtualMachineDefinition(
      * @param namespace empty for cluster-scoped objects
      * @param optional true if the VM also starts without it
      */
-    public record Need(String kind, String namespace, String name, @Nullable Boolean optional) {}
+    public record Need(String kind, String namespace, String name, @Nullable Boolean optional) {
+
+        /** Whether the object is in another namespace than the VM. Only a network can be. */
+        public boolean isOutside(String vmNamespace) {
+            return !namespace.isEmpty() && !namespace.equals(vmNamespace);
+        }
+    }
 }

@@ -7,6 +7,7 @@ import io.siterecovery.failover.core.definition.DefinitionPair.Backing;
 import io.siterecovery.failover.core.definition.DefinitionPair.Named;
 import io.siterecovery.failover.core.definition.DefinitionPair.Way;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.view.ClaimBinding;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ResourceKind;
 import java.util.List;
@@ -18,6 +19,13 @@ import java.util.Optional;
  * volume. A claim that was created again under its old name is another disk.
  */
 record ClaimVolumes(TenantView view, Way way) {
+
+    /**
+     * The volume that may be copied for a claim; empty if it names none, or one of another claim.
+     */
+    Optional<String> ofSource(Named claim) {
+        return new ClaimBinding(view, claim.namespace(), claim.name()).usableAt(way.from().name());
+    }
 
     /** Compares the volume of the claim at the other site with that of its source. */
     Backing backing(Named claim) {
@@ -38,7 +46,7 @@ record ClaimVolumes(TenantView view, Way way) {
      * A volume that is bound at the source is still a disk, though not of this claim.
      */
     List<String> outdated(Named claim) {
-        Optional<String> now = volumeOf(way.from(), claim);
+        Optional<String> now = ofSource(claim);
         if (now.isEmpty()) {
             return List.of();
         }

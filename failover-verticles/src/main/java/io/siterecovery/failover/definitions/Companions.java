@@ -28,6 +28,7 @@ import java.util.stream.Collectors;
 /**
  * Finds VMs that would wait at the other site, because their required affinity puts them beside
  * pods that do not run there. Pods are not watched, so the API servers are asked from time to time.
+ * Pods of other namespaces are not searched, because the result would reveal their labels.
  */
 final class Companions {
 
@@ -60,7 +61,11 @@ final class Companions {
     List<String> waiting(GroupId group, GroupObservation seen, Way way) {
         List<Member> members =
                 seen.site(way.from()).map(GroupObservation.Site::members).orElse(List.of());
-        List<Rule> rules = members.stream().flatMap(member -> rules(member).stream()).toList();
+        List<Rule> rules =
+                members.stream()
+                        .flatMap(member -> rules(member).stream())
+                        .filter(rule -> rule.namespace().equals(group.namespace()))
+                        .toList();
         if (rules.isEmpty()) {
             answers.remove(group);
             return List.of();
@@ -75,7 +80,7 @@ final class Companions {
         Set<String> names = members.stream().map(Member::name).collect(Collectors.toSet());
         List<String> waiting =
                 rules.stream()
-                        .filter(rule -> await(isUnmet(rule, names, group, way)))
+                        .filter(rule -> await(isUnmet(rule, names, way)))
                         .map(
                                 rule ->
                                         "VM %s would wait on %s for a pod with %s in %s (required podAffinity)"
@@ -99,12 +104,12 @@ final class Companions {
     }
 
     /** A site that does not answer proves nothing. */
-    private Future<Boolean> isUnmet(Rule rule, Set<String> members, GroupId group, Way way) {
-        boolean ownNamespace = rule.namespace().equals(group.namespace());
+    private Future<Boolean> isUnmet(Rule rule, Set<String> members, Way way) {
+
         return has(way.to(), rule, _ -> true)
                 .compose(
                         there ->
-                                there || !ownNamespace
+                                there
                                         ? Future.succeededFuture(there)
                                         : has(
                                                 way.from(),

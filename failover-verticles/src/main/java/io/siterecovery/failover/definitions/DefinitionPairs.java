@@ -97,6 +97,7 @@ public final class DefinitionPairs {
     private void add(Member member) {
         for (Need need : needs(member)) {
             configuration(need)
+                    .filter(_ -> !need.isOutside(namespace))
                     .ifPresent(
                             kind ->
                                     add(
@@ -105,22 +106,14 @@ public final class DefinitionPairs {
                                             member.name(),
                                             Boolean.TRUE.equals(need.optional())));
         }
+        // The base image of an ephemeral disk is read only, but the VM cannot start without it.
         needs(member).stream()
                 .filter(n -> n.kind().equals(ResourceKind.PERSISTENT_VOLUME_CLAIM.qualified()))
-                .forEach(base -> addBase(base.name(), member.name()));
+                .forEach(base -> addClaim(base.name(), member.name()));
         for (var disk : member.disks()) {
             if (disk.isOfDrbdOperator()) {
                 continue;
             }
-            disk.pvc()
-                    .map(PersistentVolumeClaimFact::volumeName)
-                    .ifPresent(
-                            volume ->
-                                    add(
-                                            1,
-                                            new Named(ResourceKind.PERSISTENT_VOLUME, "", volume),
-                                            member.name(),
-                                            false));
             addClaim(disk.claim(), member.name());
         }
         addFormerState(member);
@@ -158,18 +151,9 @@ public final class DefinitionPairs {
         }
     }
 
-    /**
-     * Adds the base image of an ephemeral disk. The disk is read only and has no data that moves
-     * with the group.
-     */
-    private void addBase(String claim, String vm) {
-        view.get(
-                        PersistentVolumeClaimFact.class,
-                        way.from().name(),
-                        ResourceKind.PERSISTENT_VOLUME_CLAIM,
-                        namespace,
-                        claim)
-                .map(PersistentVolumeClaimFact::volumeName)
+    private void addClaim(String claim, String vm) {
+        Named id = new Named(ResourceKind.PERSISTENT_VOLUME_CLAIM, namespace, claim);
+        volumes.ofSource(id)
                 .ifPresent(
                         volume ->
                                 add(
@@ -177,11 +161,6 @@ public final class DefinitionPairs {
                                         new Named(ResourceKind.PERSISTENT_VOLUME, "", volume),
                                         vm,
                                         false));
-        addClaim(claim, vm);
-    }
-
-    private void addClaim(String claim, String vm) {
-        Named id = new Named(ResourceKind.PERSISTENT_VOLUME_CLAIM, namespace, claim);
         Backing backing = volumes.backing(id);
         Stamp there =
                 backing instanceof Backing.Other(String holdup)

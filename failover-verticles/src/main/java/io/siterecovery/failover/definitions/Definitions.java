@@ -38,6 +38,7 @@ public final class Definitions implements Capability {
     private final DefinitionWrites writes;
     private final Companions companions;
     private final NamespaceLimits limits;
+    private final SharedNetworks networks;
     private final Consumer<GroupId> told;
     private final ReconcileQueue<GroupId> queue;
     private final Map<GroupId, DefinitionMemory> memories = new HashMap<>();
@@ -55,6 +56,7 @@ public final class Definitions implements Capability {
         this.writes = new DefinitionWrites(services.ports());
         this.companions = new Companions(services.ports());
         this.limits = new NamespaceLimits(services.ports());
+        this.networks = new SharedNetworks(services.ports());
         this.told = told;
         this.queue = runtime.queue(_ -> Urgency.TELLS, this::keep);
     }
@@ -114,6 +116,7 @@ public final class Definitions implements Capability {
                 Stream.of(companions.waiting(group, seen, way.get()), exceeded)
                         .flatMap(List::stream)
                         .toList();
+        SharedNetworks.Result shared = networks.check(seen, way.get(), findings(group).findings());
         memory.beginPass();
         try {
             for (List<DefinitionPair> phase : phases) {
@@ -125,13 +128,14 @@ public final class Definitions implements Capability {
             if (memory.endPass()) {
                 queue.wake(group);
             }
-            tell(group, memory.findings(phases).with(waiting));
+            tell(group, memory.findings(phases).and(shared.missing()).with(waiting));
         }
         Optional<Instant> back = fetch(group, way.get(), seen);
         return Stream.of(
                         memory.lookAgain(runtime.now()),
                         back,
                         companions.lookAgain(group),
+                        shared.recheckAt(),
                         NamespaceLimits.lookAgain(exceeded, runtime.now()))
                 .flatMap(Optional::stream)
                 .min(Comparator.naturalOrder());

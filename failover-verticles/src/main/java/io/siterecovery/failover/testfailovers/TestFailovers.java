@@ -152,12 +152,16 @@ public final class TestFailovers implements Capability {
     private GroupId group(TestId id, TestFailoverSpec spec) {
         String name = spec.protectionGroupRef().name();
         String namespace = spec.protectionGroupRef().namespace();
-        if (namespace == null && id.isOnQuorum()) {
+        if (!id.isOnQuorum()) {
+            // A test that names another namespace is refused, and must not observe that group.
+            return new GroupId(id.namespace(), name);
+        }
+        if (namespace == null) {
             List<GroupId> called =
                     views.groups().stream().filter(g -> g.name().equals(name)).toList();
             return called.size() == 1 ? called.getFirst() : new GroupId(id.namespace(), name);
         }
-        return new GroupId(Objects.requireNonNullElse(namespace, id.namespace()), name);
+        return new GroupId(namespace, name);
     }
 
     private TestObservation observe(TestContext test) {

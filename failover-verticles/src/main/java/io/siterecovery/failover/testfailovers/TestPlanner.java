@@ -63,12 +63,13 @@ final class TestPlanner {
     /** The reason against a test, as far as it is known without a call. */
     Optional<String> refusal(TestContext test) {
         GroupObservation seen = test.seen();
-        if (!test.id().isOnQuorum() && !test.id().namespace().equals(test.group().namespace())) {
+        String named = test.spec().protectionGroupRef().namespace();
+        if (named != null && !named.equals(test.group().namespace())) {
             // A user who may write in one namespace must not suspend the writes of another one.
             return Optional.of(
                     "on a workload cluster a TestFailover is for groups of its own namespace; make it"
                             + " in "
-                            + test.group().namespace());
+                            + named);
         }
         if (seen.definition().isEmpty()) {
             return Optional.of("there is no ProtectionGroup " + test.group());

@@ -108,7 +108,7 @@ final class ExclusiveCopies {
 
     private Optional<Made> configuration(Need need, String vm, ClusterId at) {
         FactKey key = new FactKey(at.name(), need.kind(), need.namespace(), need.name());
-        if (!view.needing(key).equals(Set.of(vm))) {
+        if (need.isOutside(namespace) || !view.needing(key).equals(Set.of(vm))) {
             return Optional.empty();
         }
         return ResourceKind.CONFIGURATION.stream()

@@ -81,7 +81,7 @@ final class MemberDisks {
     }
 
     Disk of(String cluster, String namespace, String claim, List<String> members) {
-        Optional<PersistentVolumeClaimFact> pvc =
+        Optional<PersistentVolumeClaimFact> written =
                 view.get(
                                 PersistentVolumeClaimFact.class,
                                 cluster,
@@ -89,6 +89,11 @@ final class MemberDisks {
                                 namespace,
                                 claim)
                         .map(told -> latest(cluster, namespace, claim, told));
+        ClaimBinding binding = new ClaimBinding(view, namespace, claim);
+        boolean foreign =
+                written.filter(it -> binding.namesForeignVolume(cluster, it, sites)).isPresent();
+        Optional<PersistentVolumeClaimFact> pvc =
+                foreign ? written.map(MemberDisks::withoutVolume) : written;
         Optional<String> volume =
                 pvc.map(PersistentVolumeClaimFact::volumeName)
                         .or(() -> keptFor(cluster, namespace, claim))
@@ -96,7 +101,8 @@ final class MemberDisks {
                                 () ->
                                         pvc.isEmpty()
                                                 ? lastOf(cluster, namespace, claim)
-                                                : Optional.empty());
+                                                : Optional.empty())
+                        .filter(_ -> !foreign);
         return new Disk(
                 claim,
                 pvc,
@@ -121,6 +127,18 @@ final class MemberDisks {
                                                         ResourceKind.PERSISTENT_VOLUME_CLAIM,
                                                         namespace)
                                                 .containsKey(claim)));
+    }
+
+    /** Removes the name of a foreign volume, so that no reader of the disk can follow it. */
+    private static PersistentVolumeClaimFact withoutVolume(PersistentVolumeClaimFact pvc) {
+        return new PersistentVolumeClaimFact(
+                pvc.meta(),
+                pvc.storageClass(),
+                null,
+                pvc.phase(),
+                pvc.digest(),
+                pvc.stateOf(),
+                pvc.sharedFiles());
     }
 
     /**

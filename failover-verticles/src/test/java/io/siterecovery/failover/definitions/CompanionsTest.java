@@ -75,6 +75,14 @@ class CompanionsTest {
         assertThat(waiting(0)).isEmpty();
     }
 
+    @Test
+    void pods_of_other_namespaces_are_not_searched() throws Exception {
+        group();
+        member("web", "bank app=cache");
+        assertThat(waiting(0)).isEmpty();
+        assertThat(companions.lookAgain(GROUP)).isEmpty();
+    }
+
     private List<String> waiting(int second) {
         return companions.waiting(
                 GROUP,

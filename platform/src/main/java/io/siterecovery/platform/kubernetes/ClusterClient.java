@@ -173,6 +173,9 @@ final class ClusterClient extends KubernetesCluster {
     @Override
     public Future<Optional<GenericKubernetesResource>> get(
             ResourceKind kind, String namespace, String name) {
+        if (ApiPath.leavesSegment(namespace) || ApiPath.leavesSegment(name)) {
+            return Future.succeededFuture(Optional.empty());
+        }
         return onCallersContext(
                 calls.object(ApiPath.object(kind, namespace, name), null)
                         .thenApply(Optional::of)

@@ -37,6 +37,16 @@ class KubernetesClusterTest extends ClusterScene {
     }
 
     @Test
+    void a_name_that_is_a_path_is_not_requested() throws Exception {
+        server.requests.clear();
+        for (String name : List.of("../../bank/configmaps/a", "..", "a/status", "a%2Fstatus")) {
+            assertThat(get(cluster.get(ResourceKind.CONFIG_MAP, "ns", name))).isEmpty();
+            assertThat(get(cluster.get(ResourceKind.CONFIG_MAP, name, "a"))).isEmpty();
+        }
+        assertThat(server.requests).isEmpty();
+    }
+
+    @Test
     void every_kind_of_refusal_has_its_reason() {
         record Row(int code, String word, String message, Reason expected) {}
         for (Row row :

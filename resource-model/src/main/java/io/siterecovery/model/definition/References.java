@@ -3,6 +3,7 @@ package io.siterecovery.model.definition;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -129,7 +130,7 @@ public final class References {
         int slash = name.indexOf('/');
         add(
                 ResourceKind.NETWORK_ATTACHMENT,
-                slash < 0 ? usual : name.substring(0, slash),
+                slash <= 0 ? usual : name.substring(0, slash),
                 name.substring(slash + 1),
                 false);
     }
@@ -142,7 +143,8 @@ public final class References {
         }
         if (text.startsWith("[")) {
             for (JsonNode one : annotated(annotations, annotation)) {
-                network(one.path("namespace").asText(usual), one.path("name").asText());
+                String in = one.path("namespace").asText("");
+                network(in.isEmpty() ? usual : in, one.path("name").asText());
             }
             return;
         }
@@ -180,7 +182,9 @@ public final class References {
     }
 
     private void add(ResourceKind kind, String in, String name, boolean optional) {
-        if (!name.isEmpty()) {
+        // Each site has its own fence. A copy of the active site's would lift the standby site's.
+        boolean fence = kind.equals(ResourceKind.CONFIG_MAP) && name.equals(ApiGroups.FENCE);
+        if (!name.isEmpty() && !fence) {
             found.add(new Reference(kind, in, name, optional));
         }
     }

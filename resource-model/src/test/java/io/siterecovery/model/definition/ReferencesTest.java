@@ -99,6 +99,27 @@ class ReferencesTest {
     }
 
     @Test
+    void the_fence_is_no_reference_and_an_empty_namespace_is_the_vms_own()
+            throws JsonProcessingException {
+        assertThat(
+                        of(
+                                """
+                                metadata: {namespace: shop, name: web}
+                                spec:
+                                  template:
+                                    metadata:
+                                      annotations:
+                                        k8s.v1.cni.cncf.io/networks: '[{"name": "two", "namespace": ""}]'
+                                    spec:
+                                      networks: [{name: a, multus: {networkName: /one}}]
+                                      volumes: [{name: a, configMap: {name: site-recovery-fence}}]
+                                """))
+                .containsExactly(
+                        "NetworkAttachmentDefinition shop/one",
+                        "NetworkAttachmentDefinition shop/two");
+    }
+
+    @Test
     void finds_what_is_said_elsewhere_than_in_volumes_and_networks()
             throws JsonProcessingException {
         assertThat(

@@ -6,6 +6,7 @@ import io.siterecovery.model.ResourceKind;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The state of a group's definitions at the other site.
@@ -36,6 +37,15 @@ public record Findings(
 
     public Findings with(List<String> vmsWaiting) {
         return new Findings(site, looked, count, findings, vmsWaiting);
+    }
+
+    public Findings and(List<Finding> more) {
+        return new Findings(
+                site,
+                looked,
+                count,
+                Stream.concat(findings.stream(), more.stream()).toList(),
+                waiting);
     }
 
     public Findings of(Predicate<Finding> which) {

@@ -61,7 +61,19 @@ public final class MachineCopy {
         devices.remove(HARDWARE);
         isolate(guest, devices);
         withoutDumps(guest, devices);
+        guest.path("volumes").forEach(MachineCopy::withoutHostFile);
         return copy;
+    }
+
+    /**
+     * Replaces a file of the node with an empty disk. The Pod Security level of the VM's namespace
+     * may forbid host paths, and it does not apply in the test's namespace.
+     */
+    private static void withoutHostFile(JsonNode volume) {
+        if (volume instanceof ObjectNode disk && disk.has("hostDisk")) {
+            String capacity = disk.remove("hostDisk").path("capacity").asText("0");
+            disk.putObject("emptyDisk").put("capacity", capacity.equals("0") ? "1Gi" : capacity);
+        }
     }
 
     private static void isolate(ObjectNode guest, ObjectNode devices) {

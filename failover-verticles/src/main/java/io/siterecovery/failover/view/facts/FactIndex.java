@@ -200,8 +200,11 @@ public final class FactIndex implements ChangeDetector.Disks {
                         other ->
                                 claims
                                         .getOrDefault(new Volume(cluster, other), Map.of())
-                                        .values()
+                                        .entrySet()
                                         .stream())
+                // Only the claimRef of the cluster-scoped volume counts: any PVC can name a volume.
+                .filter(link -> link.getKey().namespace().isEmpty())
+                .map(Map.Entry::getValue)
                 .filter(
                         claim ->
                                 !claim.namespace().equals(namespace)

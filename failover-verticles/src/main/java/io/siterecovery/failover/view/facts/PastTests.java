@@ -28,7 +28,9 @@ final class PastTests {
         }
         tests.remove(key);
         if (fact instanceof CustomResourceFact test) {
-            ended(key, test).ifPresent(ended -> tests.put(key, ended));
+            ended(key, test)
+                    .filter(ended -> mayTest(key, ended.group()))
+                    .ifPresent(ended -> tests.put(key, ended));
         }
     }
 
@@ -39,6 +41,11 @@ final class PastTests {
                         .filter(ended -> ended.group().equals(group))
                         .map(Ended::test)
                         .toList();
+    }
+
+    /** An object in one namespace must not change the status of a group in another. */
+    private static boolean mayTest(FactKey test, GroupId group) {
+        return test.cluster().equals(FactKey.QUORUM) || test.namespace().equals(group.namespace());
     }
 
     private static Optional<Ended> ended(FactKey key, CustomResourceFact test) {

@@ -44,6 +44,12 @@ class PastTestsTest {
         assertThat(tests.of(GROUP)).isEmpty();
     }
 
+    @Test
+    void a_test_in_another_namespace_does_not_count_for_a_group() throws IOException {
+        tell("a", ENDED.replace("default/web", "bank/web"));
+        assertThat(tests.of(new GroupId("bank", "web"))).isEmpty();
+    }
+
     private void tell(String name, String status) throws IOException {
         tests.moved(
                 key(name),

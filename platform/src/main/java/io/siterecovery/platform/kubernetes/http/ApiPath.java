@@ -57,6 +57,14 @@ public record ApiPath(String path, String query, String accept) {
         return of(collection(kind, namespace).path + "/" + encode(name));
     }
 
+    /**
+     * Whether a name would lead to another path once a server or proxy has decoded it. No object
+     * has such a name, but users can write one into a reference.
+     */
+    public static boolean leavesSegment(String name) {
+        return name.contains("/") || name.contains("%") || name.equals(".") || name.equals("..");
+    }
+
     public ApiPath child(String subresource) {
         return new ApiPath(path + "/" + subresource, query, accept);
     }

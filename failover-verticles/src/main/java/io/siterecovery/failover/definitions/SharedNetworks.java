@@ -1,0 +1,81 @@
+package io.siterecovery.failover.definitions;
+
+import static io.vertx.core.Future.await;
+
+import io.siterecovery.events.cluster.VirtualMachineDefinition.Need;
+import io.siterecovery.events.cluster.VirtualMachineFact;
+import io.siterecovery.failover.core.definition.DefinitionPair.Named;
+import io.siterecovery.failover.core.definition.DefinitionPair.Way;
+import io.siterecovery.failover.core.definition.Finding;
+import io.siterecovery.failover.core.group.GroupObservation;
+import io.siterecovery.failover.runtime.Ports;
+import io.siterecovery.model.ResourceKind;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Checks that the networks which VMs use from other namespaces exist at the standby site. They are
+ * never copied or compared, because the VM's owner may neither read nor create them. They may
+ * belong to no deployment, so they are not watched.
+ */
+final class SharedNetworks {
+
+    static final Duration RECHECK = Duration.ofMinutes(1);
+    static final Duration RECHECK_MISSING = Duration.ofSeconds(10);
+
+    /** The check ends at this number of missing networks, because a VM can list thousands. */
+    private static final int MAX_MISSING = 16;
+
+    /**
+     * @param recheckAt empty if the group uses no such network
+     */
+    record Result(List<Finding> missing, Optional<Instant> recheckAt) {}
+
+    private final Ports ports;
+
+    SharedNetworks(Ports ports) {
+        this.ports = ports;
+    }
+
+    /**
+     * @param before the previous findings, which stay valid while the site gives no answer
+     */
+    Result check(GroupObservation seen, Way way, List<Finding> before) {
+        List<Need> networks =
+                seen.site(way.from()).stream()
+                        .flatMap(site -> site.members().stream())
+                        .flatMap(member -> member.vm().map(VirtualMachineFact::definition).stream())
+                        .flatMap(definition -> definition.needs().stream())
+                        .filter(need -> need.isOutside(seen.group().namespace()))
+                        .distinct()
+                        .toList();
+        List<Finding> missing =
+                networks.stream()
+                        .map(network -> missing(network, way))
+                        .filter(finding -> isMissing(finding, way, before))
+                        .limit(MAX_MISSING)
+                        .toList();
+        Instant next = seen.now().plus(missing.isEmpty() ? RECHECK : RECHECK_MISSING);
+        return new Result(missing, networks.isEmpty() ? Optional.empty() : Optional.of(next));
+    }
+
+    private boolean isMissing(Finding finding, Way way, List<Finding> before) {
+        Named id = finding.id();
+        return await(
+                ports.cluster(way.to().name())
+                        .get(id.kind(), id.namespace(), id.name())
+                        .map(Optional::isEmpty)
+                        .otherwise(before.contains(finding)));
+    }
+
+    private static Finding missing(Need network, Way way) {
+        return new Finding.Missing(
+                new Named(ResourceKind.NETWORK_ATTACHMENT, network.namespace(), network.name()),
+                ("does not exist in namespace %s on %s, and networks of other namespaces are not"
+                                + " copied. Ask an administrator to create it there")
+                        .formatted(network.namespace(), way.to()),
+                true);
+    }
+}
