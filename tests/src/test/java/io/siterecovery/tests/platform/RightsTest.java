@@ -55,10 +55,11 @@ class RightsTest {
     void a_service_is_called_by_its_name_only() throws Exception {
         assertThat(rules(QUORUM))
                 .filteredOn(rule -> words(rule, "resources").contains("services/proxy"))
-                .map(rule -> words(rule, "resourceNames") + " " + words(rule, "verbs"))
-                .containsExactly(
-                        "[primary-kubeconfig, dr-kubeconfig] [get, list, watch]",
-                        "[linstor-credentials] [get]");
+                .isNotEmpty()
+                .allMatch(
+                        rule ->
+                                words(rule, "resourceNames")
+                                        .equals(List.of("linstor-controller:3370")));
     }
 
     @Test
@@ -110,11 +111,10 @@ class RightsTest {
         assertThat(verbs(QUORUM, ResourceKind.SECRET)).containsExactly("get", "list", "watch");
         assertThat(rules(QUORUM))
                 .filteredOn(rule -> words(rule, "resources").contains("secrets"))
-                .isNotEmpty()
-                .allMatch(
-                        rule ->
-                                words(rule, "resourceNames")
-                                        .equals(List.of("primary-kubeconfig", "dr-kubeconfig")));
+                .map(rule -> words(rule, "resourceNames") + " " + words(rule, "verbs"))
+                .containsExactly(
+                        "[primary-kubeconfig, dr-kubeconfig] [get, list, watch]",
+                        "[linstor-credentials] [get]");
     }
 
     private static Set<String> verbs(String file, ResourceKind kind) throws Exception {
