@@ -34,7 +34,6 @@
     <vertx.version>5.1.6</vertx.version>
     <vertx-kafka.version>5.1.1</vertx-kafka.version>
     <vertx-json-schema.version>5.1.2</vertx-json-schema.version>
-    <vertx-openapi.version>5.0.10</vertx-openapi.version>
     <vertx-micrometer.version>5.0.12</vertx-micrometer.version>
     <micrometer.version>1.17.2</micrometer.version>
     <kafka.version>4.3.1</kafka.version>
@@ -99,8 +98,6 @@
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.vertx</groupId><artifactId>vertx-kafka-client</artifactId><version>${vertx-kafka.version}</version></dependency>
       <dependency><groupId>io.vertx</groupId><artifactId>vertx-json-schema</artifactId><version>${vertx-json-schema.version}</version></dependency>
-      <dependency><groupId>io.vertx</groupId><artifactId>vertx-openapi</artifactId><version>${vertx-openapi.version}</version></dependency>
-      <dependency><groupId>io.vertx</groupId><artifactId>vertx-web-openapi-router</artifactId><version>${vertx-openapi.version}</version></dependency>
       <dependency><groupId>io.vertx</groupId><artifactId>vertx-micrometer-metrics</artifactId><version>${vertx-micrometer.version}</version></dependency>
       <dependency><groupId>io.vertx</groupId><artifactId>vertx-dependencies</artifactId><version>${vertx.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-client-bom</artifactId><version>${fabric8.version}</version><type>pom</type><scope>import</scope></dependency>

@@ -8,9 +8,6 @@
   <dependencies>
     <dependency><groupId>io.siterecovery</groupId><artifactId>platform</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>
-    <dependency><groupId>io.vertx</groupId><artifactId>vertx-openapi</artifactId></dependency>
-    <dependency><groupId>io.vertx</groupId><artifactId>vertx-web-openapi-router</artifactId></dependency>
-    <dependency><groupId>io.vertx</groupId><artifactId>vertx-json-schema</artifactId></dependency>
     <dependency><groupId>io.vertx</groupId><artifactId>vertx-junit5</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>

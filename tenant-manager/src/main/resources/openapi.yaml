@@ -5,7 +5,8 @@ info:
   description: >-
     A deployment is one primary and one DR cluster. This API creates, shows, checks and removes deployments, and changes
     their credentials. Callers send a bearer token of the quorum cluster. The answer for a deployment that the caller may
-    not see is 404. Every error is application/problem+json.
+    not see is 404. Every error is application/problem+json. Rights are checked first, then the size of the body (at most
+    1 MiB), then its content.
 servers:
   - url: /api/v1
 security:
@@ -34,7 +35,7 @@ paths:
           in: header
           required: false
           description: Repeated requests with the same key and body count as one order.
-          schema: {type: string, minLength: 1, maxLength: 128, pattern: '^[!-~]+$'}
+          schema: {type: string, minLength: 1, maxLength: 128, pattern: '^[!-~]+$', x-rule: consist of ASCII characters without spaces}
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: '#/components/schemas/DeploymentOrder'}}}
@@ -96,7 +97,7 @@ paths:
         - name: Last-Event-ID
           in: header
           required: false
-          schema: {type: string, pattern: '^[0-9]{1,18}$'}
+          schema: {type: string, pattern: '^[0-9]{1,18}$', x-rule: be the id of an event}
         - name: from
           in: query
           required: false
@@ -184,13 +185,14 @@ components:
         Retry-After: {required: true, description: Seconds to wait., schema: {type: integer, minimum: 1}}
       content: {application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}}
   schemas:
-    Name: {type: string, pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?$', minLength: 1, maxLength: 40}
-    ClusterName: {type: string, pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?$', minLength: 1, maxLength: 63}
-    Cidr: {type: string, minLength: 3, maxLength: 49, pattern: '^[0-9a-fA-F.:]+/[0-9]{1,3}$'}
+    Name: {type: string, pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?$', minLength: 1, maxLength: 40, x-rule: 'consist of lowercase letters, digits and -, and begin and end with a letter or digit'}
+    ClusterName: {type: string, pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?$', minLength: 1, maxLength: 63, x-rule: 'consist of lowercase letters, digits and -, and begin and end with a letter or digit'}
+    Cidr: {type: string, minLength: 3, maxLength: 49, pattern: '^[0-9a-fA-F.:]+/[0-9]{1,3}$', x-rule: be an address range such as 10.0.0.0/8}
     Kubeconfig:
       type: string
       minLength: 1
       maxLength: 262144
+      writeOnly: true
       description: >-
         A kubeconfig as YAML or JSON. Its current context is used; only the address, the certificate authority and the embedded
         credential are stored. A context that needs a program, a file or a connection without verification is refused, with the
@@ -318,7 +320,7 @@ components:
         abandon:
           type: array
           maxItems: 1024
-          items: {type: string, maxLength: 317, pattern: '^[a-z0-9-]+/[a-z0-9.-]+$'}
+          items: {type: string, maxLength: 317, pattern: '^[a-z0-9-]+/[a-z0-9.-]+$', x-rule: have the form namespace/name}
           description: Groups, as namespace/name, with VMs that cannot be recovered. These VMs stay stopped, and nothing is deleted.
         dryRun: {type: boolean, description: Only checks the request.}
     Cordon:

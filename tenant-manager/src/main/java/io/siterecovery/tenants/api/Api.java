@@ -1,45 +1,39 @@
 package io.siterecovery.tenants.api;
 
-import static io.vertx.core.Future.await;
-
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.siterecovery.model.ResourceJson;
 import io.siterecovery.tenants.adapter.RunningInstances;
 import io.siterecovery.tenants.api.Callers.Caller;
 import io.siterecovery.tenants.api.Problem.Kind;
 import io.siterecovery.tenants.core.Access;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.BodyHandler;
-import io.vertx.ext.web.openapi.router.OpenAPIRoute;
-import io.vertx.ext.web.openapi.router.RequestExtractor;
-import io.vertx.ext.web.openapi.router.RouterBuilder;
-import io.vertx.openapi.contract.OpenAPIContract;
-import io.vertx.openapi.validation.RequestParameter;
-import io.vertx.openapi.validation.ValidatedRequest;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiFunction;
-import org.jspecify.annotations.Nullable;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The router of the HTTP API, built from the OpenAPI contract. It rejects requests that do not fit
- * the contract before a handler runs. Handlers run on virtual threads and may wait.
+ * The router of the HTTP API, built from the OpenAPI contract. Every route checks the caller's
+ * rights, then the size of the body, then its content, so a caller without rights cannot make the
+ * server keep or parse a body. Handlers run on virtual threads and may wait.
  */
 public final class Api {
 
     private static final Logger LOG = LoggerFactory.getLogger(Api.class);
-    private static final long LARGEST_BODY = 1 << 20;
+    private static final long MAX_BODY_BYTES = 1 << 20;
     private static final String CALLER = "caller";
-    private static final String ROUTED = "routed";
+    private static final String REQUEST = "request";
+    private static final Pattern JSON_TYPE =
+            Pattern.compile("(?i)application/(merge-patch\\+)?json *(;.*)?");
 
     private final DeploymentsApi deployments;
     private final DeploymentCreation creation;
@@ -74,95 +68,20 @@ public final class Api {
         this.requests = requests;
     }
 
-    /** Handles a valid request of an authenticated caller. */
-    private interface Operation {
-        ObjectNode of(Caller caller, Request request);
-    }
-
-    /** A request that fits the contract. */
-    private record Request(ValidatedRequest validated) {
-
-        String name() {
-            return text(validated.getPathParameters().get("deployment"), "");
-        }
-
-        String header(String name) {
-            return text(validated.getHeaders().get(name), "");
-        }
-
-        @Nullable String query(String name) {
-            RequestParameter given = validated.getQuery().get(name);
-            return given == null || given.isNull() || given.isEmpty()
-                    ? null
-                    : String.valueOf(given.get());
-        }
-
-        JsonNode body() {
-            try {
-                return ResourceJson.mapper()
-                        .readTree(String.valueOf(validated.getBody().getJsonObject()));
-            } catch (JsonProcessingException e) {
-                throw new Problem(Kind.INVALID, "the body is not JSON");
-            }
-        }
-
-        private static String text(@Nullable RequestParameter given, String otherwise) {
-            return given == null || given.isNull() || given.isEmpty()
-                    ? otherwise
-                    : String.valueOf(given.get());
-        }
-    }
+    /**
+     * The implementation of an operation.
+     *
+     * @param authorize throws a {@link Problem}; it runs before the body is read
+     */
+    private record Endpoint(Consumer<Request> authorize, BiConsumer<RoutingContext, Request> run) {}
 
     /** Builds the router. Call it on a virtual-thread context. */
     Router router(Vertx vertx) {
-        OpenAPIContract contract = await(OpenAPIContract.from(vertx, Contract.forRouter()));
-        RouterBuilder builder =
-                RouterBuilder.create(vertx, contract, RequestExtractor.withBodyHandler());
-        builder.rootHandler(BodyHandler.create(false).setBodyLimit(LARGEST_BODY));
-        builder.rootHandler(this::authenticate);
-        answer(builder, "listDeployments", 200, this::list);
-        answer(builder, "createDeployment", 202, this::create);
-        answer(
-                builder,
-                "getDeployment",
-                200,
-                on(Access.VIEW, (c, r) -> deployments.get(c, r.name())));
-        answer(
-                builder,
-                "changeDeployment",
-                200,
-                on(Access.CHANGE, (c, r) -> deployments.change(c, r.name(), r.body())));
-        answer(
-                builder,
-                "removeDeployment",
-                202,
-                on(
-                        Access.REMOVE,
-                        (c, r) -> deployments.remove(r.name(), "true".equals(r.query("force")))));
-        answer(
-                builder,
-                "preflight",
-                200,
-                on(Access.VIEW, (c, r) -> deployments.preflight(r.name())));
-        answer(
-                builder,
-                "rotateCredentials",
-                200,
-                on(Access.ROTATE, (c, r) -> rotation.rotate(c, r.name(), r.body())));
-        answer(
-                builder,
-                "cordonDeployment",
-                200,
-                on(Access.CORDON, (c, r) -> deployments.cordon(r.name(), r.body())));
-        answer(builder, "replaceSite", 200, on(Access.VIEW, this::replaceSite));
-        route(builder, "followEvents").addHandler(this::follow);
-        route(builder, "followResources").addHandler(this::followResources);
-
         Router router = Router.router(vertx);
         router.get(Contract.BASE + "/openapi.yaml").handler(Api::openApi);
         router.get(Contract.BASE + "/asyncapi.yaml").handler(Api::asyncApi);
-        router.route(Contract.BASE + "/*").handler(Api::rerouteVerbs);
-        router.route(Contract.BASE + "/*").subRouter(builder.createRouter());
+        router.route(Contract.BASE + "/*").handler(this::authenticate);
+        Contract.operations().forEach(operation -> route(router, operation));
         for (int status : new int[] {400, 404, 405, 413, 415, 500}) {
             router.errorHandler(status, context -> refuse(context, status));
         }
@@ -170,56 +89,133 @@ public final class Api {
         return router;
     }
 
-    private void answer(RouterBuilder builder, String operation, int status, Operation handler) {
-        route(builder, operation)
-                .addHandler(
-                        context ->
-                                json(
-                                        context,
-                                        status,
-                                        handler.of(caller(context), request(context)).toString(),
-                                        "application/json"))
-                .addFailureHandler(Api::refuse);
-    }
-
-    private Operation on(Access access, BiFunction<Caller, Request, ObjectNode> handler) {
-        return (caller, request) -> {
-            deployments.require(caller, access, request.name());
-            return handler.apply(caller, request);
+    private Endpoint endpoint(String operation) {
+        return switch (operation) {
+            // The list contains only what the caller may see.
+            case "listDeployments" -> new Endpoint(_ -> {}, answer(200, this::list));
+            case "createDeployment" ->
+                    new Endpoint(
+                            r -> deployments.requireCreate(r.caller(), "create deployments"),
+                            answer(202, this::create));
+            case "getDeployment" -> on(Access.VIEW, answer(200, r -> deployments.get(r.name())));
+            case "changeDeployment" ->
+                    on(
+                            Access.CHANGE,
+                            answer(200, r -> deployments.change(r.caller(), r.name(), r.body())));
+            case "removeDeployment" -> on(Access.REMOVE, answer(202, this::remove));
+            case "preflight" -> on(Access.VIEW, answer(200, r -> deployments.preflight(r.name())));
+            case "rotateCredentials" ->
+                    on(
+                            Access.ROTATE,
+                            answer(200, r -> rotation.rotate(r.caller(), r.name(), r.body())));
+            case "cordonDeployment" ->
+                    on(Access.CORDON, answer(200, r -> deployments.cordon(r.name(), r.body())));
+            case "replaceSite" -> replaceSite();
+            case "followEvents" -> on(Access.VIEW, this::follow);
+            case "followResources" -> on(Access.VIEW, this::followResources);
+            default -> throw new IllegalStateException("no implementation of " + operation);
         };
     }
 
-    private ObjectNode list(Caller caller, Request request) {
-        String limit = request.query("limit");
-        return deployments.list(
-                caller, limit == null ? 100 : Integer.parseInt(limit), request.query("continue"));
+    private void route(Router router, Contract.Operation operation) {
+        Endpoint endpoint = endpoint(operation.id());
+        BodyHandler bodies = BodyHandler.create(false).setBodyLimit(MAX_BODY_BYTES);
+        router.routeWithRegex(operation.method(), operation.pathPattern())
+                .handler(
+                        context -> {
+                            Request request = Request.of(caller(context), operation, context);
+                            endpoint.authorize().accept(request);
+                            context.put(REQUEST, request);
+                            if (operation.body().isPresent()) {
+                                requireJson(context);
+                                bodies.handle(context);
+                            } else {
+                                discardBody(context);
+                                context.next();
+                            }
+                        })
+                .handler(context -> endpoint.run().accept(context, withBody(context, operation)));
     }
 
-    private ObjectNode create(Caller caller, Request request) {
-        deployments.requireCreate(caller, "create deployments");
-        return creation.create(request.body(), request.header("Idempotency-Key"));
+    private static void requireJson(RoutingContext context) {
+        String type = context.request().getHeader("Content-Type");
+        if (type == null || !JSON_TYPE.matcher(type).matches()) {
+            throw new Problem(
+                    Kind.UNSUPPORTED_MEDIA_TYPE, "send the header Content-Type: application/json");
+        }
+    }
+
+    private static Request withBody(RoutingContext context, Contract.Operation operation) {
+        Request request = Objects.requireNonNull(context.get(REQUEST));
+        Buffer body = context.body().buffer();
+        return operation
+                .body()
+                .map(schema -> request.with(body == null ? new byte[0] : body.getBytes(), schema))
+                .orElse(request);
+    }
+
+    /** A client that is still sending would otherwise never read the response. */
+    private static void discardBody(RoutingContext context) {
+        if (!context.request().isEnded()) {
+            context.request().resume();
+        }
+    }
+
+    private static BiConsumer<RoutingContext, Request> answer(
+            int status, Function<Request, ObjectNode> handler) {
+        return (context, request) ->
+                json(context, status, handler.apply(request).toString(), "application/json");
+    }
+
+    /** An operation on an existing deployment. */
+    private Endpoint on(Access access, BiConsumer<RoutingContext, Request> run) {
+        return new Endpoint(
+                request -> deployments.authorize(request.caller(), access, request.name()),
+                (context, request) -> {
+                    deployments.requireExisting(request.name());
+                    run.accept(context, request);
+                });
+    }
+
+    private ObjectNode list(Request request) {
+        String limit = request.parameter("limit");
+        return deployments.list(
+                request.caller(),
+                limit == null ? 100 : Integer.parseInt(limit),
+                request.parameter("continue"));
+    }
+
+    private ObjectNode create(Request request) {
+        return creation.create(
+                request.body(),
+                Objects.requireNonNullElse(request.parameter("Idempotency-Key"), ""));
+    }
+
+    private ObjectNode remove(Request request) {
+        return deployments.remove(request.name(), "true".equals(request.parameter("force")));
     }
 
     /** A replacement brings a new cluster to the platform, so it needs the right of a creation. */
-    private ObjectNode replaceSite(Caller caller, Request request) {
-        deployments.requireCreate(caller, "replace sites");
-        return sites.replace(request.name(), request.body());
+    private Endpoint replaceSite() {
+        Endpoint visible = on(Access.VIEW, answer(200, r -> sites.replace(r.name(), r.body())));
+        return new Endpoint(
+                visible.authorize()
+                        .andThen(r -> deployments.requireCreate(r.caller(), "replace sites")),
+                visible.run());
     }
 
-    private void follow(RoutingContext context) {
-        Request request = request(context);
+    private void follow(RoutingContext context, Request request) {
         Runnable checkAccess = viewer(context, request);
-        String last = request.header("Last-Event-ID");
+        String last = request.parameter("Last-Event-ID");
         streams.follow(
                 request.name(),
-                last.isEmpty() ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(last)),
-                "beginning".equals(request.query("from")),
+                last == null ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(last)),
+                "beginning".equals(request.parameter("from")),
                 context.response(),
                 checkAccess);
     }
 
-    private void followResources(RoutingContext context) {
-        Request request = request(context);
+    private void followResources(RoutingContext context, Request request) {
         Runnable checkAccess = viewer(context, request);
         AtomicReference<String> group =
                 new AtomicReference<>(deployments.instances(request.name()));
@@ -233,15 +229,15 @@ public final class Api {
                 });
     }
 
-    /** Checks that the caller may see the deployment, and returns the same check for later. */
+    /** A check that the caller may still see the deployment. */
     private Runnable viewer(RoutingContext context, Request request) {
-        deployments.require(caller(context), Access.VIEW, request.name());
         String uid = deployments.uid(request.name());
         String authorization = authorization(context);
         String address = address(context);
         return () -> {
-            deployments.require(
+            deployments.authorize(
                     callers.caller(authorization, address), Access.VIEW, request.name());
+            deployments.requireExisting(request.name());
             if (!uid.equals(deployments.uid(request.name()))) {
                 throw new Problem(
                         Kind.NOT_FOUND, "the deployment was removed; another one has its name now");
@@ -250,6 +246,10 @@ public final class Api {
     }
 
     private void authenticate(RoutingContext context) {
+        // The body stays in the socket until the caller is authorized.
+        if (!context.request().isEnded()) {
+            context.request().pause();
+        }
         Caller caller = callers.caller(authorization(context), address(context));
         requests.acquire(caller.user());
         context.put(CALLER, caller);
@@ -264,34 +264,8 @@ public final class Api {
         return Objects.requireNonNullElse(context.request().getHeader("Authorization"), "");
     }
 
-    private static OpenAPIRoute route(RouterBuilder builder, String operation) {
-        return Objects.requireNonNull(builder.getRoute(operation), operation);
-    }
-
     private static Caller caller(RoutingContext context) {
         return Objects.requireNonNull(context.get(CALLER));
-    }
-
-    private static Request request(RoutingContext context) {
-        return new Request(
-                Objects.requireNonNull(context.get(RouterBuilder.KEY_META_DATA_VALIDATED_REQUEST)));
-    }
-
-    private static void rerouteVerbs(RoutingContext context) {
-        HttpServerRequest request = context.request();
-        String path = context.normalizedPath();
-        String routed = Contract.routed(path);
-        if (context.get(ROUTED) != null) {
-            context.next();
-        } else if (path.contains("/~")) {
-            context.fail(404);
-        } else if (routed.equals(path)) {
-            context.next();
-        } else {
-            context.put(ROUTED, true);
-            String query = request.query();
-            context.reroute(request.method(), query == null ? routed : routed + "?" + query);
-        }
     }
 
     private static void openApi(RoutingContext context) {
@@ -307,6 +281,7 @@ public final class Api {
     }
 
     private static void refuse(RoutingContext context, int status) {
+        discardBody(context);
         Problem problem = ProblemMapper.of(context.failure(), status);
         if (problem.kind() == Kind.INTERNAL) {
             LOG.atError()

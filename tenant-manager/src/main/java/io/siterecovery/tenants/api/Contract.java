@@ -1,28 +1,55 @@
 package io.siterecovery.tenants.api;
 
-import io.vertx.core.json.JsonObject;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.vertx.core.http.HttpMethod;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.constructor.SafeConstructor;
+import java.util.Optional;
+import java.util.stream.Stream;
 
-/**
- * Reads the published OpenAPI document and adapts it to the Vert.x router. The router does not
- * support a {@code :verb} at the end of a path, so the verb becomes a path segment, {@code /~verb}.
- */
+/** The published OpenAPI document, from which the routes and their validation are built. */
 final class Contract {
 
     static final String BASE = "/api/v1";
     static final String OPENAPI = "/openapi.yaml";
-    private static final String VERB = ":([a-z]+)$";
-    private static final String STEP = "/~$1";
+
+    /** Where a request carries a parameter. */
+    enum Location {
+        PATH,
+        QUERY,
+        HEADER
+    }
+
+    record Parameter(String name, Location in, RequestSchema schema) {}
+
+    /**
+     * An operation of the API.
+     *
+     * @param path with parameters in braces, below {@link #BASE}
+     * @param body empty if the operation takes none
+     */
+    record Operation(
+            String id,
+            HttpMethod method,
+            String path,
+            List<Parameter> parameters,
+            Optional<RequestSchema> body) {
+
+        /**
+         * A regular expression, because Vert.x takes the {@code :verb} of a path for a parameter.
+         */
+        String pathPattern() {
+            return BASE + path.replaceAll("\\{(\\w+)}", "(?<$1>[^/:]+)") + "/?";
+        }
+    }
 
     static String text(String file) {
         try (InputStream in = Contract.class.getResourceAsStream(file)) {
@@ -35,51 +62,46 @@ final class Contract {
         }
     }
 
-    static JsonObject forRouter() {
-        Map<String, Object> document =
-                new Yaml(new SafeConstructor(new LoaderOptions())).load(text(OPENAPI));
-        Map<String, Object> paths = new LinkedHashMap<>();
-        if (document.get("paths") instanceof Map<?, ?> published) {
-            published.forEach(
-                    (path, operations) ->
-                            paths.put(routed(String.valueOf(path)), requestsOf(operations)));
+    static List<Operation> operations() {
+        JsonNode document = document();
+        List<Operation> operations = new ArrayList<>();
+        for (Map.Entry<String, JsonNode> path : document.path("paths").properties()) {
+            for (Map.Entry<String, JsonNode> method : path.getValue().properties()) {
+                JsonNode operation = method.getValue();
+                if (operation.has("operationId")) {
+                    JsonNode body = operation.at("/requestBody/content/application~1json/schema");
+                    operations.add(
+                            new Operation(
+                                    operation.path("operationId").asText(),
+                                    HttpMethod.valueOf(method.getKey().toUpperCase(Locale.ROOT)),
+                                    path.getKey(),
+                                    Stream.of(path.getValue(), operation)
+                                            .flatMap(at -> at.path("parameters").valueStream())
+                                            .map(one -> parameter(document, one))
+                                            .toList(),
+                                    Optional.of(body)
+                                            .filter(JsonNode::isObject)
+                                            .map(schema -> new RequestSchema(document, schema))));
+                }
+            }
         }
-        document.put("paths", paths);
-        // The router requires an absolute URL here, but uses only its path.
-        document.put("servers", List.of(Map.of("url", "http://localhost" + BASE)));
-        // Callers are authenticated before the router looks for a route.
-        document.remove("security");
-        if (document.get("components") instanceof Map<?, ?> components) {
-            components.remove("responses");
-        }
-        // The router annotates the schemas in place, so no map may be immutable.
-        return new JsonObject(new JsonObject(document).encode());
+        return operations;
     }
 
-    /**
-     * Replaces the responses by a stub. The router validates requests only, and does not support
-     * every response format.
-     */
-    private static Object requestsOf(@Nullable Object path) {
-        Map<String, Object> requests = new LinkedHashMap<>();
-        if (path instanceof Map<?, ?> operations) {
-            operations.forEach(
-                    (method, operation) -> {
-                        if (operation instanceof Map<?, ?> described) {
-                            Map<Object, Object> request = new LinkedHashMap<>(described);
-                            request.put("responses", Map.of("200", Map.of("description", "done")));
-                            requests.put(String.valueOf(method), request);
-                        } else if (operation != null) {
-                            requests.put(String.valueOf(method), operation);
-                        }
-                    });
-        }
-        return requests;
+    private static Parameter parameter(JsonNode document, JsonNode declared) {
+        JsonNode parameter = RequestSchema.resolved(document, declared);
+        return new Parameter(
+                parameter.path("name").asText(),
+                Location.valueOf(parameter.path("in").asText().toUpperCase(Locale.ROOT)),
+                new RequestSchema(document, parameter.path("schema")));
     }
 
-    /** Path of a request as the router knows it. */
-    static String routed(String path) {
-        return path.replaceFirst(VERB, STEP);
+    private static JsonNode document() {
+        try {
+            return new YAMLMapper().readTree(text(OPENAPI));
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     private Contract() {}

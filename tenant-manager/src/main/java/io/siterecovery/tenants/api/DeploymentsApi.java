@@ -81,28 +81,32 @@ final class DeploymentsApi {
         return page;
     }
 
-    ObjectNode get(Caller caller, String name) {
-        require(caller, Access.VIEW, name);
+    ObjectNode get(String name) {
         return known.view(name);
     }
 
-    /**
-     * Checks that a deployment exists and that the caller has the right. Every operation begins
-     * with it.
-     */
-    void require(Caller caller, Access access, String name) {
-        boolean exists = known.exists(name);
-        boolean visible = callers.may(caller, Access.VIEW, Optional.of(name));
-        if (!exists || !visible) {
-            throw new Problem(
-                    Kind.NOT_FOUND,
-                    "deployment " + name + " does not exist, or you may not see it");
+    /** Checks the caller's right, whether or not the deployment exists. */
+    void authorize(Caller caller, Access access, String name) {
+        if (!callers.may(caller, Access.VIEW, Optional.of(name))) {
+            throw notFound(name);
         }
         if (access != Access.VIEW && !callers.may(caller, access, Optional.of(name))) {
+            requireExisting(name);
             throw new Problem(
                     Kind.FORBIDDEN,
                     "your roles do not permit this operation on deployment " + name);
         }
+    }
+
+    void requireExisting(String name) {
+        if (!known.exists(name)) {
+            throw notFound(name);
+        }
+    }
+
+    private static Problem notFound(String name) {
+        return new Problem(
+                Kind.NOT_FOUND, "deployment " + name + " does not exist, or you may not see it");
     }
 
     /**
@@ -127,18 +131,18 @@ final class DeploymentsApi {
     }
 
     ObjectNode change(Caller caller, String name, JsonNode body) {
-        JsonNode zone = known.zone(name);
-        ObjectNode spec = body.deepCopy();
-        JsonNode namespace = known.all().namespace(name).orElseThrow();
-        GrantedTerms before = DeploymentReconciler.termsOf(namespace);
-        GrantedTerms after = changed(before, spec);
-        spec.remove(GRANTED);
         boolean asksForMore = GRANTED.stream().anyMatch(body::has);
         if (asksForMore && !callers.may(caller, Access.GRANT, Optional.of(name))) {
             throw new Problem(
                     Kind.FORBIDDEN,
                     "only platform administrators may change " + String.join(", ", GRANTED));
         }
+        JsonNode zone = known.zone(name);
+        ObjectNode spec = body.deepCopy();
+        JsonNode namespace = known.all().namespace(name).orElseThrow();
+        GrantedTerms before = DeploymentReconciler.termsOf(namespace);
+        GrantedTerms after = changed(before, spec);
+        spec.remove(GRANTED);
         refuseForeignNamespaces(zone, spec);
         if (!after.equals(before)) {
             Manifests.Manifest made = Manifests.namespace(name, after);

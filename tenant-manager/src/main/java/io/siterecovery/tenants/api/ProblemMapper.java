@@ -2,12 +2,7 @@ package io.siterecovery.tenants.api;
 
 import io.siterecovery.platform.AddressRules;
 import io.siterecovery.platform.KubernetesFailure;
-import io.vertx.core.json.DecodeException;
 import io.vertx.ext.web.handler.HttpException;
-import io.vertx.json.schema.OutputUnit;
-import io.vertx.openapi.validation.SchemaValidationException;
-import io.vertx.openapi.validation.ValidatorException;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,9 +16,6 @@ final class ProblemMapper {
     static Problem of(@Nullable Throwable thrown, int status) {
         return switch (thrown) {
             case Problem problem -> problem;
-            case SchemaValidationException misfit -> misfit(misfit);
-            case ValidatorException other -> invalid(other.getMessage());
-            case DecodeException notJson -> invalid("the body is not JSON");
             case AddressRules.Forbidden forbidden ->
                     new Problem(Problem.Kind.REFUSED, String.valueOf(forbidden.getMessage()));
             case KubernetesFailure failure -> ofQuorum(failure);
@@ -84,38 +76,6 @@ final class ProblemMapper {
                     case UNSUPPORTED_MEDIA_TYPE -> "send application/json";
                     default -> "see the log of the tenant-manager";
                 });
-    }
-
-    /**
-     * Reports the most deeply nested error of a schema validation, which is the most specific one.
-     */
-    private static Problem misfit(SchemaValidationException misfit) {
-        OutputUnit deepest = null;
-        List<OutputUnit> errors = misfit.getOutputUnit().getErrors();
-        for (OutputUnit unit : errors == null ? List.<OutputUnit>of() : errors) {
-            boolean onlyWrapsAnother = String.valueOf(unit.getError()).startsWith("Property ");
-            if (!onlyWrapsAnother && (deepest == null || depth(unit) >= depth(deepest))) {
-                deepest = unit;
-            }
-        }
-        String pointer =
-                deepest == null ? "" : deepest.getInstanceLocation().replaceFirst("^#", "");
-        if (deepest == null || pointer.isEmpty()) {
-            return invalid(misfit.getMessage());
-        }
-        return new Problem(Problem.Kind.INVALID, detail(deepest.getError()), pointer, List.of());
-    }
-
-    private static int depth(OutputUnit unit) {
-        return unit.getInstanceLocation().split("/", -1).length;
-    }
-
-    private static Problem invalid(@Nullable String message) {
-        return new Problem(Problem.Kind.INVALID, detail(message));
-    }
-
-    private static String detail(@Nullable String message) {
-        return message == null ? "the request does not fit the contract" : shortened(message);
     }
 
     private static String shortened(String text) {

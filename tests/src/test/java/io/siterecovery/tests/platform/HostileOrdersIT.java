@@ -144,6 +144,29 @@ class HostileOrdersIT {
         assertThat(heap() - heap).isLessThan(FLAT);
     }
 
+    @Test
+    void rights_are_checked_before_the_size_of_a_body_and_its_size_before_its_content()
+            throws Exception {
+        String tooLarge = "x".repeat((1 << 20) + 1);
+        String longList = "{\"namespaces\": [" + "\"!\",".repeat(30_000) + "\"!\"]}";
+        String any = "/api/v1/deployments/any";
+        assertThat(send("PATCH", any, tooLarge).code()).isEqualTo(413);
+        assertThat(send("PATCH", any, longList).text())
+                .contains("30001 items; the maximum is 1024");
+        assertThat(send("PUT", any, longList).code()).isEqualTo(405);
+
+        token = account("nobody");
+        for (String body : List.of(tooLarge, longList)) {
+            assertThat(send("POST", "/api/v1/deployments", body).code()).isEqualTo(403);
+            assertThat(send("PATCH", any, body).code()).isEqualTo(404);
+            for (String verb : List.of(":cordon", "/credentials:rotate", "/sites:replace")) {
+                assertThat(send("POST", any + verb, body).text()).contains("you may not see it");
+            }
+        }
+        token = "unknown";
+        assertThat(send("PATCH", any, tooLarge).code()).isEqualTo(401);
+    }
+
     private void refused(Map<String, String> kubeconfigs, List<Bad> bodies) throws Exception {
         List<String> wrong = new ArrayList<>();
         for (Map.Entry<String, String> hostile : kubeconfigs.entrySet()) {
@@ -228,14 +251,19 @@ class HostileOrdersIT {
     private String administrator() throws Exception {
         apply(
                 world.onQuorum,
-                ResourceKind.SERVICE_ACCOUNT,
-                "{metadata: {name: boss, namespace: default}}");
-        apply(
-                world.onQuorum,
                 CLUSTER_ROLE_BINDING,
                 "{metadata: {name: boss}, roleRef: {apiGroup: rbac.authorization.k8s.io, kind:"
                         + " ClusterRole, name: cluster-admin}, subjects: [{kind: ServiceAccount,"
                         + " namespace: default, name: boss}]}");
+        return account("boss");
+    }
+
+    /** Creates a service account, and returns its token. */
+    private String account(String name) throws Exception {
+        apply(
+                world.onQuorum,
+                ResourceKind.SERVICE_ACCOUNT,
+                "{metadata: {name: " + name + ", namespace: default}}");
         ObjectNode wish =
                 KubernetesJson.mapper()
                         .createObjectNode()
@@ -245,7 +273,8 @@ class HostileOrdersIT {
         JsonNode answer =
                 get(
                         world.onQuorum.review(
-                                "/api/v1/namespaces/default/serviceaccounts/boss/token", wish));
+                                "/api/v1/namespaces/default/serviceaccounts/" + name + "/token",
+                                wish));
         return answer.at("/status/token").asText();
     }
 
