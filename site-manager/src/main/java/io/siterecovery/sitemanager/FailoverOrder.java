@@ -9,6 +9,7 @@ import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,18 @@ final class FailoverOrder {
 
     private static final String DNS_NAME = "[a-z0-9]([-a-z0-9.]*[a-z0-9])?";
 
+    private static final List<String> FAILOVER_FIELDS =
+            List.of(
+                    "group",
+                    "namespace",
+                    "target",
+                    "emergency",
+                    "force",
+                    "partial",
+                    "dryRun",
+                    "reason");
+    private static final List<String> TEST_FIELDS = List.of("group", "namespace", "keep");
+
     /**
      * Reads the body of the page's request.
      *
@@ -38,6 +51,7 @@ final class FailoverOrder {
      * @throws IllegalArgumentException if a field is missing or of another type
      */
     static JsonObject of(JsonObject body, Optional<String> user, Instant now) {
+        requireKnown(body, FAILOVER_FIELDS);
         String group = group(body);
         String target = text(body, "target");
         if (target == null || target.isEmpty()) {
@@ -64,6 +78,7 @@ final class FailoverOrder {
 
     /** The TestFailover of a group; its copies are removed after the check, or kept for a day. */
     static JsonObject test(JsonObject body, Optional<String> user, Instant now) {
+        requireKnown(body, TEST_FIELDS);
         String group = group(body);
         TestFailoverSpec spec =
                 new TestFailoverSpec(
@@ -74,6 +89,17 @@ final class FailoverOrder {
                         flag(body, "keep") ? "Manual" : "Automatic",
                         null);
         return order(ResourceKind.TEST_FAILOVER, name(group, "test", now), user, spec);
+    }
+
+    /** Otherwise a misspelled dryRun would start a real failover. */
+    private static void requireKnown(JsonObject body, List<String> fields) {
+        for (String field : body.fieldNames()) {
+            if (!fields.contains(field)) {
+                throw new IllegalArgumentException(
+                        "%.64s is an unknown field; the fields are %s"
+                                .formatted(field, String.join(", ", fields)));
+            }
+        }
     }
 
     private static JsonObject order(

@@ -18,7 +18,7 @@ import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.ServerSSLOptions;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
-import io.vertx.ext.web.handler.BodyHandler;
+import io.vertx.ext.web.handler.HttpException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
@@ -35,7 +35,6 @@ import org.slf4j.LoggerFactory;
 final class SiteManager extends VerticleBase {
 
     private static final Logger LOG = LoggerFactory.getLogger(SiteManager.class);
-    private static final long LARGEST_BODY = 64 << 10;
     private static final int LARGEST_HEADER = 32 << 10;
     private static final Duration RENEWAL = Duration.ofHours(1);
     private static final String SESSION = "session";
@@ -90,7 +89,7 @@ final class SiteManager extends VerticleBase {
         router.route().handler(PageFiles::protect);
         router.get("/healthz").handler(context -> json(context, 200, new JsonObject()));
         router.route("/api/*").handler(this::refuseForeignWrites);
-        router.route("/api/*").handler(BodyHandler.create(false).setBodyLimit(LARGEST_BODY));
+        router.route("/api/*").handler(RequestBodies::hold);
         new LoginRoutes(vertx, sessions, calls, settings.issuer()).on(router);
         router.route("/api/*").handler(this::authenticate);
         router.get("/api/session").handler(context -> whoAmI(context, calls));
@@ -292,14 +291,14 @@ final class SiteManager extends VerticleBase {
     static String name(RoutingContext context, String parameter) {
         String name = String.valueOf(context.pathParam(parameter));
         if (!name.matches(NAME)) {
-            throw new IllegalArgumentException(parameter + " is not a name");
+            throw new IllegalArgumentException(
+                    parameter + " must consist of at most 253 lowercase letters, digits, - and .");
         }
         return name;
     }
 
     static JsonObject body(RoutingContext context) {
-        JsonObject body = context.body().asJsonObject();
-        return body == null ? new JsonObject() : body;
+        return RequestBodies.read(context);
     }
 
     static void refuseAs(RoutingContext context, Answer answer) {
@@ -315,7 +314,9 @@ final class SiteManager extends VerticleBase {
         } else if (cause instanceof io.vertx.core.json.DecodeException
                 || cause instanceof ClassCastException) {
             refuse(context, 400, "the body is not the expected JSON");
-        } else if (cause != null) {
+        } else if (context.statusCode() == 413) {
+            refuse(context, 413, "the body may have at most " + RequestBodies.MAX_BYTES + " bytes");
+        } else if (cause != null && !(cause instanceof HttpException)) {
             LOG.atError().setCause(cause).log("request failed");
             refuse(context, 500, "the server has failed; its log has the reason");
         } else {

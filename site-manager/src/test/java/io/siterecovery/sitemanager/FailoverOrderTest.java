@@ -108,6 +108,7 @@ class FailoverOrderTest {
             strings = {
                 "{}",
                 "{\"group\":\"web\"}",
+                "{\"group\":\"web\",\"target\":\"dr\",\"dryrun\":true}",
                 "{\"group\":7,\"target\":\"dr\"}",
                 "{\"group\":\"../x\",\"target\":\"dr\"}",
                 "{\"group\":\"web\",\"target\":\"dr\",\"force\":\"yes\"}"

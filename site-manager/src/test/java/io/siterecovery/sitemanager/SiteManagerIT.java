@@ -318,6 +318,25 @@ class SiteManagerIT {
         }
     }
 
+    @Test
+    void rights_are_checked_before_the_size_of_a_body() throws Exception {
+        String large = " ".repeat(RequestBodies.MAX_BYTES + 1);
+        HttpRequest.Builder failover =
+                HttpRequest.newBuilder(URI.create(url + "/api/deployments/prod/failovers"))
+                        .header("Origin", url)
+                        .POST(BodyPublishers.ofString(large));
+
+        assertThat(http.send(failover.build(), BodyHandlers.ofString()).statusCode())
+                .isEqualTo(401);
+        failover.header("Cookie", logIn("ada", url).replaceFirst(";.*", ""));
+        assertThat(http.send(failover.build(), BodyHandlers.ofString()).statusCode())
+                .isEqualTo(403);
+        HttpResponse<String> login = post("/api/session", large, url);
+        assertThat(login.statusCode()).isEqualTo(413);
+        assertThat(login.body()).contains("at most 65536 bytes");
+        assertThat(post("/api/session", "[]", url).statusCode()).isEqualTo(400);
+    }
+
     /** Otherwise the page would show no buttons, and would not ask again. */
     @Test
     void a_question_about_rights_without_an_answer_is_not_taken_for_a_missing_right()
