@@ -66,7 +66,7 @@ public final class KubeconfigReader {
         Section context = root.entry("contexts", "context", currentContext(root));
         Section cluster = root.entry("clusters", "cluster", named(context, "cluster"));
         Section user = root.entry("users", "user", named(context, "user"));
-        URI server = server(cluster.text("server").orElse(""));
+        URI server = server(cluster);
         refuseUnverified(cluster);
         return new Kubeconfig(server, authority(cluster), credential(user), verifiedName(cluster));
     }
@@ -75,7 +75,7 @@ public final class KubeconfigReader {
         List<Section> kubeconfigs = new ArrayList<>();
         String other = "this is not a kubeconfig";
         for (Node document : documents) {
-            if (document instanceof Node.Fields(var fields)) {
+            if (document instanceof Node.Fields fields) {
                 Section root = new Section("kubeconfig", fields);
                 Optional<String> kind = root.text("kind");
                 if (kind.filter(word -> !word.equals("Config")).isPresent()) {
@@ -106,7 +106,8 @@ public final class KubeconfigReader {
         if (current.isEmpty() && names.size() == 1) {
             return names.getFirst();
         }
-        throw new Kubeconfig.Refused(
+        throw root.refused(
+                "current-context",
                 "current-context names none of the "
                         + names.size()
                         + " contexts; choose one: kubectl config use-context NAME");
@@ -116,13 +117,15 @@ public final class KubeconfigReader {
         return context.text(key)
                 .orElseThrow(
                         () ->
-                                new Kubeconfig.Refused(
+                                context.refused(
+                                        key,
                                         "the current context has no " + key + "; " + Advice.MAKE));
     }
 
     private static void refuseUnverified(Section cluster) throws Kubeconfig.Refused {
         if (cluster.isOn("insecure-skip-tls-verify")) {
-            throw new Kubeconfig.Refused(
+            throw cluster.refused(
+                    "insecure-skip-tls-verify",
                     "insecure-skip-tls-verify is on, and the control plane sends no credential to a"
                             + " server that it has not verified; "
                             + Advice.MAKE);
@@ -139,7 +142,8 @@ public final class KubeconfigReader {
     private static @Nullable String verifiedName(Section cluster) throws Kubeconfig.Refused {
         Optional<String> name = cluster.text("tls-server-name");
         if (name.filter(word -> !HOST.matcher(word).matches()).isPresent()) {
-            throw new Kubeconfig.Refused("tls-server-name is not a host name; " + Advice.MAKE);
+            throw cluster.refused(
+                    "tls-server-name", "tls-server-name is not a host name; " + Advice.MAKE);
         }
         return name.orElse(null);
     }
@@ -147,7 +151,8 @@ public final class KubeconfigReader {
     private static Kubeconfig.Credential credential(Section user) throws Kubeconfig.Refused {
         for (String program : List.of("exec", "auth-provider")) {
             if (user.has(program)) {
-                throw new Kubeconfig.Refused(
+                throw user.refused(
+                        program,
                         "the user needs a program to log in ("
                                 + program
                                 + "), and the control plane runs none; "
@@ -155,13 +160,14 @@ public final class KubeconfigReader {
             }
         }
         if (user.has("tokenFile")) {
-            throw new Kubeconfig.Refused(
+            throw user.refused(
+                    "tokenFile",
                     "the user's token is in a file on your machine (tokenFile); " + Advice.MAKE);
         }
         for (String other : List.of("as", "as-uid", "as-groups", "as-user-extra")) {
             if (user.has(other)) {
-                throw new Kubeconfig.Refused(
-                        "the user acts as another one (" + other + "); " + Advice.MAKE);
+                throw user.refused(
+                        other, "the user acts as another one (" + other + "); " + Advice.MAKE);
             }
         }
         Optional<SecretText> token = token(user);
@@ -173,7 +179,8 @@ public final class KubeconfigReader {
         return new Kubeconfig.Credential.Token(
                 token.orElseThrow(
                         () ->
-                                new Kubeconfig.Refused(
+                                user.refused(
+                                        "token",
                                         "the user has neither a token nor a client certificate with"
                                                 + " its key; "
                                                 + Advice.MAKE)));
@@ -184,9 +191,9 @@ public final class KubeconfigReader {
         if (token.isEmpty()) {
             return Optional.empty();
         }
-        refuseLeftOut("token", token.get());
+        refuseLeftOut(user, "token", token.get());
         if (!TOKEN.matcher(token.get()).matches()) {
-            throw new Kubeconfig.Refused("token has invalid characters; " + Advice.EXPORT);
+            throw user.refused("token", "token has invalid characters; " + Advice.EXPORT);
         }
         return token.map(SecretText::of);
     }
@@ -196,7 +203,8 @@ public final class KubeconfigReader {
         try {
             PemKey.read(key);
         } catch (GeneralSecurityException e) {
-            throw new Kubeconfig.Refused(
+            throw user.refused(
+                    "client-key-data",
                     "client-key-data is not a PEM private key without a password; " + Advice.MAKE);
         }
         return SecretText.of(key);
@@ -206,7 +214,8 @@ public final class KubeconfigReader {
     private static boolean embedded(Section section, String data, String file)
             throws Kubeconfig.Refused {
         if (!section.has(data) && section.has(file)) {
-            throw new Kubeconfig.Refused(
+            throw section.refused(
+                    file,
                     file
                             + " of "
                             + section.where()
@@ -216,16 +225,18 @@ public final class KubeconfigReader {
         return section.has(data);
     }
 
-    private static URI server(String text) throws Kubeconfig.Refused {
+    private static URI server(Section cluster) throws Kubeconfig.Refused {
+        String text = cluster.text("server").orElse("");
         URI server;
         try {
             // kubectl, too, takes an address without a scheme.
             server = new URI(BARE.matcher(text).matches() ? "https://" + text : text);
         } catch (URISyntaxException e) {
-            throw new Kubeconfig.Refused("server is not an address; " + Advice.MAKE);
+            throw cluster.refused("server", "server is not an address; " + Advice.MAKE);
         }
         if ("http".equalsIgnoreCase(server.getScheme())) {
-            throw new Kubeconfig.Refused(
+            throw cluster.refused(
+                    "server",
                     "server is http, which verifies and encrypts nothing; use the API server's"
                             + " https://<host>[:<port>][/<path>]");
         }
@@ -234,11 +245,12 @@ public final class KubeconfigReader {
                 || server.getRawUserInfo() != null
                 || server.getRawQuery() != null
                 || server.getRawFragment() != null) {
-            throw new Kubeconfig.Refused("server must be https://<host>[:<port>][/<path>]");
+            throw cluster.refused("server", "server must be https://<host>[:<port>][/<path>]");
         }
         String host = server.getHost();
         if (NUMBER.matcher(host).matches() && !ADDRESS.matcher(host).matches()) {
-            throw new Kubeconfig.Refused(
+            throw cluster.refused(
+                    "server",
                     "server has an IP address in an unusual form; write four decimal parts");
         }
         return URI.create("https" + server.toString().substring("https".length()));
@@ -253,24 +265,26 @@ public final class KubeconfigReader {
         } catch (GeneralSecurityException e) {
             // The same answer as for a text without any certificate.
         }
-        throw new Kubeconfig.Refused(key + " contains no PEM certificate; " + Advice.EXPORT);
+        throw section.refused(key, key + " contains no PEM certificate; " + Advice.EXPORT);
     }
 
     private static String pem(Section section, String key) throws Kubeconfig.Refused {
         String text = section.text(key).orElse("");
-        refuseLeftOut(key, text);
+        refuseLeftOut(section, key, text);
         try {
             // Long values are wrapped by editors and by base64 without -w0.
             byte[] pem = Base64.getDecoder().decode(text.replaceAll("\\s", ""));
             return new String(pem, StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            throw new Kubeconfig.Refused(key + " is not Base64; " + Advice.EXPORT);
+            throw section.refused(key, key + " is not Base64; " + Advice.EXPORT);
         }
     }
 
-    private static void refuseLeftOut(String key, String value) throws Kubeconfig.Refused {
+    private static void refuseLeftOut(Section section, String key, String value)
+            throws Kubeconfig.Refused {
         if (LEFT_OUT.contains(value.toUpperCase(Locale.ROOT))) {
-            throw new Kubeconfig.Refused(
+            throw section.refused(
+                    key,
                     key
                             + " was left out, because the file was written without --raw; "
                             + Advice.EXPORT);

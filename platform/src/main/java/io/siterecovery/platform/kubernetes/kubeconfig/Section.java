@@ -14,17 +14,24 @@ import java.util.Set;
  *
  * @param where its name in messages
  */
-record Section(String where, Map<String, Node> byKey) {
+record Section(String where, Map<String, Node> byKey, Map<String, Integer> lines) {
 
     private static final int MAX_SHOWN = 64;
     private static final Set<String> NULL = Set.of("", "~", "null");
     private static final Set<String> FALSE = Set.of("false", "no", "off", "n");
 
-    static Section of(String where, Node node) throws Kubeconfig.Refused {
-        if (node instanceof Node.Fields(Map<String, Node> byKey)) {
-            return new Section(where, byKey);
-        }
-        throw new Kubeconfig.Refused(where + " is not a map; " + Advice.EXPORT);
+    Section(String where, Node.Fields fields) {
+        this(where, fields.byKey(), fields.lines());
+    }
+
+    /** A refusal with the line of a key, or with the first line of this map if it lacks the key. */
+    Kubeconfig.Refused refused(String key, String reason) {
+        return new Kubeconfig.Refused(
+                Optional.ofNullable(lines.get(key))
+                                .or(() -> lines.values().stream().min(Integer::compare))
+                                .map(line -> "line " + line + ": ")
+                                .orElse("")
+                        + reason);
     }
 
     /** A value without the spaces around it; empty if the key is missing or null. */
@@ -50,7 +57,7 @@ record Section(String where, Map<String, Node> byKey) {
     List<String> names(String list) {
         List<String> names = new ArrayList<>();
         for (Node node : items(list)) {
-            if (node instanceof Node.Fields(var entry)) {
+            if (node instanceof Node.Fields entry) {
                 new Section(list, entry).text("name").ifPresent(names::add);
             }
         }
@@ -66,23 +73,26 @@ record Section(String where, Map<String, Node> byKey) {
     Section entry(String list, String key, String name) throws Kubeconfig.Refused {
         Section found = null;
         for (Node node : items(list)) {
-            if (node instanceof Node.Fields(var fields)) {
+            if (node instanceof Node.Fields fields) {
                 Section entry = new Section(key, fields);
                 if (entry.text("name").filter(name::equals).isEmpty()) {
                     continue;
                 }
                 if (found != null) {
-                    throw new Kubeconfig.Refused(
+                    throw entry.refused(
+                            "name",
                             list + " has two entries named " + shown(name) + "; delete one");
                 }
                 found = entry;
             }
         }
         if (found == null || !found.byKey.containsKey(key)) {
-            throw new Kubeconfig.Refused(
-                    list + " has no entry named " + shown(name) + "; " + Advice.EXPORT);
+            throw refused(list, list + " has no entry named " + shown(name) + "; " + Advice.EXPORT);
         }
-        return of(key, found.byKey.get(key));
+        if (found.byKey.get(key) instanceof Node.Fields fields) {
+            return new Section(key, fields);
+        }
+        throw found.refused(key, key + " is not a map; " + Advice.EXPORT);
     }
 
     private List<Node> items(String list) {

@@ -33,6 +33,9 @@ final class StrictYaml {
 
     static final int MAX_DEPTH = 20;
 
+    /** An alias costs nothing to parse, but a reader of the document visits its value each time. */
+    static final int MAX_ALIASES = 256;
+
     /** The tags that say what a plain document says without them. */
     private static final Set<String> PLAIN =
             Set.of("str", "map", "seq", "bool", "int", "float", "null", "timestamp");
@@ -50,11 +53,15 @@ final class StrictYaml {
 
         record Items(List<Node> nodes) implements Node {}
 
-        record Fields(Map<String, Node> byKey) implements Node {}
+        /**
+         * @param lines the line of each key, counted from 1
+         */
+        record Fields(Map<String, Node> byKey, Map<String, Integer> lines) implements Node {}
     }
 
     private final Iterator<Event> events;
     private final Map<String, Node> anchors = new HashMap<>();
+    private int aliases;
 
     /** Reads the documents of a text. */
     static List<Node> read(String document) throws Kubeconfig.Refused {
@@ -93,12 +100,17 @@ final class StrictYaml {
 
     private Node node(Event event, int depth) throws Kubeconfig.Refused {
         if (depth > MAX_DEPTH) {
-            throw new Kubeconfig.Refused("the text is nested deeper than " + MAX_DEPTH);
+            throw refused(event, "the text is nested deeper than " + MAX_DEPTH);
         }
         if (event instanceof AliasEvent alias) {
+            if (++aliases > MAX_ALIASES) {
+                throw refused(
+                        event,
+                        "the text has more than " + MAX_ALIASES + " aliases; " + Advice.EXPORT);
+            }
             Node meant = anchors.get(alias.getAnchor());
             if (meant == null) {
-                throw new Kubeconfig.Refused("an alias contains itself; " + Advice.EXPORT);
+                throw refused(event, "an alias contains itself; " + Advice.EXPORT);
             }
             return meant;
         }
@@ -112,15 +124,15 @@ final class StrictYaml {
     private Node content(Event event, int depth) throws Kubeconfig.Refused {
         return switch (event) {
             case ScalarEvent scalar -> {
-                refuseTag(scalar.getTag());
+                refuseTag(event, scalar.getTag());
                 yield new Node.Text(scalar.getValue());
             }
             case SequenceStartEvent start -> {
-                refuseTag(start.getTag());
+                refuseTag(event, start.getTag());
                 yield items(depth);
             }
             case MappingStartEvent start -> {
-                refuseTag(start.getTag());
+                refuseTag(event, start.getTag());
                 yield fields(depth);
             }
             default -> throw new Kubeconfig.Refused("the text is incomplete");
@@ -139,26 +151,37 @@ final class StrictYaml {
 
     private Node fields(int depth) throws Kubeconfig.Refused {
         Map<String, Node> byKey = new LinkedHashMap<>();
+        Map<String, Integer> lines = new HashMap<>();
         for (Event next = events.next(); !(next instanceof MappingEndEvent); next = events.next()) {
             if (!(node(next, depth + 1) instanceof Node.Text(String key))) {
-                throw new Kubeconfig.Refused("a key is not a text");
+                throw refused(next, "a key is not a text");
             }
+            lines.put(key, line(next));
             if (byKey.put(key, node(events.next(), depth + 1)) != null) {
-                throw new Kubeconfig.Refused(
+                throw refused(
+                        next,
                         "the key " + Section.shown(key) + " is there twice; " + Advice.EXPORT);
             }
         }
-        return new Node.Fields(byKey);
+        return new Node.Fields(byKey, lines);
     }
 
-    private static void refuseTag(@Nullable String tag) throws Kubeconfig.Refused {
+    private static int line(Event event) {
+        return event.getStartMark().getLine() + 1;
+    }
+
+    private static Kubeconfig.Refused refused(Event at, String reason) {
+        return new Kubeconfig.Refused("line " + line(at) + ": " + reason);
+    }
+
+    private static void refuseTag(Event event, @Nullable String tag) throws Kubeconfig.Refused {
         boolean plain =
                 tag == null
                         || tag.equals("!")
                         || (tag.startsWith(STANDARD)
                                 && PLAIN.contains(tag.substring(STANDARD.length())));
         if (!plain) {
-            throw new Kubeconfig.Refused("the text has a YAML tag; " + Advice.EXPORT);
+            throw refused(event, "the text has a YAML tag; " + Advice.EXPORT);
         }
     }
 }

@@ -203,7 +203,26 @@ class KubeconfigRefusalTest extends KubeconfigFixture {
                 .hasMessageContaining(fault)
                 .hasMessageContaining(remedy)
                 .message()
-                .doesNotContain(SECRET);
+                .doesNotContain(SECRET)
+                .matches("this is a .*|.*line \\d+.*");
+    }
+
+    @Test
+    void a_refusal_names_the_line_of_the_field() {
+        assertThatThrownBy(() -> read(good.replace("https:", "http:")))
+                .hasMessageStartingWith("line 7: server is http");
+        assertThatThrownBy(() -> read(good.replace(SECRET, "REDACTED")))
+                .hasMessageStartingWith("line 12: token was left out");
+    }
+
+    @Test
+    void aliases_cannot_multiply_the_cost_of_a_long_value() {
+        String text =
+                "a: &a {name: %s}\ncontexts: [%s*a]"
+                        .formatted("x".repeat(100_000), "*a,".repeat(40_000));
+
+        assertThatThrownBy(() -> read(text))
+                .hasMessageStartingWith("line 2: the text has more than 256 aliases");
     }
 
     @Test
