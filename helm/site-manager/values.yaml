@@ -13,6 +13,7 @@ oidc:
   clientSecret: ""
   scopes: openid profile email
   caSecret: ""
+  proxy: ""
 
 certificateSecret: ""
 image:
@@ -30,6 +31,7 @@ ingress:
   className: ""
   host: ""
   tlsSecret: ""
+  annotations: {}
 
 networkPolicy:
   enabled: true

@@ -17,6 +17,9 @@ strimzi:
   name: kafka
   replicas: 3
   storage: 20Gi
+  storageClass: ""
+  memory: 2Gi
+  cpu: 250m
   listener: loadbalancer
   alternativeNames: []
 

@@ -98,7 +98,8 @@ spec:
         - namespaceSelector: {}
         - ipBlock: {cidr: 0.0.0.0/0, except: [169.254.0.0/16]}
         - ipBlock: {cidr: "::/0", except: ["fe80::/10", "fd00:ec2::/32"]}
-      ports: [{protocol: TCP, port: 1, endPort: 65535}]
+      # All TCP ports. Some network plugins would open only the first port of a range.
+      ports: [{protocol: TCP}]
 {{- if .Capabilities.APIVersions.Has "cilium.io/v2/CiliumNetworkPolicy" }}
 ---
 # Cilium applies address ranges neither to pods nor to nodes, and API servers often run on nodes.

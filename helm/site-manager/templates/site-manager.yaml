@@ -68,6 +68,10 @@ spec:
               valueFrom:
                 secretKeyRef: {name: {{ .clientSecret }}, key: client-secret}
             {{- end }}
+            {{- with .proxy }}
+            - name: SITE_RECOVERY_OIDC_PROXY
+              value: {{ . | quote }}
+            {{- end }}
             {{- if .caSecret }}
             - name: SITE_RECOVERY_OIDC_CA_FILE
               value: /etc/site-recovery/oidc/ca.crt
@@ -132,7 +136,7 @@ metadata:
 spec:
   selector: {{- include "site-manager.selector" . | nindent 4 }}
   ports:
-    - {name: http, port: 8080, targetPort: http}
+    - {name: http, port: 8080, targetPort: http{{ if .Values.certificateSecret }}, appProtocol: https{{ end }}}
 {{- if .Values.networkPolicy.enabled }}
 ---
 apiVersion: networking.k8s.io/v1
@@ -155,7 +159,8 @@ spec:
         - namespaceSelector: {}
         - ipBlock: {cidr: 0.0.0.0/0, except: [169.254.0.0/16]}
         - ipBlock: {cidr: "::/0", except: ["fe80::/10", "fd00:ec2::/32"]}
-      ports: [{protocol: TCP, port: 1, endPort: 65535}]
+      # All TCP ports. Some network plugins would open only the first port of a range.
+      ports: [{protocol: TCP}]
 {{- if .Capabilities.APIVersions.Has "cilium.io/v2/CiliumNetworkPolicy" }}
 ---
 # Cilium applies address ranges neither to pods nor to nodes, and API servers often run on nodes.
@@ -180,6 +185,17 @@ metadata:
   name: site-manager
   namespace: {{ .Release.Namespace | quote }}
   labels: {{- include "site-manager.labels" . | nindent 4 }}
+  {{- $annotations := deepCopy (.Values.ingress.annotations | default dict) }}
+  {{- if .Values.certificateSecret }}
+  {{- /* Ingress controllers use plain HTTP to a pod unless they are told otherwise. */}}
+  {{- $annotations = merge $annotations (dict "nginx.ingress.kubernetes.io/backend-protocol" "HTTPS") }}
+  {{- end }}
+  {{- with $annotations }}
+  annotations:
+    {{- range $key, $value := . }}
+    {{ $key | quote }}: {{ $value | quote }}
+    {{- end }}
+  {{- end }}
 spec:
   {{- with .Values.ingress.className }}
   ingressClassName: {{ . }}

@@ -1,5 +1,11 @@
 {{- if .Values.strimzi.create }}
+{{- if eq .Values.strimzi.listener "ingress" }}
+{{- fail "strimzi.listener=ingress cannot work: Strimzi requires a host name for each broker, which this chart does not set. Use loadbalancer, nodeport or route" }}
+{{- end }}
 {{- $name := .Values.strimzi.name }}
+{{- /* The values of an earlier release, which --reuse-values passes, lack these keys. */}}
+{{- $memory := .Values.strimzi.memory | default "2Gi" }}
+{{- $cpu := .Values.strimzi.cpu | default "250m" }}
 {{- $version := ternary "v1" "v1beta2" (.Capabilities.APIVersions.Has "kafka.strimzi.io/v1/Kafka") }}
 {{- $labels := include "site-recovery.labels" (dict "root" . "component" "kafka") }}
 apiVersion: kafka.strimzi.io/{{ $version }}
@@ -16,7 +22,31 @@ spec:
   storage:
     type: jbod
     volumes:
-      - {id: 0, type: persistent-claim, size: {{ .Values.strimzi.storage }}, deleteClaim: false, kraftMetadata: shared}
+      - id: 0
+        type: persistent-claim
+        size: {{ .Values.strimzi.storage }}
+        {{- with .Values.strimzi.storageClass }}
+        class: {{ . | quote }}
+        {{- end }}
+        deleteClaim: false
+        kraftMetadata: shared
+  resources:
+    requests: {cpu: {{ $cpu | quote }}, memory: {{ $memory | quote }}}
+    limits: {memory: {{ $memory | quote }}}
+  template:
+    pod:
+      {{- with .Values.priorityClassName }}
+      priorityClassName: {{ . | quote }}
+      {{- end }}
+      {{- with .Values.tolerations }}
+      tolerations: {{- toYaml . | nindent 8 }}
+      {{- end }}
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {strimzi.io/cluster: {{ $name | quote }}, strimzi.io/pool-name: brokers}
 ---
 apiVersion: kafka.strimzi.io/{{ $version }}
 kind: Kafka

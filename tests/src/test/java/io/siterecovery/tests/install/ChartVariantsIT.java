@@ -169,6 +169,64 @@ class ChartVariantsIT {
                 .doesNotContain("DRBD_ACTIONS", "SYS_ADMIN", "drbd-agent-actions");
     }
 
+    /** Network plugins without port ranges silently open only the first port. */
+    @ParameterizedTest
+    @ValueSource(strings = {"site-recovery", "drbd-agent", "site-manager"})
+    void network_policies_open_all_tcp_ports_without_a_range(String chart) throws Exception {
+        List<JsonNode> objects = rendered(chart, "");
+        assertThat(objects.toString()).doesNotContain("endPort");
+        assertThat(ofKind(objects, "NetworkPolicy").at("/spec/egress/1/ports"))
+                .isEqualTo(YAML.readTree("[{protocol: TCP}]"));
+    }
+
+    @Test
+    void strimzis_ingress_listener_is_refused_only_where_it_would_be_created() throws Exception {
+        String values = "kafka.bootstrapServers=kafka:9093,strimzi.listener=ingress";
+        String chart = Path.of("../helm/site-recovery").toAbsolutePath().toString();
+        assertThat(helm.out("template", chart, "--set", values)).doesNotContain("kind: Kafka");
+        assertThat(helm.err("template", chart, "--set", values + ",strimzi.create=true"))
+                .contains(
+                        "strimzi.listener=ingress cannot work", "loadbalancer, nodeport or route");
+    }
+
+    @Test
+    void brokers_are_spread_and_have_resources_and_the_charts_priority() throws Exception {
+        // An empty value stands for one that the values of the last release lack.
+        String values = " --set strimzi.create=true,strimzi.storageClass=fast,strimzi.memory=null";
+        JsonNode pool = ofKind(rendered("site-recovery", values), "KafkaNodePool").path("spec");
+        assertThat(pool.at("/resources/requests"))
+                .isEqualTo(YAML.readTree("{cpu: 250m, memory: 2Gi}"));
+        assertThat(pool.at("/storage/volumes/0/class").asText()).isEqualTo("fast");
+        JsonNode pod = pool.at("/template/pod");
+        assertThat(pod.path("priorityClassName").asText()).isEqualTo("system-cluster-critical");
+        assertThat(pod.at("/topologySpreadConstraints/0/topologyKey").asText())
+                .isEqualTo("kubernetes.io/hostname");
+        assertThat(pod.at("/topologySpreadConstraints/0/labelSelector/matchLabels"))
+                .isEqualTo(
+                        YAML.readTree(
+                                "{strimzi.io/cluster: kafka, strimzi.io/pool-name: brokers}"));
+    }
+
+    @Test
+    void an_ingress_takes_annotations_and_uses_https_to_a_pod_that_serves_it() throws Exception {
+        String ingress = " --set ingress.enabled=true,ingress.host=a.example";
+        assertThat(
+                        ofKind(rendered("site-manager", ingress), "Ingress")
+                                .path("metadata")
+                                .has("annotations"))
+                .isFalse();
+        List<JsonNode> objects =
+                rendered(
+                        "site-manager",
+                        ingress + ",certificateSecret=tls,ingress.annotations.ssl=true");
+        assertThat(ofKind(objects, "Ingress").at("/metadata/annotations"))
+                .isEqualTo(
+                        YAML.readTree(
+                                "{ssl: 'true', nginx.ingress.kubernetes.io/backend-protocol: HTTPS}"));
+        assertThat(ofKind(objects, "Service").at("/spec/ports/0/appProtocol").asText())
+                .isEqualTo("https");
+    }
+
     private static JsonNode ofKind(List<JsonNode> objects, String kind) {
         return objects.stream()
                 .filter(object -> object.path("kind").asText().equals(kind))
