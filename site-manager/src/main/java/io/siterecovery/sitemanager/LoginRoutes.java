@@ -87,6 +87,7 @@ final class LoginRoutes {
             context.response().addCookie(Sessions.cookie(STATE, login.state(), isSecure(context)));
             SiteManager.json(context, 200, new JsonObject().put("location", login.location()));
         } catch (OidcLogin.Refused e) {
+            logFailure(e.getMessage());
             SiteManager.refuse(context, 502, e.getMessage() + "; log in with a token");
         }
     }
@@ -101,7 +102,14 @@ final class LoginRoutes {
             return;
         }
         if (code.isEmpty()) {
-            end(context, 403, "The issuer refused the login.");
+            String error =
+                    Objects.requireNonNullElse(
+                            context.request().getParam("error"), "no reason given");
+            fail(
+                    context,
+                    "the issuer refused the login: "
+                            + OidcLogin.reason(
+                                    error, context.request().getParam("error_description")));
             return;
         }
         try {
@@ -109,7 +117,7 @@ final class LoginRoutes {
             SecretText token = login.tokens().id();
             Answer review = review(token);
             if (!review.ok()) {
-                end(context, 403, "The login failed: " + review.message() + ".");
+                fail(context, review.message());
                 return;
             }
             Session session = open(context, token, login.secure());
@@ -120,8 +128,17 @@ final class LoginRoutes {
                     .putHeader("Location", "/")
                     .end();
         } catch (OidcLogin.Refused e) {
-            end(context, 403, "The login failed: " + e.getMessage() + ".");
+            fail(context, e.getMessage());
         }
+    }
+
+    private static void fail(RoutingContext context, @Nullable String reason) {
+        logFailure(reason);
+        end(context, 403, "The login failed: " + reason + ".");
+    }
+
+    private static void logFailure(@Nullable String reason) {
+        LOG.atWarn().addKeyValue("reason", reason).log("OIDC login failed");
     }
 
     private static void end(RoutingContext context, int status, String message) {

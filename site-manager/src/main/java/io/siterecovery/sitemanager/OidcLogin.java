@@ -10,9 +10,11 @@ import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
+import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.PemTrustOptions;
+import io.vertx.core.net.ProxyOptions;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -40,19 +42,33 @@ final class OidcLogin {
     private static final int MOST_LOGINS = 1_000;
     private static final int RANDOM_BYTES = 32;
     private static final long TIMEOUT_MS = 10_000;
+    private static final String CLIENT_SETTINGS =
+            "SITE_RECOVERY_OIDC_CLIENT_ID and SITE_RECOVERY_OIDC_CLIENT_SECRET (chart values oidc.clientId and oidc.clientSecret)";
 
     /**
      * The issuer, and this process as its client.
      *
      * @param clientSecret absent: a public client
      * @param authority PEM file; absent: the authorities that the JDK trusts
+     * @param proxy HTTP proxy for calls to the issuer; absent: none
      */
     record Issuer(
             URI address,
             String clientId,
             @Nullable SecretText clientSecret,
             String scopes,
-            @Nullable Path authority) {}
+            @Nullable Path authority,
+            @Nullable URI proxy) {
+
+        Issuer(
+                URI address,
+                String clientId,
+                @Nullable SecretText clientSecret,
+                String scopes,
+                @Nullable Path authority) {
+            this(address, clientId, clientSecret, scopes, authority, null);
+        }
+    }
 
     /**
      * The tokens from the issuer.
@@ -68,6 +84,18 @@ final class OidcLogin {
     record Begun(String state, String location) {}
 
     private record Pending(String nonce, String verifier, String redirect) {}
+
+    private record Response(int status, String body) {
+
+        /** Empty if the body is not a JSON object. */
+        JsonObject json() {
+            try {
+                return new JsonObject(body);
+            } catch (DecodeException | ClassCastException e) {
+                return new JsonObject();
+            }
+        }
+    }
 
     /** The issuer refuses the login, or gives a token that the quorum cluster would refuse. */
     static class Refused extends RuntimeException {
@@ -105,6 +133,11 @@ final class OidcLogin {
         if (issuer.authority() != null) {
             options.setTrustOptions(
                     new PemTrustOptions().addCertPath(issuer.authority().toString()));
+        }
+        URI proxy = issuer.proxy();
+        if (proxy != null) {
+            options.setProxyOptions(
+                    new ProxyOptions().setHost(proxy.getHost()).setPort(proxy.getPort()));
         }
         this.issuer = issuer;
         this.clock = clock;
@@ -235,34 +268,78 @@ final class OidcLogin {
     }
 
     private JsonObject call(RequestOptions options, String body) {
+        Response response;
         try {
-            return await(
-                    client.request(options.setTimeout(TIMEOUT_MS))
-                            .compose(request -> request.send(body))
-                            .compose(
-                                    response ->
-                                            response.body()
-                                                    .map(
-                                                            text ->
-                                                                    read(
-                                                                            response.statusCode(),
-                                                                            text.toString()))));
-        } catch (Refused e) {
-            throw e;
+            response =
+                    await(
+                            client.request(options.setTimeout(TIMEOUT_MS))
+                                    .compose(request -> request.send(body))
+                                    .compose(
+                                            head ->
+                                                    head.body()
+                                                            .map(
+                                                                    text ->
+                                                                            new Response(
+                                                                                    head
+                                                                                            .statusCode(),
+                                                                                    text
+                                                                                            .toString()))));
         } catch (Exception e) {
             // await throws the connection's IOException undeclared.
-            throw new Silent("the issuer " + issuer.address().getHost() + " does not answer");
+            URI proxy = issuer.proxy();
+            String server =
+                    "the issuer "
+                            + options.getHost()
+                            + (proxy == null ? "" : " (through the proxy " + proxy.getHost() + ")");
+            throw new Silent(
+                    CallFailures.describe(
+                            server, e, "SITE_RECOVERY_OIDC_CA_FILE (chart value oidc.caSecret)"));
         }
+        JsonObject json = response.json();
+        if (response.status() == 200 && !json.isEmpty()) {
+            return json;
+        }
+        String status = "status " + response.status();
+        String reason =
+                json.getValue("error") instanceof String error
+                        ? reason(
+                                error,
+                                json.getValue("error_description") instanceof String text
+                                        ? text
+                                        : null)
+                        : "";
+        if (response.status() >= 500 || response.status() == 429) {
+            throw new Silent(
+                    "the issuer has failed with "
+                            + status
+                            + (reason.isEmpty() ? "" : ": " + reason));
+        }
+        if (!reason.isEmpty() && options.getMethod().equals(HttpMethod.POST)) {
+            throw new Refused("the issuer refused the login: " + reason);
+        }
+        // A gateway in front of an issuer that restarts may answer with a page of its own.
+        String message =
+                "the issuer answered %s with %s and no OpenID Connect document. Check %s"
+                        .formatted(
+                                CallFailures.plain(options.getURI()),
+                                status,
+                                response.status() == 401
+                                        ? CLIENT_SETTINGS
+                                        : "SITE_RECOVERY_OIDC_ISSUER (chart value oidc.issuer)");
+        throw response.status() == 200 ? new Silent(message) : new Refused(message);
     }
 
-    private static JsonObject read(int status, String text) {
-        if (status >= 500) {
-            throw new Silent("the issuer has failed with status " + status);
-        }
-        if (status != 200) {
-            throw new Refused("the issuer refused the login with status " + status);
-        }
-        return new JsonObject(text);
+    /** The issuer's reason for a refusal (RFC 6749, 4.1.2.1 and 5.2), with the setting to check. */
+    static String reason(String error, @Nullable String description) {
+        String detail = CallFailures.plain(description);
+        return CallFailures.plain(error)
+                + (detail.isEmpty() ? "" : " (" + detail + ")")
+                + switch (error) {
+                    case "invalid_client", "unauthorized_client" -> ". Check " + CLIENT_SETTINGS;
+                    case "invalid_scope" ->
+                            ". Check SITE_RECOVERY_OIDC_SCOPES (chart value oidc.scopes)";
+                    default -> "";
+                };
     }
 
     /** The content of a token, unchecked. */

@@ -38,7 +38,7 @@ final class PageFiles {
 
     private static final String NOT_BUILT =
             """
-            Site Manager runs, but this build has no page, because Node.js was not found.
+            Site Manager runs, but this build has no page, because Node.js or its libraries were missing.
             Install Node.js 20.19 or later, and build again: mvn -pl site-manager -am package
             """;
 

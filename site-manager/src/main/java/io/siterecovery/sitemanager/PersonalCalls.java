@@ -43,7 +43,7 @@ final class PersonalCalls {
         }
     }
 
-    private record Server(URI address, String name, HttpClient client) {}
+    private record Server(URI address, String name, HttpClient client, String caSetting) {}
 
     private final Server api;
     private final Server quorum;
@@ -55,7 +55,11 @@ final class PersonalCalls {
                     new PemTrustOptions().addCertPath(settings.apiAuthority().toString()));
         }
         this.api =
-                new Server(settings.api(), settings.api().getHost(), vertx.createHttpClient(toApi));
+                new Server(
+                        settings.api(),
+                        settings.api().getHost(),
+                        vertx.createHttpClient(toApi),
+                        SiteManagerSettings.API_CA_FILE + " (chart value api.caSecret)");
         Kubeconfig cluster = settings.quorum();
         HttpClientOptions toCluster = options();
         if (!cluster.certificateAuthority().isEmpty()) {
@@ -67,7 +71,8 @@ final class PersonalCalls {
                 new Server(
                         cluster.server(),
                         cluster.verifiedName(),
-                        vertx.createHttpClient(toCluster));
+                        vertx.createHttpClient(toCluster),
+                        "SITE_RECOVERY_QUORUM_KUBECONFIG");
     }
 
     private static HttpClientOptions options() {
@@ -130,7 +135,10 @@ final class PersonalCalls {
                                         new JsonObject()
                                                 .put(
                                                         "message",
-                                                        server.name() + " does not answer")));
+                                                        CallFailures.describe(
+                                                                server.name(),
+                                                                e,
+                                                                server.caSetting()))));
     }
 
     private static RequestOptions request(

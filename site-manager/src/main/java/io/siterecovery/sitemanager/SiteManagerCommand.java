@@ -34,7 +34,8 @@ import picocli.CommandLine.Command;
             "  SITE_RECOVERY_OIDC_CLIENT_ID, SITE_RECOVERY_OIDC_CLIENT_SECRET",
             "                                   the cluster's client at that issuer",
             "  SITE_RECOVERY_OIDC_SCOPES        default: openid profile email",
-            "  SITE_RECOVERY_OIDC_CA_FILE       PEM file with the issuer's authority"
+            "  SITE_RECOVERY_OIDC_CA_FILE       PEM file with the issuer's authority",
+            "  SITE_RECOVERY_OIDC_PROXY         proxy for the issuer: http://HOST:PORT"
         })
 public final class SiteManagerCommand implements Callable<Integer> {
 

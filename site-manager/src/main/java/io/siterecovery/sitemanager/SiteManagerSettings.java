@@ -75,7 +75,24 @@ record SiteManagerSettings(
                 client,
                 secret.isEmpty() ? null : SecretText.of(secret),
                 environment.getOrDefault("SITE_RECOVERY_OIDC_SCOPES", "openid profile email"),
-                file(environment.getOrDefault("SITE_RECOVERY_OIDC_CA_FILE", "")));
+                file(environment.getOrDefault("SITE_RECOVERY_OIDC_CA_FILE", "")),
+                proxy(environment.getOrDefault("SITE_RECOVERY_OIDC_PROXY", "").strip()));
+    }
+
+    static @Nullable URI proxy(String text) {
+        if (text.isEmpty()) {
+            return null;
+        }
+        URI proxy =
+                text.matches("http://([-.\\w]+|\\[[\\p{XDigit}:]+]):\\d{1,5}/?")
+                        ? URI.create(text)
+                        : null;
+        if (proxy == null || proxy.getPort() < 1 || proxy.getPort() > 65_535) {
+            // The value is not repeated, because it may contain a password.
+            throw new IllegalArgumentException(
+                    "SITE_RECOVERY_OIDC_PROXY must have the form http://HOST:PORT, without a user or password");
+        }
+        return proxy;
     }
 
     private static URI api(String text) {

@@ -169,6 +169,18 @@ class OidcLoginIT {
     }
 
     @Test
+    void a_refusal_at_the_issuer_is_shown_to_the_browser_that_began_the_login() throws Exception {
+        Login login = begin();
+        String refused =
+                login.callback()
+                        .replaceFirst(
+                                "code=[^&]*", "error=invalid_scope&error_description=no+groups");
+        assertThat(get(refused, login.cookie()).body())
+                .contains("invalid_scope (no groups). Check SITE_RECOVERY_OIDC_SCOPES");
+        assertThat(get(refused, "").body()).doesNotContain("no groups");
+    }
+
+    @Test
     void a_token_that_has_expired_tells_of_clocks() throws Exception {
         tokens(Map.of(), -60);
         assertThat(refusal())
