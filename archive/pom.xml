@@ -22,7 +22,11 @@
             <id>archive</id>
             <phase>package</phase>
             <goals><goal>exec</goal></goals>
-            <configuration><executable>${project.basedir}/make</executable></configuration>
+            <configuration>
+              <executable>${project.basedir}/make</executable>
+              <!-- 3: there is no web page and so no archive, which a developer's build does not need. -->
+              <successCodes><successCode>0</successCode><successCode>3</successCode></successCodes>
+            </configuration>
           </execution>
         </executions>
       </plugin>

@@ -130,7 +130,7 @@ run_build() {
         # A library that is no longer wanted must not stay on the class path.
         rm -rf "$root/$module/target/lib"
     done
-    if ! (cd "$root" && mvn -B -ntp -Dmaven.test.skip=true -Dcyclonedx.skip -Dpgctl.image.skip -pl "$modules" -am package) 2>&1 </dev/null 9>&- |
+    if ! (cd "$root" && mvn -B -ntp -Dmaven.test.skip=true -Dcyclonedx.skip -Dpgctl.image.skip -Dpage.optional=true -pl "$modules" -am package) 2>&1 </dev/null 9>&- |
         tee "$log" | { grep --line-buffered -E '^\[INFO\] Building .*:: .*\[[0-9]+/[0-9]+\]' || true; } |
         sed -u 's/^.*Building Site Recovery[: ]*\(.*\) [^ ]*SNAPSHOT *\(\[.*\]\)$/  \2 \1/'; then
         grep -E '^\[ERROR\]|BUILD FAILURE' "$log" | head -n 30 >&2

@@ -5,6 +5,10 @@
   <artifactId>site-manager</artifactId>
   <name>Site Recovery :: site-manager</name>
   <description>Web page that shows and orders failovers, and its server</description>
+  <properties>
+    <!-- Whether the build goes on without the page if npm cannot install its libraries. -->
+    <page.optional>${settings.offline}</page.optional>
+  </properties>
   <dependencies>
     <dependency><groupId>io.siterecovery</groupId><artifactId>platform</artifactId></dependency>
     <dependency><groupId>no.nav.security</groupId><artifactId>mock-oauth2-server</artifactId><version>3.0.3</version><scope>test</scope></dependency>
@@ -25,7 +29,7 @@
             <goals><goal>exec</goal></goals>
             <configuration>
               <executable>${project.basedir}/build-page</executable>
-              <arguments><argument>${project.build.outputDirectory}/web</argument></arguments>
+              <arguments><argument>${project.build.outputDirectory}/web</argument><argument>${page.optional}</argument></arguments>
             </configuration>
           </execution>
         </executions>

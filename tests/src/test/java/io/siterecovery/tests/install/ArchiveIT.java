@@ -1,6 +1,7 @@
 package io.siterecovery.tests.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -23,6 +24,9 @@ class ArchiveIT {
 
     @Test
     void commands_run_without_a_checkout() throws Exception {
+        assumeTrue(
+                Files.exists(ROOT.resolve("site-manager/target/classes/web/index.html")),
+                "no archive is made without the web page, which needs Node.js");
         Path archive = dir.resolve("site-recovery.tar.gz");
         run(0, ROOT, ROOT.resolve("archive/make").toString(), archive.toString());
         Path folder = Files.createDirectory(dir.resolve("a folder"));
@@ -41,6 +45,7 @@ class ArchiveIT {
         assertThat(run(2, top, "bin/tenant-manager")).contains("KUBECONFIG is required");
         assertThat(run(2, top, "bin/sandbox", "quickstart", "--such")).contains("Unknown option");
         assertThat(top.resolve("charts/site-recovery/files/crds/failover-crd.yaml")).exists();
+        assertThat(top.resolve("site-manager/target/lib/has-web-page")).exists();
         assertThat(top.resolve("helm/drbd-agent/files/agent/rbac.yaml")).exists();
     }
 
