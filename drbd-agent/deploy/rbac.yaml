@@ -6,6 +6,7 @@ metadata:
   namespace: site-recovery
 ---
 # get: reads its own Node, and checks whether the Node of a silent agent still exists, and which peers are in this cluster.
+# list: after a reboot, which disks are in use on other nodes.
 # patch: taint and annotations of its own Node. RBAC cannot restrict this to the own Node; own-node.yaml does.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -14,7 +15,21 @@ metadata:
 rules:
   - apiGroups: [""]
     resources: [nodes]
-    verbs: [get, patch]
+    verbs: [get, list, patch]
+  # After a reboot: which protected VMs are set to run, and which volumes they use.
+  - apiGroups: [siterecovery.trilio.io]
+    resources: [protectiongroups]
+    verbs: [list]
+  - apiGroups: [kubevirt.io]
+    resources: [virtualmachines]
+    verbs: [list]
+  - apiGroups: [""]
+    resources: [persistentvolumes]
+    verbs: [list]
+  # Which other nodes are running, from their Leases in kube-node-lease.
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    verbs: [list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param goneAfter how long an agent must be silent before its records are deleted, if its Node no
  *     longer exists
  * @param actions access for the ownership check of DRBD actions; absent: actions are switched off
+ * @param bootId identifies this boot of the node; empty if it is unknown
  */
 public record AgentConfig(
         String node,
@@ -33,7 +34,8 @@ public record AgentConfig(
         Optional<KubernetesAccess> kubernetes,
         Duration notReadyLimit,
         Duration goneAfter,
-        Optional<KubernetesAccess> actions) {
+        Optional<KubernetesAccess> actions,
+        String bootId) {
 
     public static final Duration NOT_READY_LIMIT = Duration.ofMinutes(2);
     public static final Duration GONE_AFTER = Duration.ofMinutes(10);
@@ -75,7 +77,8 @@ public record AgentConfig(
                 Optional.empty(),
                 NOT_READY_LIMIT,
                 GONE_AFTER,
-                Optional.empty());
+                Optional.empty(),
+                "");
     }
 
     /** A copy with access to the cluster's API server. */
@@ -92,7 +95,8 @@ public record AgentConfig(
                 Optional.of(access),
                 limit,
                 gone,
-                actions);
+                actions,
+                bootId);
     }
 
     /** A copy that runs DRBD actions. */
@@ -109,7 +113,26 @@ public record AgentConfig(
                 kubernetes,
                 notReadyLimit,
                 goneAfter,
-                Optional.of(access));
+                Optional.of(access),
+                bootId);
+    }
+
+    /** A copy for one boot of the node. */
+    public AgentConfig inBoot(String id) {
+        return new AgentConfig(
+                node,
+                cluster,
+                siteId,
+                drbdsetup,
+                drbdadm,
+                kafka,
+                statisticsInterval,
+                beatInterval,
+                kubernetes,
+                notReadyLimit,
+                goneAfter,
+                actions,
+                id);
     }
 
     /**

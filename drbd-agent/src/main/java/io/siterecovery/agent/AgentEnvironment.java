@@ -71,7 +71,17 @@ final class AgentEnvironment {
                 kubernetes.filter(_ -> taint),
                 limit,
                 gone,
-                kubernetes.filter(_ -> actions));
+                kubernetes.filter(_ -> actions),
+                bootId());
+    }
+
+    /** The kernel's ID, which the kubelet also reports. Only Linux has one. */
+    private static String bootId() {
+        try {
+            return Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip();
+        } catch (IOException e) {
+            return "";
+        }
     }
 
     private String apiServer() {

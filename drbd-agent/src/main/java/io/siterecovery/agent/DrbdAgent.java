@@ -94,15 +94,7 @@ public final class DrbdAgent implements AutoCloseable {
                                                 loop.execute(
                                                         () -> target.received(request, backlog))));
         this.goneNodes = new GoneNodes(config, topic, loop);
-        this.guard =
-                config.kubernetes()
-                        .map(
-                                access ->
-                                        new NodeGuard(
-                                                config.node(),
-                                                access,
-                                                config.notReadyLimit(),
-                                                loop));
+        this.guard = config.kubernetes().map(access -> new NodeGuard(config, access, loop));
     }
 
     private NodeActions actions(KubernetesAccess access) {

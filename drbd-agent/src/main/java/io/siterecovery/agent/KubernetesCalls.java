@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -22,6 +23,8 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Collection;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -37,6 +40,8 @@ final class KubernetesCalls {
 
     private static final Duration LONGEST = Duration.ofSeconds(5);
     private static final int MOST_BYTES = 4 << 20;
+    private static final int PAGE_ITEMS = 50;
+    private static final int MAX_PAGES = 400;
     private static final String JSON_TYPE = "application/json";
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -56,6 +61,17 @@ final class KubernetesCalls {
         }
     }
 
+    /**
+     * The agent may not list a collection, or the cluster does not serve it. Retries do not help.
+     */
+    static final class NotListable extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        NotListable(String message) {
+            super(message);
+        }
+    }
+
     private final KubernetesAccess access;
 
     KubernetesCalls(KubernetesAccess access) {
@@ -67,13 +83,54 @@ final class KubernetesCalls {
     }
 
     /** Lists a collection without the specs of its items. */
-    Answer listMetadata(String path) throws IOException, InterruptedException {
+    private Answer listMetadata(String path) throws IOException, InterruptedException {
         return call(
                 "GET",
                 path,
                 JSON_TYPE + ";as=PartialObjectMetadataList;g=meta.k8s.io;v=v1",
                 null,
                 null);
+    }
+
+    /** Reads a collection page by page, until an item matches. */
+    boolean search(String path, boolean metadataOnly, Predicate<JsonNode> matches)
+            throws IOException, InterruptedException {
+        String next = "";
+        for (int page = 0; page < MAX_PAGES; page++) {
+            String query =
+                    path
+                            + "?limit="
+                            + PAGE_ITEMS
+                            + (next.isEmpty()
+                                    ? ""
+                                    : "&continue="
+                                            + URLEncoder.encode(next, StandardCharsets.UTF_8));
+            Answer answer = metadataOnly ? listMetadata(query) : get(query);
+            if (answer.status() == 403 || answer.status() == 404) {
+                throw new NotListable("GET " + path + " returned " + answer.reason());
+            }
+            if (!answer.succeeded() || !answer.body().has("items")) {
+                throw new IOException("GET " + path + " returned " + answer.reason());
+            }
+            if (answer.body().path("items").valueStream().anyMatch(matches)) {
+                return true;
+            }
+            next = answer.body().at("/metadata/continue").asText();
+            if (next.isEmpty()) {
+                return false;
+            }
+        }
+        throw new IOException(path + " has more than " + MAX_PAGES * PAGE_ITEMS + " items");
+    }
+
+    void forEach(String path, Consumer<JsonNode> action) throws IOException, InterruptedException {
+        search(
+                path,
+                false,
+                item -> {
+                    action.accept(item);
+                    return false;
+                });
     }
 
     Answer post(String path, JsonNode body) throws IOException, InterruptedException {

@@ -7,6 +7,7 @@ import io.siterecovery.agent.core.NodeReadiness;
 import io.siterecovery.agent.core.NodeReadiness.Matter;
 import io.siterecovery.agent.core.NodeReadiness.Warning;
 import io.siterecovery.agent.core.NodeReadiness.Wish;
+import io.siterecovery.agent.core.SiteSurvey;
 import io.siterecovery.events.drbd.DrbdResourceState;
 import java.io.IOException;
 import java.time.Duration;
@@ -60,10 +61,13 @@ final class NodeGuard implements AutoCloseable {
          */
         record Located(Map<String, Optional<Boolean>> peers) implements Outcome {}
 
+        record Surveyed(SiteSurvey survey) implements Outcome {}
+
         record Failed(String reason) implements Outcome {}
     }
 
     private final String node;
+    private final String bootId;
     private final KubernetesCalls kubernetes;
     private final AgentLoop loop;
     private final NodeReadiness readiness;
@@ -77,11 +81,12 @@ final class NodeGuard implements AutoCloseable {
     private boolean calling;
     private boolean retryPlanned;
 
-    NodeGuard(String node, KubernetesAccess access, Duration limit, AgentLoop loop) {
-        this.node = node;
+    NodeGuard(AgentConfig config, KubernetesAccess access, AgentLoop loop) {
+        this.node = config.node();
+        this.bootId = config.bootId();
         this.kubernetes = new KubernetesCalls(access);
         this.loop = loop;
-        this.readiness = new NodeReadiness(node, Instant.now(), limit);
+        this.readiness = new NodeReadiness(node, Instant.now(), config.notReadyLimit());
         this.calls =
                 new ThreadPoolExecutor(
                         1,
@@ -143,14 +148,23 @@ final class NodeGuard implements AutoCloseable {
                         && isSame(wish.unreleased(), done.unreleased());
         // First of all the taint.
         Set<String> unknownPeers = done == null ? Set.of() : readiness.unknownPeers();
+        boolean survey = readiness.needsSurvey(Instant.now());
         if (calling
                 || retryPlanned
-                || (same && unsent == null && !askForRelease && unknownPeers.isEmpty())) {
+                || (same
+                        && unsent == null
+                        && !askForRelease
+                        && unknownPeers.isEmpty()
+                        && !survey)) {
             return;
         }
         calling = true;
         if (!unknownPeers.isEmpty()) {
             call(() -> locate(unknownPeers), null);
+            return;
+        }
+        if (survey) {
+            call(this::survey, null);
             return;
         }
         Warning warning = unsent;
@@ -181,6 +195,9 @@ final class NodeGuard implements AutoCloseable {
         switch (outcome) {
             case Outcome.Done(NodeObject read, Wish wish) -> {
                 Set<String> released = done == null ? Set.of() : read.released();
+                if (done == null && read.hasRebooted(bootId)) {
+                    readiness.nodeRebooted();
+                }
                 if (done == null || done.closed() != wish.closed()) {
                     LOG.atInfo()
                             .addKeyValue("node", node)
@@ -203,6 +220,11 @@ final class NodeGuard implements AutoCloseable {
                 readiness.located(peers);
                 act();
             }
+            case Outcome.Surveyed(SiteSurvey survey) -> {
+                retry = FIRST_RETRY;
+                readiness.surveyed(survey, Instant.now());
+                act();
+            }
             case Outcome.Failed(String reason) -> {
                 if (!reason.equals(lastFailure)) {
                     lastFailure = reason;
@@ -221,6 +243,24 @@ final class NodeGuard implements AutoCloseable {
                 Duration doubled = retry.multipliedBy(2);
                 retry = doubled.compareTo(LAST_RETRY) < 0 ? doubled : LAST_RETRY;
             }
+        }
+    }
+
+    private Outcome survey() {
+        try {
+            return new Outcome.Surveyed(new SiteSurveyor(kubernetes).read(Instant.now()));
+        } catch (KubernetesCalls.NotListable e) {
+            LOG.atWarn()
+                    .addKeyValue("node", node)
+                    .addKeyValue("reason", e.getMessage())
+                    .log(
+                            "cannot list protected VMs, so only DRBD's state keeps this node closed; upgrade the drbd-agent chart");
+            return new Outcome.Surveyed(SiteSurvey.EMPTY);
+        } catch (IOException e) {
+            return new Outcome.Failed(e.getClass().getSimpleName() + ": " + e.getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return new Outcome.Failed("interrupted");
         }
     }
 
@@ -266,7 +306,7 @@ final class NodeGuard implements AutoCloseable {
                     return new Outcome.Failed(answer.reason());
                 }
                 NodeObject read = new NodeObject(answer.body());
-                var patch = read.patch(wish, held);
+                var patch = read.patch(wish, held, bootId);
                 if (patch.isPresent()) {
                     answer = kubernetes.patch("/api/v1/nodes/" + node, patch.get());
                 }
@@ -326,6 +366,7 @@ final class NodeGuard implements AutoCloseable {
             case OPENED -> "DRBDNotConnected";
             case PEERS_UNSEEN -> "DRBDPeersUnseen";
             case IN_USE_ELSEWHERE -> "DRBDInUseElsewhere";
+            case UNCONFIRMED -> "ActiveSiteUnconfirmed";
         };
     }
 

@@ -23,6 +23,9 @@ record NodeObject(JsonNode json) {
     static final String RELEASE = "siterecovery.trilio.io/drbd-release";
     static final String UNRELEASED = "siterecovery.trilio.io/drbd-unreleased";
 
+    /** The boot ID of the node when the agent last removed the taint. */
+    static final String OPENED_BOOT = "siterecovery.trilio.io/drbd-opened-boot";
+
     /** The taint's value while the control plane has to release resources. */
     static final String AWAITS_RELEASE = "unreleased";
 
@@ -40,6 +43,20 @@ record NodeObject(JsonNode json) {
     /** Resources that the control plane or a user released; {@code *} for all. */
     Set<String> released() {
         return names(annotation(RELEASE));
+    }
+
+    /** Whether the node has rebooted since it was last open. Without a note that is not assumed. */
+    boolean hasRebooted(String bootId) {
+        return !bootId.isEmpty()
+                && !annotation(OPENED_BOOT).isEmpty()
+                && !annotation(OPENED_BOOT).equals(bootId);
+    }
+
+    /** Whether the agent has opened the node in the boot that its kubelet reports. */
+    boolean isOpenSinceBoot() {
+        return !tainted()
+                && !annotation(OPENED_BOOT).isEmpty()
+                && annotation(OPENED_BOOT).equals(json.at("/status/nodeInfo/bootID").asText());
     }
 
     String uid() {
@@ -65,7 +82,7 @@ record NodeObject(JsonNode json) {
      *
      * @param held resources for which a release still has an effect
      */
-    Optional<ArrayNode> patch(Wish wish, Set<String> held) {
+    Optional<ArrayNode> patch(Wish wish, Set<String> held, String bootId) {
         Optional<String> value =
                 !wish.closed()
                         ? Optional.empty()
@@ -83,6 +100,9 @@ record NodeObject(JsonNode json) {
         wish.nearby().ifPresent(names -> annotate(annotations, NEARBY, names));
         wish.demoted().ifPresent(names -> annotate(annotations, DEMOTED, names));
         wish.unreleased().ifPresent(names -> annotate(annotations, UNRELEASED, names));
+        if (!wish.closed() && !bootId.isEmpty()) {
+            annotations.put(OPENED_BOOT, bootId);
+        }
         Set<String> meaningful = released();
         if (meaningful.removeIf(
                 name -> !held.contains(name) && (!name.equals("*") || held.isEmpty()))) {

@@ -210,7 +210,8 @@ final class StatePublisher {
                         progress.settled(),
                         said.stream(),
                         said.unparsedLines(),
-                        Word.of(said.actions()));
+                        Word.of(said.actions()),
+                        config.kubernetes().isPresent());
         EventHeaders headers =
                 new EventHeaders(
                         incarnation + "-beat-" + ++beats,

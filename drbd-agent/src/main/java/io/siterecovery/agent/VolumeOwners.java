@@ -4,15 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.agent.core.ActionGuard.Owner;
 import io.siterecovery.events.drbd.DrbdActionRequest;
 import java.io.IOException;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,10 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class VolumeOwners {
 
-    private static final String FENCING_TOKEN = "siterecovery.trilio.io/claim";
     private static final String VOLUMES = "/api/v1/persistentvolumes";
-    private static final int PAGE_ITEMS = 50;
-    private static final int MAX_PAGES = 400;
     private static final int MAX_SINGLE_READS = 8;
     private static final long FAILURE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long CACHE_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -96,15 +90,13 @@ final class VolumeOwners {
     private Map<String, Set<String>> listVolumes() throws IOException, InterruptedException {
         Map<String, Set<String>> byHandle = new HashMap<>();
         Map<String, Set<String>> byName = new HashMap<>();
-        search(
+        calls.forEach(
                 VOLUMES,
-                false,
                 volume -> {
                     String resource = resourceOf(volume);
                     (volume.at("/metadata/name").asText().equals(resource) ? byName : byHandle)
                             .computeIfAbsent(resource, _ -> new HashSet<>(2))
                             .add(namespaceOf(volume));
-                    return false;
                 });
         byHandle.putAll(byName);
         return byHandle;
@@ -112,14 +104,14 @@ final class VolumeOwners {
 
     private boolean protectsVms(Owner sender) throws IOException, InterruptedException {
         if (!confirmed.contains(sender)
-                && search(
+                && calls.search(
                         "/apis/kubevirt.io/v1/namespaces/"
                                 + sender.namespace()
                                 + "/virtualmachines",
                         true,
                         vm ->
                                 vm.at("/metadata/annotations")
-                                        .path(FENCING_TOKEN)
+                                        .path(SiteSurveyor.FENCING_TOKEN)
                                         .asText()
                                         .startsWith(sender.deployment() + "/"))) {
             confirmed.add(sender);
@@ -127,36 +119,7 @@ final class VolumeOwners {
         return confirmed.contains(sender);
     }
 
-    /** Reads a collection page by page, until an item matches. */
-    private boolean search(String path, boolean metadataOnly, Predicate<JsonNode> matches)
-            throws IOException, InterruptedException {
-        String next = "";
-        for (int page = 0; page < MAX_PAGES; page++) {
-            String query =
-                    path
-                            + "?limit="
-                            + PAGE_ITEMS
-                            + (next.isEmpty()
-                                    ? ""
-                                    : "&continue="
-                                            + URLEncoder.encode(next, StandardCharsets.UTF_8));
-            KubernetesCalls.Answer answer =
-                    metadataOnly ? calls.listMetadata(query) : calls.get(query);
-            if (!answer.succeeded() || !answer.body().has("items")) {
-                throw new IOException("GET " + path + " returned " + answer.reason());
-            }
-            if (answer.body().path("items").valueStream().anyMatch(matches)) {
-                return true;
-            }
-            next = answer.body().at("/metadata/continue").asText();
-            if (next.isEmpty()) {
-                return false;
-            }
-        }
-        throw new IOException(path + " has more than " + MAX_PAGES * PAGE_ITEMS + " items");
-    }
-
-    private static String resourceOf(JsonNode volume) {
+    static String resourceOf(JsonNode volume) {
         return volume.at("/spec/csi/volumeHandle").asText().split("/", 2)[0];
     }
 

@@ -29,7 +29,7 @@ class NodeObjectTest {
     void a_node_without_taints_is_closed_with_one_of_ours() throws JsonProcessingException {
         NodeObject node = node("{}", "{}");
         assertPatch(
-                node.patch(UNKNOWN, Set.of()),
+                node.patch(UNKNOWN, Set.of(), ""),
                 """
                 [{"op": "test", "path": "/metadata/resourceVersion", "value": "7"},
                  {"op": "add", "path": "/spec/taints", "value":
@@ -52,7 +52,7 @@ class NodeObjectTest {
                         """);
         assertThat(node.tainted()).isTrue();
         assertPatch(
-                node.patch(open(), Set.of()),
+                node.patch(open(), Set.of(), ""),
                 """
                 [{"op": "test", "path": "/metadata/resourceVersion", "value": "7"},
                  {"op": "add", "path": "/spec/taints", "value": [
@@ -69,7 +69,7 @@ class NodeObjectTest {
                 node(
                         "{\"annotations\": {\"siterecovery.trilio.io/drbd-primaries\": \"r0\"}}",
                         "{}");
-        assertThat(node.patch(open("r0"), Set.of())).isEmpty();
+        assertThat(node.patch(open("r0"), Set.of(), "")).isEmpty();
     }
 
     @Test
@@ -102,7 +102,7 @@ class NodeObjectTest {
                      "siterecovery.trilio.io/drbd-demoted": "r3",
                      "siterecovery.trilio.io/drbd-unreleased": "r0"}}]
                 """;
-        assertPatch(node.patch(held, Set.of()), expected);
+        assertPatch(node.patch(held, Set.of(), ""), expected);
         NodeObject written =
                 node(
                         """
@@ -118,9 +118,9 @@ class NodeObjectTest {
         assertThat(written.memory())
                 .isEqualTo(
                         new Memory(Set.of("r0", "r1"), Set.of("r2"), Set.of("r3"), Set.of("r0")));
-        assertThat(written.patch(held, Set.of())).isEmpty();
+        assertThat(written.patch(held, Set.of(), "")).isEmpty();
         assertPatch(
-                written.patch(UNKNOWN, Set.of()),
+                written.patch(UNKNOWN, Set.of(), ""),
                 """
                 [{"op": "test", "path": "/metadata/resourceVersion", "value": "7"},
                  {"op": "add", "path": "/spec/taints", "value":
@@ -132,7 +132,7 @@ class NodeObjectTest {
     void the_memory_is_an_annotation_beside_those_of_others() throws JsonProcessingException {
         NodeObject node = node("{\"annotations\": {\"a\": \"b\"}}", "{}");
         assertPatch(
-                node.patch(open("r0"), Set.of()),
+                node.patch(open("r0"), Set.of(), ""),
                 """
                 [{"op": "test", "path": "/metadata/resourceVersion", "value": "7"},
                  {"op": "add", "path": "/metadata/annotations", "value":
@@ -154,7 +154,7 @@ class NodeObjectTest {
         assertThat(node.memory().own()).containsExactlyInAnyOrder("r0", "r1");
         assertThat(node.released()).containsExactly("r0", "r7");
         assertPatch(
-                node.patch(open(), Set.of("r0")),
+                node.patch(open(), Set.of("r0"), ""),
                 """
                 [{"op": "test", "path": "/metadata/resourceVersion", "value": "7"},
                  {"op": "add", "path": "/metadata/annotations", "value":

@@ -38,7 +38,9 @@ final class FormerPrimaries {
          */
         CUT_OFF,
         /** The last Primary was a node of the other site. */
-        MOVED
+        MOVED,
+        /** Nothing shows that its VM still belongs to this site: see {@link UnconfirmedVms}. */
+        UNCONFIRMED
     }
 
     /** The observations of a resource since the agent started. */
@@ -193,6 +195,18 @@ final class FormerPrimaries {
                 others.stream()
                         .anyMatch(peer -> !seen.met.contains(peer) && !seen.clients.contains(peer));
         return isCutOff || lacksReplica ? Optional.of(Hold.CUT_OFF) : Optional.empty();
+    }
+
+    /** Resources whose last Primary since the agent started was a node of this site. */
+    Set<String> inUseHere() {
+        return resources.entrySet().stream()
+                .filter(
+                        entry ->
+                                !entry.getValue().primaries.isEmpty()
+                                        && entry.getValue().primaries.stream()
+                                                .allMatch(sites::isOurs))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
     }
 
     /** Whether a noted resource was taken over by the other site and has not appeared yet. */

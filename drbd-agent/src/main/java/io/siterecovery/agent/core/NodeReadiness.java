@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It opens when every resource is Connected, or after a time limit with a warning. It stays
  * closed, without a limit, while a resource that was Primary at this site may be in use at the
- * other one: see {@link FormerPrimaries}.
+ * other one: see {@link FormerPrimaries}, and after a reboot {@link UnconfirmedVms}.
  */
 public final class NodeReadiness {
 
@@ -77,7 +77,9 @@ public final class NodeReadiness {
          */
         PEERS_UNSEEN,
         /** The node stays closed, because former Primaries are in use at the other site. */
-        IN_USE_ELSEWHERE
+        IN_USE_ELSEWHERE,
+        /** The node stays closed, because VMs that are set to run here may have failed over. */
+        UNCONFIRMED
     }
 
     /**
@@ -97,6 +99,7 @@ public final class NodeReadiness {
     private final FormerPrimaries former;
     private final NearbyPrimaries nearby;
     private final DemotedResources lastHere;
+    private final UnconfirmedVms unconfirmed = new UnconfirmedVms();
     private final Set<String> warnedOf = new TreeSet<>();
     private @Nullable Set<String> expected;
     private Set<String> primaries = Set.of();
@@ -135,8 +138,22 @@ public final class NodeReadiness {
         }
         Set<String> forgotten = new TreeSet<>(held());
         former.release(released);
+        unconfirmed.confirm(released);
         forgotten.removeAll(held());
         lastHere.forget(forgotten);
+    }
+
+    /** The node has rebooted since it was last open, so it needs a survey of its cluster. */
+    public void nodeRebooted() {
+        unconfirmed.nodeRebooted();
+    }
+
+    public boolean needsSurvey(Instant now) {
+        return !open && unconfirmed.needSurvey(now);
+    }
+
+    public void surveyed(SiteSurvey survey, Instant now) {
+        unconfirmed.surveyed(survey, now);
     }
 
     /** Peers of which it is unknown whether they are nodes of this cluster. */
@@ -200,11 +217,15 @@ public final class NodeReadiness {
         unconnected = missing;
         if (!open) {
             former.look(states);
+            unconfirmed.replicated(names);
         }
         lookNearby();
     }
 
     private void lookNearby() {
+        if (!open) {
+            unconfirmed.confirm(former.inUseHere());
+        }
         if (complete) {
             nearby.look(latest);
             lastHere.look(latest, open);
@@ -214,9 +235,9 @@ public final class NodeReadiness {
     /** Decides about the taint. Must be called after each change and after some time. */
     public Wish decide(Instant now) {
         boolean overdue = !now.isBefore(started.plus(limit));
-        Map<String, Hold> held = open ? Map.of() : former.held(overdue && complete);
+        Map<String, Hold> held = holds(overdue && complete);
         Optional<Warning> warning = Optional.empty();
-        if (!open && held.isEmpty() && former.areKnown()) {
+        if (!open && held.isEmpty() && former.areKnown() && unconfirmed.areKnown()) {
             Map<String, String> waiting = waiting();
             boolean ready = waiting.isEmpty() && (hasNoDrbd() || everythingIsThere(now));
             open = ready || overdue;
@@ -226,12 +247,10 @@ public final class NodeReadiness {
         }
         if (overdue && !warnedOf.containsAll(held.keySet())) {
             warnedOf.addAll(held.keySet());
-            Matter matter =
-                    held.containsValue(Hold.MOVED) ? Matter.IN_USE_ELSEWHERE : Matter.PEERS_UNSEEN;
-            warning = Optional.of(new Warning(matter, reasons(held)));
+            warning = Optional.of(new Warning(matter(held), reasons(held)));
         }
-        Optional<Set<String>> own = memory(primaries, held.keySet(), true);
-        Optional<Set<String>> others = memory(nearby.names(), held.keySet(), false);
+        Optional<Set<String>> own = memory(primaries, held, true);
+        Optional<Set<String>> others = memory(nearby.names(), held, false);
         return new Wish(
                 !open,
                 own,
@@ -247,7 +266,25 @@ public final class NodeReadiness {
 
     /** Resources for which a release has an effect. */
     public Set<String> held() {
-        return open ? Set.of() : former.held(true).keySet();
+        return holds(true).keySet();
+    }
+
+    private Map<String, Hold> holds(boolean settled) {
+        if (open) {
+            return Map.of();
+        }
+        Map<String, Hold> held = new TreeMap<>(former.held(settled));
+        unconfirmed.disks().forEach(name -> held.putIfAbsent(name, Hold.UNCONFIRMED));
+        return held;
+    }
+
+    private static Matter matter(Map<String, Hold> held) {
+        if (held.containsValue(Hold.MOVED)) {
+            return Matter.IN_USE_ELSEWHERE;
+        }
+        return held.values().stream().allMatch(Hold.UNCONFIRMED::equals)
+                ? Matter.UNCONFIRMED
+                : Matter.PEERS_UNSEEN;
     }
 
     /**
@@ -288,18 +325,22 @@ public final class NodeReadiness {
                                 name,
                                 switch (hold) {
                                     case MOVED -> former.whereabouts(name);
+                                    case UNCONFIRMED ->
+                                            "its VM is set to run, but is not running at this site";
                                     case UNSEEN, CUT_OFF ->
                                             unconnected.getOrDefault(name, "is not configured");
                                 }));
         return reasons;
     }
 
-    private Optional<Set<String>> memory(Set<String> now, Set<String> held, boolean here) {
+    private Optional<Set<String>> memory(Set<String> now, Map<String, Hold> held, boolean here) {
         if (!former.areKnown() || !complete) {
             return Optional.empty();
         }
         Set<String> memory = new TreeSet<>(now);
-        held.stream().filter(name -> former.wasHere(name) == here).forEach(memory::add);
+        held.keySet().stream()
+                .filter(name -> held.get(name) != Hold.UNCONFIRMED && former.wasHere(name) == here)
+                .forEach(memory::add);
         return Optional.of(memory);
     }
 
@@ -316,7 +357,9 @@ public final class NodeReadiness {
      * other site may connect at any moment.
      */
     private Optional<Set<String>> unreleased(Map<String, Hold> held, boolean overdue) {
-        if (!former.areKnown() || !complete || (!open && former.anyMovedUnseen())) {
+        if (!former.areKnown()
+                || (!complete && !hasNoDrbd())
+                || (!open && former.anyMovedUnseen())) {
             return Optional.empty();
         }
         return Optional.of(
@@ -324,6 +367,7 @@ public final class NodeReadiness {
                         .filter(
                                 entry ->
                                         entry.getValue() == Hold.MOVED
+                                                || entry.getValue() == Hold.UNCONFIRMED
                                                 || (entry.getValue() == Hold.CUT_OFF && overdue))
                         .map(Map.Entry::getKey)
                         .collect(Collectors.toCollection(TreeSet::new)));

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class NodeReadinessTest {
@@ -404,6 +405,56 @@ class NodeReadinessTest {
         peer = PRIMARY;
         look(T, state("r0", SECONDARY, CONNECTED));
         assertThat(node.decide(T).closed()).isFalse();
+    }
+
+    @Test
+    void after_a_reboot_a_vm_that_runs_at_no_site_keeps_the_node_closed_until_it_is_released() {
+        begin(Set.of("r0"), "r0");
+        node.nodeRebooted();
+        look(T, state("r0", SECONDARY, CONNECTED));
+        assertThat(node.decide(LIMIT).closed()).as("before the survey").isTrue();
+
+        node.surveyed(survey(Set.of(), Set.of("r0", "installer-iso")), T);
+        Wish waiting = node.decide(LIMIT.plusSeconds(3600));
+        assertThat(waiting.closed()).isTrue();
+        assertThat(waiting.unreleased()).isEqualTo(some("r0"));
+        assertThat(waiting.warning().orElseThrow().matter()).isEqualTo(Matter.UNCONFIRMED);
+
+        node.nodeRead(new Memory(Set.of(), Set.of(), Set.of(), Set.of()), Set.of("r0"));
+        assertThat(node.decide(LIMIT).closed()).isFalse();
+    }
+
+    @Test
+    void a_rebooted_node_without_drbd_waits_for_vms_that_no_running_node_has() {
+        begin(Set.of());
+        node.nodeRebooted();
+        node.moduleIsMissing(true);
+        node.look(false, List.of(), T);
+        node.surveyed(survey(Set.of("r1"), Set.of("r0"), Set.of("r1")), T);
+        assertThat(node.decide(T).unreleased()).isEqualTo(some("r0"));
+        assertThat(node.needsSurvey(T)).isFalse();
+        assertThat(node.needsSurvey(LIMIT)).isTrue();
+
+        // The first VM was halted, and another one was started since the reboot.
+        node.surveyed(survey(Set.of(), Set.of("r2")), LIMIT);
+        assertThat(node.decide(LIMIT).closed()).isFalse();
+    }
+
+    @Test
+    void a_rebooted_node_opens_without_a_release_if_drbd_shows_the_vm_at_this_site() {
+        begin(Set.of(), "r0");
+        node.nodeRebooted();
+        node.surveyed(survey(Set.of(), Set.of("r0")), T);
+        look(T, state("r0", PRIMARY, CONNECTED));
+        assertThat(node.decide(T).closed()).isFalse();
+    }
+
+    private static SiteSurvey survey(Set<String> inUse, Set<?>... vms) {
+        List<Set<String>> disks =
+                Arrays.stream(vms)
+                        .map(vm -> vm.stream().map(String::valueOf).collect(Collectors.toSet()))
+                        .toList();
+        return new SiteSurvey(disks, inUse, Set.of("r0", "r1", "r2"));
     }
 
     private void begin(Set<String> primaries, String... expected) {

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *     {@code Failing}
  * @param unparsedLines number of unusable lines of drbdsetup since the agent started
  * @param actions whether the agent can run DRBD actions; absent for an older agent
+ * @param startupTaint whether the agent taints its node at start; absent for an older agent
  */
 public record AgentBeat(
         String node,
@@ -30,7 +31,8 @@ public record AgentBeat(
         @Nullable Long acknowledgedOffset,
         @Nullable String stream,
         @Nullable Long unparsedLines,
-        @Nullable Word<ActionSupport> actions) {
+        @Nullable Word<ActionSupport> actions,
+        @Nullable Boolean startupTaint) {
 
     /**
      * The {@code stream} of a node without DRBD in its kernel. Earlier reports of the node are
@@ -65,6 +67,7 @@ public record AgentBeat(
                 acknowledgedOffset,
                 stream,
                 unparsedLines,
+                null,
                 null);
     }
 

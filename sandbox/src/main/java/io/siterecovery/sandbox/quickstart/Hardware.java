@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +37,7 @@ final class Hardware {
 
     /** Runs the agent of a node, now and whenever the node starts. */
     synchronized void employ(AgentConfig agent) {
-        configs.put(agent.node(), agent);
+        configs.put(agent.node(), agent.inBoot(UUID.randomUUID().toString()));
         startAgent(agent.node());
     }
 
@@ -88,6 +89,10 @@ final class Hardware {
     private void powerOff(Collection<String> nodes) {
         stopAgents(nodes);
         drbd.powerOff(nodes);
+        nodes.forEach(
+                node ->
+                        configs.computeIfPresent(
+                                node, (_, agent) -> agent.inBoot(UUID.randomUUID().toString())));
     }
 
     // --- agents ---

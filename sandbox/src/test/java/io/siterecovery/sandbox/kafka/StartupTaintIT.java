@@ -7,17 +7,22 @@ import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Taint;
+import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.siterecovery.agent.AgentConfig;
 import io.siterecovery.agent.DrbdAgent;
 import io.siterecovery.agent.KubernetesAccess;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +40,45 @@ class StartupTaintIT {
     private static final String NOT_READY = "siterecovery.trilio.io/not-ready";
     private static final String PRIMARIES = "siterecovery.trilio.io/drbd-primaries";
     private static final String UNRELEASED = "siterecovery.trilio.io/drbd-unreleased";
+    private static final String OPENED_BOOT = "siterecovery.trilio.io/drbd-opened-boot";
+    private static final String PROTECTED_VM =
+            """
+            apiVersion: v1
+            kind: Node
+            metadata:
+              name: neighbour
+              annotations:
+                siterecovery.trilio.io/drbd-primaries: pvc-1
+                siterecovery.trilio.io/drbd-opened-boot: b
+            ---
+            apiVersion: v1
+            kind: PersistentVolume
+            metadata: {name: pvc-1}
+            spec:
+              accessModes: [ReadWriteMany]
+              capacity: {storage: 1Gi}
+              claimRef: {namespace: default, name: disk}
+              csi: {driver: linstor.csi.linbit.com, volumeHandle: pvc-1}
+            ---
+            apiVersion: kubevirt.io/v1
+            kind: VirtualMachine
+            metadata:
+              name: db
+              namespace: default
+              annotations: {siterecovery.trilio.io/claim: prod/default.db/1/1}
+            spec:
+              runStrategy: Always
+              template:
+                spec:
+                  domain: {devices: {}}
+                  volumes: [{name: root, persistentVolumeClaim: {claimName: disk}}]
+            ---
+            apiVersion: siterecovery.trilio.io/v1alpha1
+            kind: ProtectionGroup
+            metadata: {name: db, namespace: default}
+            spec:
+              virtualMachines: [{name: db}]
+            """;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration LONG = Duration.ofMinutes(2);
     private static final String PEER = " name:r0 peer-node-id:1 conn-name:bravo";
@@ -47,6 +91,7 @@ class StartupTaintIT {
 
     @TempDir private Path child;
     private String name;
+    private String boot = "first";
     private KubernetesAccess access;
     private Optional<DrbdAgent> agent = Optional.empty();
 
@@ -207,6 +252,55 @@ class StartupTaintIT {
         assertThat(taints()).doesNotContain(NOT_READY);
     }
 
+    @Test
+    void after_a_reboot_a_node_without_a_replica_waits_for_a_protected_vm_that_may_have_moved()
+            throws IOException {
+        Files.writeString(child.resolve("dump"), "exists -\n");
+        start(LONG);
+        await().atMost(TIMEOUT).until(() -> "first".equals(annotation(OPENED_BOOT)));
+        cluster.installKubeVirt();
+        admin.load(
+                        Files.newInputStream(
+                                Path.of("../resource-model/crds/protection-group-crd.yaml")))
+                .create();
+        admin.load(new ByteArrayInputStream(PROTECTED_VM.getBytes(StandardCharsets.UTF_8)))
+                .create();
+
+        reboot("second");
+        await().atMost(TIMEOUT).until(() -> "pvc-1".equals(annotation(UNRELEASED)));
+        assertThat(taints()).contains(NOT_READY);
+        annotate("siterecovery.trilio.io/drbd-release", "pvc-1");
+        await().atMost(TIMEOUT).until(() -> "second".equals(annotation(OPENED_BOOT)));
+        awaitTainted(false);
+
+        // The neighbour's kubelet is alive, so its note is current and no release is needed.
+        admin.nodes()
+                .withName("neighbour")
+                .subresource("status")
+                .patch(
+                        PatchContext.of(PatchType.JSON_MERGE),
+                        "{\"status\":{\"nodeInfo\":{\"bootID\":\"b\"}}}");
+        admin.resource(
+                        new LeaseBuilder()
+                                .withNewMetadata()
+                                .withName("neighbour")
+                                .withNamespace("kube-node-lease")
+                                .endMetadata()
+                                .withNewSpec()
+                                .withRenewTime(ZonedDateTime.now(ZoneOffset.UTC))
+                                .endSpec()
+                                .build())
+                .create();
+        reboot("third");
+        await().atMost(TIMEOUT).until(() -> "third".equals(annotation(OPENED_BOOT)));
+    }
+
+    private void reboot(String id) {
+        agent.ifPresent(DrbdAgent::close);
+        boot = id;
+        start(LONG);
+    }
+
     private void start(Duration limit) {
         DrbdAgent starting =
                 new DrbdAgent(
@@ -218,7 +312,8 @@ class StartupTaintIT {
                                                 "../drbd-agent/src/test/resources/events2-player.sh",
                                                 child.toString()),
                                         cluster.kafka.adminProperties())
-                                .in(access, limit, AgentConfig.GONE_AFTER));
+                                .in(access, limit, AgentConfig.GONE_AFTER)
+                                .inBoot(boot));
         agent = Optional.of(starting);
         starting.start();
     }

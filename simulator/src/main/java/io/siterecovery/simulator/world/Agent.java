@@ -264,7 +264,8 @@ public final class Agent {
                         settledOffset,
                         module ? "Following" : "NoKernelModule",
                         0L,
-                        Word.of(ActionSupport.ENABLED));
+                        Word.of(ActionSupport.ENABLED),
+                        true);
         send(
                 mine,
                 node,

@@ -126,6 +126,13 @@ public final class Hosts {
                 .isPresent();
     }
 
+    boolean isOpen(String node) {
+        return isOn(node)
+                && Optional.ofNullable(startupTaints.get(node))
+                        .filter(StartupTaint::isClosed)
+                        .isEmpty();
+    }
+
     boolean isOn(String node) {
         return !off.contains(node);
     }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.agent.core.NodeReadiness;
 import io.siterecovery.agent.core.NodeReadiness.Memory;
 import io.siterecovery.agent.core.NodeReadiness.Wish;
+import io.siterecovery.agent.core.SiteSurvey;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.engine.EventQueue;
@@ -61,6 +62,16 @@ final class StartupTaint {
                         Set.of(),
                         Set.of()),
                 Set.of());
+        // As the agent's first write does, because a release from before the start is of unknown
+        // age.
+        world.at(site(node))
+                .update(
+                        Author.SYSTEM,
+                        new ObjectKey(ResourceKind.NODE, "", node),
+                        tree ->
+                                tree.withObject("/metadata/annotations")
+                                        .remove(ApiGroups.DRBD_RELEASE));
+        readiness.nodeRebooted();
         readiness.expect(replicas().map(r -> r.resource.name()).collect(Collectors.toSet()));
     }
 
@@ -94,6 +105,9 @@ final class StartupTaint {
                                                         world.layout()
                                                                 .nodes(site(node))
                                                                 .contains(peer)))));
+        if (readiness.needsSurvey(agenda.now())) {
+            readiness.surveyed(survey(), agenda.now());
+        }
         readiness.nodeRead(new Memory(Set.of(), Set.of(), Set.of(), Set.of()), released());
         Wish wish = readiness.decide(agenda.now());
         world.at(site(node))
@@ -105,6 +119,61 @@ final class StartupTaint {
         if (closed) {
             agenda.after(EventQueue.SECOND, this::look);
         }
+    }
+
+    private SiteSurvey survey() {
+        String site = site(node);
+        List<Set<String>> vms =
+                world.layout().groups().stream()
+                        .flatMap(
+                                group ->
+                                        group.machines().stream()
+                                                .filter(
+                                                        machine ->
+                                                                isProtectedAndSetToRun(
+                                                                        group, machine)))
+                        .map(
+                                machine ->
+                                        machine.claims().stream()
+                                                .flatMap(
+                                                        claim ->
+                                                                world
+                                                                        .volume(
+                                                                                site, machine,
+                                                                                claim)
+                                                                        .stream())
+                                                .collect(Collectors.toSet()))
+                        .toList();
+        Set<String> inUse =
+                world.resources().values().stream()
+                        .filter(
+                                disk ->
+                                        disk.primaries()
+                                                .anyMatch(
+                                                        on ->
+                                                                on.site.equals(site)
+                                                                        && world.hosts()
+                                                                                .isOpen(on.node)))
+                        .map(DrbdResource::name)
+                        .collect(Collectors.toSet());
+        return new SiteSurvey(vms, inUse, world.hosts().formerPrimaries(site).keySet());
+    }
+
+    private boolean isProtectedAndSetToRun(Group group, Machine machine) {
+        ApiServer server = world.at(site(node));
+        return server.get(ResourceKind.PROTECTION_GROUP, group.namespace(), group.name()).stream()
+                        .flatMap(stored -> stored.at("spec", "virtualMachines").valueStream())
+                        .anyMatch(member -> member.path("name").asText().equals(machine.name()))
+                && server.get(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name())
+                        .filter(
+                                vm ->
+                                        !vm.annotation(ApiGroups.CLAIM).isEmpty()
+                                                && !Admission.halted(vm.tree()))
+                        .isPresent();
+    }
+
+    boolean isClosed() {
+        return closed;
     }
 
     private Stream<Replica> replicas() {

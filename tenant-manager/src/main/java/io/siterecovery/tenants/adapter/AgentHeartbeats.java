@@ -50,7 +50,8 @@ public record AgentHeartbeats(EventReader reader) {
                             beat.node(),
                             event.appendedAt(),
                             drbd,
-                            Optional.ofNullable(beat.actions()).flatMap(Word::known)));
+                            Optional.ofNullable(beat.actions()).flatMap(Word::known),
+                            !Boolean.FALSE.equals(beat.startupTaint())));
         } else if (event.data() == null) {
             agents.remove(event.key());
         }

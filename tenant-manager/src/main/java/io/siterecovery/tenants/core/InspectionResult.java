@@ -97,10 +97,15 @@ public sealed interface InspectionResult {
      * @param drbd the version of DRBD there, or {@link #UNREADABLE}
      * @param actions absent for an agent that is too old to run DRBD actions
      */
-    record Agent(String node, Instant lastBeat, String drbd, Optional<ActionSupport> actions) {
+    record Agent(
+            String node,
+            Instant lastBeat,
+            String drbd,
+            Optional<ActionSupport> actions,
+            boolean startupTaint) {
 
         public Agent(String node, Instant lastBeat, String drbd) {
-            this(node, lastBeat, drbd, Optional.empty());
+            this(node, lastBeat, drbd, Optional.empty(), true);
         }
 
         /** The agent runs, but cannot read DRBD's state. */

@@ -20,6 +20,7 @@ import io.siterecovery.tenants.core.Manifests;
 import io.siterecovery.tenants.core.Preflight;
 import io.siterecovery.tenants.core.Preflight.Finding;
 import io.siterecovery.tenants.core.Role;
+import io.siterecovery.tenants.core.StartupTaintCheck;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -75,6 +76,7 @@ public record ClusterChecks(
                     .ifPresent(found::add);
             if (cluster instanceof Answered answered) {
                 found.add(fence(deployment, zone, role, terms));
+                StartupTaintCheck.of(answered.agents()).ifPresent(found::add);
                 if (zone.at("/spec/drbdActions").asText().equals(ProtectionZoneSpec.AGENT)) {
                     AgentActionCheck.of(answered.agents()).ifPresent(found::add);
                 }

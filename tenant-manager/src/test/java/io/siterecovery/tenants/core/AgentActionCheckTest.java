@@ -34,7 +34,15 @@ class AgentActionCheckTest {
         assertThat(finding.message()).startsWith("1 of 2 node agents").contains(cause);
     }
 
+    @Test
+    void agents_without_a_start_up_taint_are_named() {
+        Agent open = new Agent("n2", Instant.EPOCH, "9.3.3", Optional.empty(), false);
+        assertThat(StartupTaintCheck.of(List.of(agent("n1", null)))).isEmpty();
+        assertThat(StartupTaintCheck.of(List.of(agent("n1", null), open)).orElseThrow().toString())
+                .contains("1 of 2 node agents set no start-up taint", "n2", "STARTUP_TAINT=on");
+    }
+
     private static Agent agent(String node, @Nullable ActionSupport support) {
-        return new Agent(node, Instant.EPOCH, "9.3.3", Optional.ofNullable(support));
+        return new Agent(node, Instant.EPOCH, "9.3.3", Optional.ofNullable(support), true);
     }
 }

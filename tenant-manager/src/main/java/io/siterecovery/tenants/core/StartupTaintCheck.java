@@ -1,0 +1,28 @@
+package io.siterecovery.tenants.core;
+
+import io.siterecovery.tenants.core.InspectionResult.Agent;
+import io.siterecovery.tenants.core.Preflight.Check;
+import io.siterecovery.tenants.core.Preflight.Finding;
+import io.siterecovery.tenants.core.Preflight.Outcome;
+import java.util.List;
+import java.util.Optional;
+
+/** Warns about nodes that would start VMs as soon as their lost site returns. */
+public final class StartupTaintCheck {
+
+    public static Optional<Finding> of(List<Agent> agents) {
+        List<Agent> without = agents.stream().filter(agent -> !agent.startupTaint()).toList();
+        if (without.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new Finding(
+                        Check.AGENTS,
+                        Outcome.WARNING,
+                        "%d of %d node agents set no start-up taint, such as the one on %s. If this site returns after an emergency failover while the control plane is down, VMs can run at both sites. Set STARTUP_TAINT=on"
+                                .formatted(
+                                        without.size(), agents.size(), without.getFirst().node())));
+    }
+
+    private StartupTaintCheck() {}
+}
