@@ -154,10 +154,15 @@ final class EmergencyAftermath {
                             + String.join(", ", divergences)
                             + "; the condition Reprotecting has the repair");
         }
+        List<Condition> reported = reported(before);
+        Optional<Condition> doubleRuns = new DoubleRuns(seen).report(reported);
+        if (doubleRuns.isPresent()) {
+            return doubleRuns.get();
+        }
         TreeSet<String> ran = new TreeSet<>(runningElsewhere(seen));
         boolean agreed = health.verdict() == Health.Verdict.HEALTHY;
         if (!ran.isEmpty() || !agreed) {
-            ran.addAll(saidBefore(before));
+            ran.addAll(saidBefore(reported));
         }
         return ran.isEmpty()
                 ? condition(SPLIT_BRAIN, "False", "OneSide", "")
@@ -181,19 +186,22 @@ final class EmergencyAftermath {
      * VMs that earlier conditions name, from all objects of the group. They may have been stopped
      * since, and would no longer be found as running.
      */
-    private List<String> saidBefore(List<Condition> before) {
+    private static List<String> saidBefore(List<Condition> reported) {
+        return reported.stream()
+                .filter(c -> c.reason().equals(RAN_ELSEWHERE_REASON))
+                .map(c -> c.message().replace(RAN_ELSEWHERE, ""))
+                .flatMap(names -> Stream.of(names.split(", ", -1)))
+                .toList();
+    }
+
+    private List<Condition> reported(List<Condition> before) {
         Stream<Condition> ofSites =
                 seen.sites().stream()
                         .flatMap(site -> site.copy().stream())
                         .map(copy -> copy.status().conditions())
                         .flatMap(conditions -> Stream.ofNullable(conditions).flatMap(List::stream));
         return Stream.concat(before.stream(), ofSites)
-                .filter(
-                        c ->
-                                c.type().equals(SPLIT_BRAIN)
-                                        && c.reason().equals(RAN_ELSEWHERE_REASON))
-                .map(c -> c.message().replace(RAN_ELSEWHERE, ""))
-                .flatMap(names -> Stream.of(names.split(", ", -1)))
+                .filter(c -> c.type().equals(SPLIT_BRAIN))
                 .toList();
     }
 
@@ -221,7 +229,7 @@ final class EmergencyAftermath {
         return running;
     }
 
-    private static boolean canWrite(GroupObservation seen, Site site, Member member) {
+    static boolean canWrite(GroupObservation seen, Site site, Member member) {
         return seen.replication().reports().stream()
                 .filter(
                         report ->

@@ -383,7 +383,8 @@ public final class GroupReport {
      * also reports them, because later they no longer run.
      */
     public boolean isSplitBrainSuspected() {
-        return !EmergencyAftermath.runningElsewhere(seen).isEmpty();
+        return !EmergencyAftermath.runningElsewhere(seen).isEmpty()
+                || !new DoubleRuns(seen).now().isEmpty();
     }
 
     private static String replicationType(ProtectionGroupSpec spec) {

@@ -44,6 +44,7 @@ import io.siterecovery.model.ProtectionGroupSpec.TestSchedule;
 import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ProtectionGroupStatus.LastTest;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -223,6 +224,7 @@ abstract class GroupScene {
         List<Member> others = List.of();
         @Nullable List<String> addedClaims;
         String instancePhase = "Running";
+        Instant instanceStarted = NOW;
         Optional<Claim> claim = Optional.empty();
         Optional<Claim> fencedBy = Optional.empty();
         Optional<Boolean> fenceHolds = Optional.of(true);
@@ -348,7 +350,8 @@ abstract class GroupScene {
                     instanceRuns
                             ? Optional.of(
                                     new VirtualMachineInstanceFact(
-                                            meta("vmi", Map.of()),
+                                            new ObjectMeta(
+                                                    "vmi", "5", 1, instanceStarted, null, Map.of()),
                                             instancePhase,
                                             "n1",
                                             true,

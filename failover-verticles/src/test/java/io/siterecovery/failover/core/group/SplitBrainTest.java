@@ -100,7 +100,25 @@ class SplitBrainTest extends GroupScene {
                 .contains("when cluster1 reconnects, DRBD overwrites");
 
         returned.heardAt = NOW;
+        assertThat(shown("SplitBrainSuspected").reason()).isEqualTo("RanAtBothSites");
+        target.instanceRuns = false;
         assertThat(shown("SplitBrainSuspected").reason()).isEqualTo("RanElsewhere");
+    }
+
+    @Test
+    void a_vm_that_ran_at_both_sites_is_reported_until_it_is_restarted() {
+        returned.to("n2").down(CONNECTING).generation = WROTE_NOTHING;
+        target.instanceStarted = NOW.minusSeconds(60);
+        source.up().instanceStarted = NOW.minusSeconds(25);
+        assertThat(shown("SplitBrainSuspected").message())
+                .startsWith("vm ran at both sites at the same time");
+
+        target.status = statuses().getLast().status();
+        source.instanceRuns = false;
+        assertThat(shown("SplitBrainSuspected").reason()).isEqualTo("RanAtBothSites");
+
+        target.instanceStarted = NOW.plusSeconds(1);
+        assertThat(shown("SplitBrainSuspected").status()).isEqualTo("False");
     }
 
     private @Nullable DivergedData divergence() {
