@@ -202,6 +202,23 @@ class SimulationSeedsTest {
         holds(71476, Trouble.usual());
     }
 
+    @Test
+    void a_returned_site_starts_no_vm_whose_move_drbd_does_not_show() {
+        holds(263, Trouble.mixed());
+        holds(300, Trouble.mixed());
+    }
+
+    @Test
+    void all_disks_of_a_vm_are_promoted_on_one_node() {
+        holds(251, Trouble.mixed());
+    }
+
+    @Test
+    void marked_blocks_are_cleared_between_consistent_disks_and_beside_a_verification() {
+        holds(215, Trouble.mixed());
+        holds(9, Trouble.all());
+    }
+
     private static void holds(long seed) {
         holds(seed, Trouble.aroundPlannedOnes());
     }

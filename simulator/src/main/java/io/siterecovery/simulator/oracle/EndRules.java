@@ -65,6 +65,7 @@ public final class EndRules {
                     members(group).stream()
                             .flatMap(m -> m.claims().stream().map(pvc -> world.disk(m, pvc)))
                             .filter(disk -> !disk.hasDivergedWithin(site))
+                            .filter(disk -> !disk.isStuckInUse() || !advisesReconnect(group))
                             .forEach(
                                     disk ->
                                             disk.stuck()
@@ -78,6 +79,11 @@ public final class EndRules {
             }
         }
         return all;
+    }
+
+    private boolean advisesReconnect(Group group) {
+        return truth.definitions(group).stream()
+                .anyMatch(stored -> stored.at("status").toString().contains("drbdadm disconnect "));
     }
 
     private static boolean moving(Ownership ownership) {

@@ -211,6 +211,15 @@ public final class Oracle {
     public void found(String rule, String what) {
         if (first == null) {
             first = new Violation(rule, what);
+            world.resources()
+                    .values()
+                    .forEach(
+                            disk ->
+                                    disk.replicas()
+                                            .forEach(
+                                                    replica ->
+                                                            story.tell(
+                                                                    "state", replica::detailed)));
             story.tell("ORACLE", () -> rule + ": " + what);
         }
     }

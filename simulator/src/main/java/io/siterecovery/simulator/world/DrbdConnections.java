@@ -300,6 +300,7 @@ final class DrbdConnections {
 
     private void finish(Link source, Link target) {
         target.owner.content = source.owner.content;
+        target.owner.written++;
         target.owner.generations = new ArrayList<>(source.owner.generations);
         target.owner.disk = DiskState.UP_TO_DATE;
         leaveDivergedPeers(target.owner);

@@ -324,13 +324,22 @@ public final class DrbdResource {
         if (isApart()) {
             return Optional.of("a link is StandAlone");
         }
-        if (links().anyMatch(Link::isStale)) {
+        // A verification that a user has started must not be interrupted.
+        if (links().anyMatch(link -> link.isStale() && !link.verifies())) {
             return Optional.of("a link stays out of sync");
         }
         return primaries()
                 .filter(r -> !r.open)
                 .findFirst()
                 .map(r -> r.node + " is a leftover Primary");
+    }
+
+    /** Whether only a link over which a VM writes is stuck. No agent may drop such a link. */
+    public boolean isStuckInUse() {
+        return !isApart()
+                && primaries().allMatch(r -> r.open)
+                && links().filter(Link::isStale)
+                        .allMatch(link -> link.owner.primary || link.peer.primary);
     }
 
     /** Whether a link is StandAlone, with or without a split brain. */

@@ -100,6 +100,15 @@ final class Link {
         return replication == ReplicationState.VERIFY_S || replication == ReplicationState.VERIFY_T;
     }
 
+    @Override
+    public String toString() {
+        return peer.node
+                + " "
+                + (connected() ? replication : connection)
+                + (dead ? " dead" : "")
+                + (outOfSync > 0 ? " out of sync" : "");
+    }
+
     void lose(ConnectionState how) {
         connection = how;
         replication = ReplicationState.OFF;

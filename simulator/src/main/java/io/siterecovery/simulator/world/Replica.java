@@ -207,6 +207,17 @@ public final class Replica {
         return this + " " + disk.word() + " up to " + content + " of " + resource.acknowledged();
     }
 
+    /** The state with role and connections, for the log of a schedule that broke a rule. */
+    public String detailed() {
+        return !up
+                ? this + " is down"
+                : described()
+                        + (primary ? ", Primary" : "")
+                        + (quorum ? "" : ", no quorum")
+                        + ", "
+                        + links;
+    }
+
     boolean reachesData() {
         return disk == DiskState.UP_TO_DATE
                 || connected().anyMatch(l -> l.peerDisk() == DiskState.UP_TO_DATE);

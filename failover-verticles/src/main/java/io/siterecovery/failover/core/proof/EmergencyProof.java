@@ -13,7 +13,6 @@ import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.core.proof.TargetReplicas.Flaw;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -399,52 +398,22 @@ public final class EmergencyProof {
 
     private List<DrbdCommand> commands(Predicate<TargetReplicas> which) {
         List<DrbdCommand> commands = new ArrayList<>();
-        Map<String, Instant> lostAt = lostAt();
-        resources
-                .values()
-                .forEach(
-                        replicas -> {
-                            List<NodeReport> fit = onHostsOfVms(replicas.latest(lostAt));
-                            boolean promotable = fit.stream().anyMatch(replicas::acceptsWrites);
-                            fit.stream()
-                                    .filter(_ -> !promotable && which.test(replicas))
-                                    .findFirst()
-                                    .ifPresent(
-                                            r ->
-                                                    commands.add(
-                                                            DrbdCommand.regainQuorum(
-                                                                    r, replicas::isAtTarget)));
-                            replicas.olderOnesThatStart()
-                                    .forEach(r -> commands.add(DrbdCommand.disable(r)));
-                            replicas.stillPromoted()
-                                    .forEach(r -> commands.add(DrbdCommand.demote(r)));
-                        });
+        PromotionPlacement placement = new PromotionPlacement(at, resources, hosts);
+        resources.forEach(
+                (resource, replicas) -> {
+                    placement
+                            .bestFor(resource)
+                            .filter(best -> !replicas.acceptsWrites(best) && which.test(replicas))
+                            .ifPresent(
+                                    best ->
+                                            commands.add(
+                                                    DrbdCommand.regainQuorum(
+                                                            best, replicas::isAtTarget)));
+                    replicas.olderOnesThatStart()
+                            .forEach(r -> commands.add(DrbdCommand.disable(r)));
+                    replicas.stillPromoted().forEach(r -> commands.add(DrbdCommand.demote(r)));
+                });
         return commands;
-    }
-
-    /** When each node of the target was last in sync with the source, over all its disks. */
-    private Map<String, Instant> lostAt() {
-        Map<String, Instant> lostAt = new HashMap<>();
-        for (NodeReport report : at.replication().reports()) {
-            if (report.cluster().equals(at.target())) {
-                new DataAge(
-                                at.replication().reportsOf(report.state().resource(), at.source()),
-                                at.now())
-                        .lastInSync(report)
-                        .ifPresent(
-                                last ->
-                                        lostAt.merge(
-                                                report.node(),
-                                                last,
-                                                (a, b) -> a.isAfter(b) ? a : b));
-            }
-        }
-        return lostAt;
-    }
-
-    private List<NodeReport> onHostsOfVms(List<NodeReport> fit) {
-        List<NodeReport> there = fit.stream().filter(r -> hosts.contains(r.node())).toList();
-        return there.isEmpty() ? fit : there;
     }
 
     private boolean isHeardSinceClose(NodeReport report) {

@@ -296,10 +296,15 @@ public final class Replicas {
     }
 
     private static String staleLinkRemedy(NodeReport report, Peer peer) {
-        if (!StuckReplicas.isStale(report, peer)) {
+        if (!StuckReplicas.keepsMarkedBlocks(report, peer)) {
             return "";
         }
         DrbdCommand reconnect = DrbdCommand.reconnect(report, peer);
+        if (!StuckReplicas.isStale(report, peer)) {
+            // Agents never drop a link over which a VM writes.
+            return " (to clear this, run %s; the VM writes without this replica until it reconnects)"
+                    .formatted(reconnect.text());
+        }
         return reconnect.agentCanRun() && !reconnect.hasFailed()
                 ? " (a reconnect by the node agent clears this)"
                 : " (to clear this, run " + reconnect.text() + ")";

@@ -6,7 +6,9 @@ import static io.siterecovery.events.drbd.ReplicationState.ESTABLISHED;
 import static io.siterecovery.events.drbd.Role.PRIMARY;
 import static io.siterecovery.events.drbd.Role.SECONDARY;
 
+import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
+import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import java.time.Duration;
@@ -78,10 +80,22 @@ public record StuckReplicas(Replication replication, Instant now) {
     static boolean isStale(NodeReport replica, Peer peer) {
         return replica.state().role().is(SECONDARY)
                 && peer.role().is(SECONDARY)
-                && replica.state().volumes().stream().allMatch(v -> v.disk().is(UP_TO_DATE))
-                && isReplicating(peer)
+                && keepsMarkedBlocks(replica, peer);
+    }
+
+    /** Whether blocks are marked out of sync between two complete disks, and no resync runs. */
+    static boolean keepsMarkedBlocks(NodeReport replica, Peer peer) {
+        return replica.state().volumes().stream().allMatch(v -> isComplete(v.disk()))
+                && peer.connection().is(CONNECTED)
+                && peer.volumes().stream()
+                        .allMatch(v -> v.replication().is(ESTABLISHED) && isComplete(v.peerDisk()))
                 && peer.volumes().stream()
                         .anyMatch(v -> v.outOfSyncBytes() != null && v.outOfSyncBytes() > 0);
+    }
+
+    /** Both disks become Consistent when they lose their Primary and the quorum. */
+    private static boolean isComplete(Word<DiskState> disk) {
+        return disk.is(UP_TO_DATE) || disk.is(DiskState.CONSISTENT);
     }
 
     /** Whether every write still reaches both ends while the link between them is down. */
@@ -108,7 +122,7 @@ public record StuckReplicas(Replication replication, Instant now) {
                 && peer.volumes().stream()
                         .allMatch(
                                 v ->
-                                        v.replication().is(ESTABLISHED)
+                                        (v.replication().is(ESTABLISHED) || Replicas.isVerified(v))
                                                 && v.peerDisk().is(UP_TO_DATE));
     }
 

@@ -197,17 +197,17 @@ final class TargetReplicas {
     }
 
     /**
-     * Fit replicas, without those that lost the source some seconds before another one to which
-     * they are not connected.
+     * The given replicas, without those that lost the source some seconds before another one to
+     * which they are not connected.
      *
      * @param lostAt when each node lost the source. It is the same for all resources, so that all
      *     disks of a VM can be written on one node
      */
-    List<NodeReport> latest(Map<String, Instant> lostAt) {
-        return fit.stream()
+    List<NodeReport> latest(List<NodeReport> among, Map<String, Instant> lostAt) {
+        return among.stream()
                 .filter(
                         report ->
-                                fit.stream()
+                                among.stream()
                                         .filter(other -> !DataAge.areConnected(report, other))
                                         .filter(other -> !age.hasCaughtUp(report, other))
                                         .noneMatch(

@@ -1,0 +1,99 @@
+package io.siterecovery.failover.core.proof;
+
+import io.siterecovery.failover.core.proof.EmergencyProof.Situation;
+import io.siterecovery.failover.core.proof.Replication.NodeReport;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/** Chooses the node on which a disk must accept writes. A VM needs all its disks on one node. */
+final class PromotionPlacement {
+
+    private final Situation at;
+    private final Map<String, TargetReplicas> resources;
+    private final Set<String> hosts;
+    private final Map<String, Instant> lostAt;
+
+    /**
+     * @param hosts nodes on which KubeVirt has placed the waiting VMs; empty if it has placed none
+     */
+    PromotionPlacement(Situation at, Map<String, TargetReplicas> resources, Set<String> hosts) {
+        this.at = at;
+        this.resources = resources;
+        this.hosts = hosts;
+        this.lostAt = lostAt();
+    }
+
+    /** Prefers the node that can already write most disks of the VM, so the choice is stable. */
+    Optional<NodeReport> bestFor(String resource) {
+        List<NodeReport> fit = replicas(resource).fit();
+        List<String> disks =
+                at.replication().of(at.replication().vmsOf(resource)).volumes().stream()
+                        .flatMap(volume -> volume.resource().stream())
+                        .distinct()
+                        .toList();
+        List<NodeReport> withAll =
+                fit.stream()
+                        .filter(
+                                report ->
+                                        disks.stream()
+                                                .allMatch(
+                                                        disk ->
+                                                                fitOn(report.node(), disk)
+                                                                        .isPresent()))
+                        .toList();
+        List<String> counted = withAll.isEmpty() ? List.of(resource) : disks;
+        return onHostsOfVms(replicas(resource).latest(withAll.isEmpty() ? fit : withAll, lostAt))
+                .stream()
+                .min(
+                        Comparator.<NodeReport>comparingLong(
+                                        report -> -writable(report.node(), counted))
+                                .thenComparing(NodeReport::node));
+    }
+
+    private long writable(String node, List<String> disks) {
+        return disks.stream()
+                .filter(disk -> fitOn(node, disk).filter(replicas(disk)::acceptsWrites).isPresent())
+                .count();
+    }
+
+    private Optional<NodeReport> fitOn(String node, String resource) {
+        return replicas(resource).fit().stream()
+                .filter(report -> report.node().equals(node))
+                .findFirst();
+    }
+
+    private TargetReplicas replicas(String resource) {
+        return Objects.requireNonNull(resources.get(resource));
+    }
+
+    /** When each node of the target was last in sync with the source, over all its disks. */
+    private Map<String, Instant> lostAt() {
+        Map<String, Instant> lostAt = new HashMap<>();
+        for (NodeReport report : at.replication().reports()) {
+            if (report.cluster().equals(at.target())) {
+                new DataAge(
+                                at.replication().reportsOf(report.state().resource(), at.source()),
+                                at.now())
+                        .lastInSync(report)
+                        .ifPresent(
+                                last ->
+                                        lostAt.merge(
+                                                report.node(),
+                                                last,
+                                                (a, b) -> a.isAfter(b) ? a : b));
+            }
+        }
+        return lostAt;
+    }
+
+    private List<NodeReport> onHostsOfVms(List<NodeReport> fit) {
+        List<NodeReport> there = fit.stream().filter(r -> hosts.contains(r.node())).toList();
+        return there.isEmpty() ? fit : there;
+    }
+}
