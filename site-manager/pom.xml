@@ -29,7 +29,7 @@
             <goals><goal>exec</goal></goals>
             <configuration>
               <executable>${project.basedir}/build-page</executable>
-              <arguments><argument>${project.build.outputDirectory}/web</argument><argument>${page.optional}</argument></arguments>
+              <arguments><argument>${project.build.outputDirectory}/web</argument><argument>--optional=${page.optional}</argument></arguments>
             </configuration>
           </execution>
         </executions>

@@ -35,10 +35,10 @@ class PageBuildIT {
     @Test
     void the_build_fails_if_npm_does_unless_the_page_is_optional() throws Exception {
         tool("npm", "exit 1");
-        Ended required = run("site-manager/build-page web false");
+        Ended required = run("site-manager/build-page web --optional=false");
         assertThat(required.exit()).isEqualTo(1);
         assertThat(required.output()).contains("npm could not install", "-Dpage.optional=true");
-        Ended optional = run("site-manager/build-page web true");
+        Ended optional = run("site-manager/build-page web --optional=true");
         assertThat(optional.exit()).isZero();
         assertThat(optional.output()).contains("WITHOUT its web page");
     }
