@@ -25,7 +25,35 @@ public record TenantContext(
         EventWriter writer,
         MeterRegistry metrics,
         Configuration configuration,
-        Clock clock) {
+        Clock clock,
+        ServiceClient.Factory services) {
+
+    public TenantContext(
+            Vertx vertx,
+            Tenant tenant,
+            String instanceId,
+            KubernetesCluster quorum,
+            KubernetesCluster primary,
+            KubernetesCluster dr,
+            EventReader reader,
+            EventWriter writer,
+            MeterRegistry metrics,
+            Configuration configuration,
+            Clock clock) {
+        this(
+                vertx,
+                tenant,
+                instanceId,
+                quorum,
+                primary,
+                dr,
+                reader,
+                writer,
+                metrics,
+                configuration,
+                clock,
+                ServiceClient.Factory.NONE);
+    }
 
     /**
      * The client of a cluster.

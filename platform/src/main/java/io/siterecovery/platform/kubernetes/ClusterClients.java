@@ -3,8 +3,10 @@ package io.siterecovery.platform.kubernetes;
 import io.siterecovery.platform.AddressRules;
 import io.siterecovery.platform.Kubeconfig;
 import io.siterecovery.platform.KubernetesCluster;
+import io.siterecovery.platform.ServiceClient;
 import io.siterecovery.platform.flowcontrol.ClusterCallLimiters;
 import io.siterecovery.platform.flowcontrol.TenantCallLimiter;
+import io.siterecovery.platform.kubernetes.http.UrlClient;
 import io.siterecovery.platform.kubernetes.watch.ObjectCache;
 import io.vertx.core.Vertx;
 import java.time.Duration;
@@ -47,6 +49,11 @@ public final class ClusterClients implements KubernetesCluster.Factory {
             String tenant,
             @Nullable AddressRules addresses) {
         return client(vertx, name, kubeconfig, deadline, expectedUid, limiter(tenant), addresses);
+    }
+
+    /** Creates the clients of services that a tenant with these address rules names by URL. */
+    public ServiceClient.Factory services(Vertx vertx, AddressRules addresses) {
+        return endpoint -> new UrlClient(vertx, endpoint, addresses);
     }
 
     ClusterClient client(

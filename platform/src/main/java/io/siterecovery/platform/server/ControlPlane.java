@@ -252,7 +252,8 @@ public final class ControlPlane implements TenantVerticle.Environment {
                 kafka.writer(tenant.name(), tenant.granted().eventBytesPerSecond()),
                 metrics,
                 configuration,
-                clock);
+                clock,
+                clients.services(vertx, addresses.granting(tenant.granted())));
     }
 
     @Override

@@ -213,7 +213,7 @@ public final class ApiConnection implements AutoCloseable {
                 .onComplete(response -> collect(response, answer), answer::completeExceptionally);
     }
 
-    private static void collect(HttpClientResponse response, CompletableFuture<Answer> answer) {
+    static void collect(HttpClientResponse response, CompletableFuture<Answer> answer) {
         Buffer bytes = Buffer.buffer();
         response.handler(
                 chunk -> {

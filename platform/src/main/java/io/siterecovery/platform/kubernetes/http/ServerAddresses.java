@@ -27,8 +27,12 @@ final class ServerAddresses {
     private volatile @Nullable SocketAddress last;
 
     ServerAddresses(URI server, @Nullable AddressRules rules) {
-        this.host = server.getHost();
-        this.port = OurAddresses.port(server);
+        this(server.getHost(), OurAddresses.port(server), rules);
+    }
+
+    ServerAddresses(String host, int port, @Nullable AddressRules rules) {
+        this.host = host;
+        this.port = port;
         this.rules = rules;
     }
 

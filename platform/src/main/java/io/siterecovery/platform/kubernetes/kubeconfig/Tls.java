@@ -30,17 +30,29 @@ public record Tls(List<KeyManager> keyManagers, List<TrustManager> trustManagers
      * @throws GeneralSecurityException if a certificate or a key is not readable
      */
     public static Tls of(Kubeconfig kubeconfig) throws GeneralSecurityException {
+        return of(kubeconfig.certificateAuthority(), kubeconfig.credential());
+    }
+
+    /**
+     * Creates the managers for a server that has no kubeconfig.
+     *
+     * @param authority PEM; empty: the authorities that the JDK trusts
+     */
+    public static Tls of(String authority, Kubeconfig.@Nullable Credential credential)
+            throws GeneralSecurityException {
         @Nullable KeyStore trusted = null;
-        if (!kubeconfig.certificateAuthority().isEmpty()) {
+        if (!authority.isEmpty()) {
             trusted = emptyStore();
-            for (Certificate certificate : certificates(kubeconfig.certificateAuthority())) {
+            for (Certificate certificate : certificates(authority)) {
                 trusted.setCertificateEntry("ca-" + trusted.size(), certificate);
             }
         }
         TrustManagerFactory trust =
                 TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trust.init(trusted);
-        return new Tls(keyManagers(kubeconfig.credential()), List.of(trust.getTrustManagers()));
+        return new Tls(
+                credential == null ? List.of() : keyManagers(credential),
+                List.of(trust.getTrustManagers()));
     }
 
     static List<Certificate> certificates(String pem) throws GeneralSecurityException {
