@@ -18,11 +18,12 @@ spec:
         vm.kubevirt.io/os: linux
     spec:
       priorityClassName: very-important
+      resourceClaims: [{name: gpu, resourceClaimName: gpu-1}]
       domain:
         firmware: {uuid: 11d4, serial: S-1, bootloader: {efi: {}}}
         devices:
           hostDevices: [{name: card, deviceName: vendor/virtual-function}]
-          disks: [{name: root, disk: {bus: virtio}}, {name: dump, disk: {}}]
+          disks: [{name: root, disk: {bus: virtio}}, {name: dump, disk: {}}, {name: cd, cdrom: {}}]
           interfaces:
             - {name: lan, macAddress: "02:00:00:00:00:01", model: virtio, bridge: {}, ports: [{port: 80}]}
             - {name: backup, sriov: {}}
@@ -31,4 +32,5 @@ spec:
         - {name: backup, multus: {networkName: backup}}
       volumes:
         - {name: root, dataVolume: {name: web-root}}
+        - {name: cd, dataVolume: {name: installer}}
         - {name: dump, memoryDump: {claimName: web-dump}}

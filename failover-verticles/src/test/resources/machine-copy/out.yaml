@@ -12,7 +12,7 @@ spec:
       annotations: {vm.kubevirt.io/os: linux}
     spec:
       domain:
-        firmware: {bootloader: {efi: {}}}
+        firmware: {uuid: 11d4, bootloader: {efi: {}}}
         devices:
           disks: [{name: root, disk: {bus: virtio}}]
           interfaces:

@@ -13,6 +13,7 @@ import io.siterecovery.simulator.engine.RandomSource;
 import io.siterecovery.simulator.engine.RunTrace;
 import io.siterecovery.simulator.oracle.TestFailoverRules;
 import io.siterecovery.simulator.oracle.Violation;
+import io.siterecovery.simulator.world.ApiServer;
 import io.siterecovery.simulator.world.Author;
 import io.siterecovery.simulator.world.DrbdResource;
 import io.siterecovery.simulator.world.Group;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +68,7 @@ final class Rehearsal {
         world = new World(layout, agenda, dice.fork(), story);
         linstor = world.playLinstor();
         linstor.fail(fault);
+        world.at(World.WEST).listen(this::completeJob);
         interruption = new Interruption(agenda, at, how, who);
         control =
                 new ControlPlane(
@@ -82,6 +85,21 @@ final class Rehearsal {
                                 (_, _, _) -> called(),
                                 (_, _, _) -> {}));
         rules = new TestFailoverRules(world, agenda, control::anyAtWork, this::found);
+    }
+
+    /** Every Job succeeds after a second, so only the rule Network finds an open namespace. */
+    private void completeJob(ApiServer.Change change) {
+        if (change.before() == null && change.key().kind().equals(ResourceKind.JOB)) {
+            Consumer<ObjectNode> complete =
+                    job ->
+                            job.withObject("/status")
+                                    .putArray("conditions")
+                                    .addObject()
+                                    .put("type", "Complete")
+                                    .put("status", "True");
+            agenda.after(
+                    SECOND, () -> change.server().update(Author.SYSTEM, change.key(), complete));
+        }
     }
 
     private void called() {

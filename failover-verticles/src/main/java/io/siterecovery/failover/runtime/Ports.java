@@ -3,6 +3,7 @@ package io.siterecovery.failover.runtime;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.platform.EventWriter;
 import io.siterecovery.platform.KubernetesApi;
+import io.siterecovery.platform.ServiceClient;
 import io.siterecovery.platform.Tenant;
 import io.siterecovery.platform.TenantContext;
 import java.time.Clock;
@@ -19,7 +20,19 @@ public record Ports(
         KubernetesApi primary,
         KubernetesApi dr,
         EventWriter writer,
-        Clock clock) {
+        Clock clock,
+        ServiceClient.Factory services) {
+
+    public Ports(
+            Tenant tenant,
+            String instanceId,
+            KubernetesApi quorum,
+            KubernetesApi primary,
+            KubernetesApi dr,
+            EventWriter writer,
+            Clock clock) {
+        this(tenant, instanceId, quorum, primary, dr, writer, clock, ServiceClient.Factory.NONE);
+    }
 
     public static Ports of(TenantContext context) {
         return new Ports(
@@ -29,7 +42,8 @@ public record Ports(
                 context.primary(),
                 context.dr(),
                 context.writer(),
-                context.clock());
+                context.clock(),
+                context.services());
     }
 
     /**

@@ -71,12 +71,12 @@ final class GroupSnapshots {
     }
 
     /** Deletes a VolumeGroupSnapshot. Its snapshots are deleted with it. */
-    static boolean remove(TestObjects objects, String namespace, String name) {
+    static boolean remove(TestCleanup cleanup, String namespace, String name) {
         boolean gone = true;
         for (String version : VERSIONS) {
             try {
                 ResourceKind kind = ResourceKind.VOLUME_GROUP_SNAPSHOT.at(version);
-                gone &= objects.remove(kind, namespace, name);
+                gone &= cleanup.remove(kind, namespace, name);
             } catch (KubernetesFailure failure) {
                 if (!isAbsence(failure)) {
                     throw failure;

@@ -8,20 +8,15 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Linstor;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Pool;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Replica;
-import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.model.ProtectionZoneSpec.LinstorService;
 import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.ServiceAnswer;
-import io.siterecovery.platform.ServiceRequest;
 import io.vertx.core.Future;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -31,9 +26,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The calls of LINSTOR's REST API that a test failover needs. They are synchronous there and may
  * take minutes; a caller that gives up does not stop them.
- *
- * <p>Answers hold the shared secrets of DRBD in clear text: no answer is logged or shown, only the
- * messages of its errors.
  */
 final class LinstorApi {
 
@@ -47,8 +39,8 @@ final class LinstorApi {
     private static final String RESUMED = "Aux/siterecovery/resume";
     private static final String TEST = "Aux/siterecovery/test-failover";
 
-    /** Both bits are set in the code of an error; a warning has one of them. */
-    private static final long ERROR = 0xC000_0000_0000_0000L;
+    /** Without this, LINSTOR gives a copy a second full replica after an hour, in any pool. */
+    private static final String BALANCE = "BalanceResourcesEnabled";
 
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
@@ -70,34 +62,20 @@ final class LinstorApi {
         }
     }
 
-    private final KubernetesApi cluster;
-    private final String namespace;
-    private final String service;
+    private final LinstorRoute route;
 
+    LinstorApi(LinstorRoute route) {
+        this.route = route;
+    }
+
+    /** Calls a service through the API server of its cluster. */
     LinstorApi(KubernetesApi cluster, @Nullable LinstorService where) {
-        this.cluster = cluster;
-        this.namespace = or(where == null ? null : where.namespace(), "piraeus-datastore");
-        this.service = or(where == null ? null : where.service(), "linstor-controller:3370");
-    }
-
-    /** Connects to the address in the ProtectionZone. */
-    static LinstorApi of(Ports ports) {
-        LinstorService where = ports.tenant().zone().linstor();
-        KubernetesApi cluster =
-                switch (or(where == null ? null : where.cluster(), "quorum")) {
-                    case "primary" -> ports.primary();
-                    case "dr" -> ports.dr();
-                    default -> ports.quorum();
-                };
-        return new LinstorApi(cluster, where);
-    }
-
-    private static String or(@Nullable String wished, String usual) {
-        return Objects.requireNonNullElse(wished, usual);
+        this(LinstorRoute.proxied(cluster, where));
     }
 
     /** Reads everything that a preflight needs. */
     Linstor look(Collection<String> resources) {
+        await(route.refresh());
         return new Linstor(
                 await(askOnline()),
                 replicas(resources),
@@ -256,8 +234,12 @@ final class LinstorApi {
     Future<Void> resumeWrites(String resource, String mark, Duration deadline) {
         ObjectNode body = JSON.objectNode();
         body.putObject("override_props").put(RESUMED, mark);
-        return call("PUT", DEFINITIONS + resource, body, deadline)
-                .compose(answer -> answer.code() == 404 ? Future.succeededFuture() : ok(answer));
+        return route.call("PUT", DEFINITIONS + resource, body, deadline)
+                .compose(
+                        answer ->
+                                answer.code() == 404
+                                        ? Future.succeededFuture()
+                                        : LinstorAnswers.ok(answer));
     }
 
     /** Removes the property that {@link #resumeWrites} has set. */
@@ -284,7 +266,7 @@ final class LinstorApi {
         if (readIfThere(DEFINITIONS + copy).isMissingNode()) {
             ObjectNode body = JSON.objectNode();
             ObjectNode definition = body.putObject("resource_definition").put("name", copy);
-            definition.putObject("props").put(TEST, test);
+            definition.putObject("props").put(TEST, test).put(BALANCE, "false");
             await(change("POST", "/v1/resource-definitions", body));
         }
         if (read(DEFINITIONS + copy + "/volume-definitions").isEmpty()) {
@@ -309,7 +291,8 @@ final class LinstorApi {
         }
         // The new resource inherits the original's properties, including the name of its claim.
         ObjectNode props = JSON.objectNode();
-        ObjectNode override = props.putObject("override_props").put(TEST, test);
+        ObjectNode override =
+                props.putObject("override_props").put(TEST, test).put(BALANCE, "false");
         override.put(NAMESPACE, claim.get("namespace")).put(CLAIM, claim.get("name"));
         await(change("PUT", DEFINITIONS + copy, props));
     }
@@ -332,59 +315,20 @@ final class LinstorApi {
     }
 
     private Future<JsonNode> ask(String path) {
-        return call("GET", path, null, TO_READ).map(LinstorApi::body);
-    }
-
-    private static JsonNode body(ServiceAnswer answer) {
-        if (!answer.isSuccess()) {
-            throw new LinstorRefusal("LINSTOR: " + errors(answer));
-        }
-        return answer.body();
+        return route.call("GET", path, null, TO_READ).map(LinstorAnswers::body);
     }
 
     /** Reads a path; a missing node if LINSTOR does not have it. */
     private JsonNode readIfThere(String path) {
-        ServiceAnswer answer = await(call("GET", path, null, TO_READ));
+        ServiceAnswer answer = await(route.call("GET", path, null, TO_READ));
         if (answer.code() == 404) {
             return JSON.missingNode();
         }
-        return body(answer);
+        return LinstorAnswers.body(answer);
     }
 
     private Future<Void> change(String method, String path, @Nullable ObjectNode body) {
-        return call(method, path, body, DEADLINE).compose(LinstorApi::ok);
-    }
-
-    private static Future<Void> ok(ServiceAnswer answer) {
-        return answer.isSuccess() && errorsIn(answer.body()).isEmpty()
-                ? Future.succeededFuture()
-                : Future.failedFuture(new LinstorRefusal("LINSTOR: " + errors(answer)));
-    }
-
-    private Future<ServiceAnswer> call(
-            String method, String path, @Nullable ObjectNode body, Duration deadline) {
-        return cluster.callService(
-                new ServiceRequest(namespace, service, method, path, body, deadline));
-    }
-
-    /** The errors of an answer. An answer has dozens of messages of all kinds. */
-    private static String errors(ServiceAnswer answer) {
-        List<String> errors = errorsIn(answer.body());
-        return errors.isEmpty() ? "HTTP " + answer.code() : String.join("; ", errors);
-    }
-
-    private static List<String> errorsIn(JsonNode body) {
-        List<String> errors = new ArrayList<>();
-        Set<String> told = new HashSet<>();
-        if (body.isArray()) {
-            for (JsonNode each : body) {
-                String message = each.path("message").asText();
-                if ((each.path("ret_code").asLong() & ERROR) == ERROR && told.add(message)) {
-                    errors.add(message);
-                }
-            }
-        }
-        return errors;
+        return route.call(method, path, body, DEADLINE).compose(LinstorAnswers::ok);
     }
 
     private static Set<String> texts(JsonNode list) {

@@ -38,6 +38,8 @@ import java.util.stream.Collectors;
 final class LinstorDisks implements TestDisks {
 
     private final Ports ports;
+    private final LinstorRoute route;
+    private final LinstorApi linstor;
     private final TenantView view;
     private final GroupViews views;
     private final Supplier<Instant> clock;
@@ -49,13 +51,11 @@ final class LinstorDisks implements TestDisks {
 
     LinstorDisks(Ports ports, TenantView view, GroupViews views, Supplier<Instant> clock) {
         this.ports = ports;
+        this.route = LinstorRoute.of(ports);
+        this.linstor = new LinstorApi(route);
         this.view = view;
         this.views = views;
         this.clock = clock;
-    }
-
-    private LinstorApi linstor() {
-        return LinstorApi.of(ports);
     }
 
     private SnapshotRequest request(TestContext test) {
@@ -96,6 +96,12 @@ final class LinstorDisks implements TestDisks {
         List<Wanted> disks = new ArrayList<>();
         for (Member member : site.members()) {
             for (Member.Disk disk : member.disks()) {
+                if (disk.isReleased()) {
+                    faults.add(
+                            "disk %s of VM %s: its volume on %s is Released and may hold the data of an earlier PVC. See the group's condition Synced"
+                                    .formatted(disk.claim(), member.name(), site.cluster().name()));
+                    continue;
+                }
                 Optional<VolumeHandle> handle =
                         disk.pv()
                                 .filter(pv -> "linstor.csi.linbit.com".equals(pv.driver()))
@@ -127,12 +133,21 @@ final class LinstorDisks implements TestDisks {
         }
         Set<String> resources = new LinkedHashSet<>();
         disks.forEach(disk -> resources.add(disk.resource()));
+        List<PersistentVolumeFact> active =
+                test.seen().sites().stream()
+                        .filter(other -> !other.cluster().equals(site.cluster()))
+                        .flatMap(other -> other.members().stream())
+                        .flatMap(member -> member.disks().stream())
+                        .flatMap(disk -> disk.pv().stream())
+                        .toList();
         Verdict verdict =
                 SnapshotPreflight.of(
-                        disks,
+                        disks.stream()
+                                .map(d -> d.boundBy(active, test.group().namespace()))
+                                .toList(),
                         view.shelf(site.cluster().name(), ResourceKind.NODE, "").keySet(),
                         test.group().namespace(),
-                        linstor().look(resources),
+                        linstor.look(resources),
                         copySpace());
         if (!verdict.refusals().isEmpty()) {
             faults.add("no snapshot was asked for: " + String.join("; ", verdict.refusals()));
@@ -162,8 +177,8 @@ final class LinstorDisks implements TestDisks {
     }
 
     private CopySpace copySpace() {
-        LinstorService linstor = ports.tenant().zone().linstor();
-        return CopySpace.of(linstor == null ? null : linstor.testSpacePercent());
+        LinstorService settings = ports.tenant().zone().linstor();
+        return CopySpace.of(settings == null ? null : settings.testSpacePercent());
     }
 
     @Override
@@ -173,13 +188,13 @@ final class LinstorDisks implements TestDisks {
 
     @Override
     public String cannotPlan(KubernetesFailure failure) {
-        return "LINSTOR's API cannot be called (%s). spec.linstor of the ProtectionZone says where it is"
-                .formatted(failure.message());
+        return "LINSTOR's API cannot be called (%s). Check spec.linstor of the ProtectionZone and, with a URL, the Secret %s"
+                .formatted(failure.message(), LinstorSecret.NAME);
     }
 
     @Override
     public void order(TestContext test, TestFailoverStatus planned, Runnable then) {
-        request(test).send(linstor(), planned, then);
+        request(test).send(linstor, planned, then);
     }
 
     @Override
@@ -194,12 +209,12 @@ final class LinstorDisks implements TestDisks {
 
     @Override
     public void resumeWrites(TestContext test) {
-        request(test).resume(linstor(), test.status());
+        request(test).resume(linstor, test.status());
     }
 
     @Override
     public void create(TestContext test, TestObjects objects) {
-        volumes.create(test, objects, linstor());
+        volumes.create(test, objects, linstor);
     }
 
     /**
@@ -207,14 +222,13 @@ final class LinstorDisks implements TestDisks {
      * volume.
      */
     @Override
-    public boolean remove(TestContext test, TestObjects objects) {
-        LinstorApi linstor = linstor();
+    public boolean remove(TestContext test, TestCleanup cleanup) {
         List<Disk> disks = test.disks();
         Set<String> copies = disks.stream().map(Disk::copy).collect(Collectors.toSet());
         if (linstor.isInUse(copies)) {
             return false;
         }
-        disks.forEach(objects::removeDisk);
+        disks.forEach(cleanup::removeDisk);
         copies.forEach(linstor::deleteDefinition);
         for (String resource : SnapshotRequest.resources(test.status())) {
             linstor.deleteSnapshot(resource, Objects.requireNonNull(test.status().snapshot()));
@@ -225,11 +239,16 @@ final class LinstorDisks implements TestDisks {
 
     @Override
     public Optional<String> shortage(TestContext test) {
-        return space.shortage(test, linstor(), copySpace());
+        return space.shortage(test, linstor, copySpace());
     }
 
     @Override
     public void forget(TestId test) {
         requests.remove(test);
+    }
+
+    @Override
+    public void close() {
+        route.close();
     }
 }

@@ -266,14 +266,14 @@ final class OperatorDisks implements TestDisks {
     }
 
     @Override
-    public boolean remove(TestContext test, TestObjects objects) {
+    public boolean remove(TestContext test, TestCleanup cleanup) {
         String cluster = Objects.requireNonNull(test.status().cluster());
         SnapshotObjects snapshots = snapshots(test, cluster);
         boolean gone = true;
         for (Disk disk : test.disks()) {
-            gone &= snapshots.remove(disk.copy(), disk.claim());
+            gone &= snapshots.remove(cleanup, disk.copy(), disk.claim());
         }
-        return gone && GroupSnapshots.remove(objects, test.group().namespace(), test.snapshot());
+        return gone && GroupSnapshots.remove(cleanup, test.group().namespace(), test.snapshot());
     }
 
     /** Always empty, because the storage class allocates room for the copies. */

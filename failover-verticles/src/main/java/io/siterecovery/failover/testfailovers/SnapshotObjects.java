@@ -81,7 +81,9 @@ final class SnapshotObjects {
                         ResourceKind.PERSISTENT_VOLUME_CLAIM,
                         origin,
                         snapshot.at("/spec/source/persistentVolumeClaimName").asText());
-        ObjectNode copy = objects.object(ResourceKind.PERSISTENT_VOLUME_CLAIM, test, claim);
+        ObjectNode copy =
+                objects.claimLike(
+                        objects.read(ResourceKind.PERSISTENT_VOLUME_CLAIM, origin, claim));
         ObjectNode spec = copy.putObject("spec");
         TestObjects.form(source, spec);
         spec.put("storageClassName", source.at("/spec/storageClassName").asText());
@@ -118,10 +120,10 @@ final class SnapshotObjects {
      * Deletes a claim and its snapshot. The claim is first, because a storage may keep a snapshot
      * while volumes depend on it.
      */
-    boolean remove(String name, String claim) {
-        return objects.remove(ResourceKind.PERSISTENT_VOLUME_CLAIM, test, claim)
-                && objects.remove(ResourceKind.VOLUME_SNAPSHOT, test, name)
-                && objects.remove(ResourceKind.VOLUME_SNAPSHOT_CONTENT, "", name)
-                && objects.remove(ResourceKind.VOLUME_SNAPSHOT, origin, name);
+    boolean remove(TestCleanup cleanup, String name, String claim) {
+        return cleanup.remove(ResourceKind.PERSISTENT_VOLUME_CLAIM, test, claim)
+                && cleanup.remove(ResourceKind.VOLUME_SNAPSHOT, test, name)
+                && cleanup.remove(ResourceKind.VOLUME_SNAPSHOT_CONTENT, "", name)
+                && cleanup.remove(ResourceKind.VOLUME_SNAPSHOT, origin, name);
     }
 }

@@ -67,11 +67,14 @@ interface TestDisks {
     void create(TestContext test, TestObjects objects);
 
     /** Deletes volumes and snapshots when no VM uses them. Returns true when nothing is left. */
-    boolean remove(TestContext test, TestObjects objects);
+    boolean remove(TestContext test, TestCleanup cleanup);
 
     /** The reason why the copies must be removed before their time; empty if there is none. */
     Optional<String> shortage(TestContext test);
 
     /** Discards what is known of a test that has ended. */
     void forget(TestId test);
+
+    /** Closes connections of its own. */
+    default void close() {}
 }

@@ -2,6 +2,7 @@ package io.siterecovery.failover.testfailovers;
 
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
+import io.siterecovery.failover.adapter.Deletions;
 import io.siterecovery.failover.adapter.OrdererLookup;
 import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
@@ -9,6 +10,7 @@ import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.request.RequestPolicy;
+import io.siterecovery.failover.core.testfailover.IsolationCheck;
 import io.siterecovery.failover.core.testfailover.RetentionTime;
 import io.siterecovery.failover.core.testfailover.TestFailoverPolicy;
 import io.siterecovery.failover.core.testfailover.TestObservation;
@@ -25,6 +27,7 @@ import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.TestFailoverSpec;
 import io.siterecovery.model.TestFailoverStatus;
 import io.siterecovery.model.TestFailoverStatus.Machine;
+import io.siterecovery.model.TestIsolation;
 import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.Urgency;
@@ -54,6 +57,7 @@ public final class TestFailovers implements Capability {
     private final TestProgress progress;
     private final TestSnapshots snapshots;
     private final TestDisks disks;
+    private final IsolationJob isolation;
     private final TestMachines machines = new TestMachines();
     private final ReconcileQueue<TestId> queue;
 
@@ -65,6 +69,10 @@ public final class TestFailovers implements Capability {
         this.runtime = services.runtime();
         this.view = services.view();
         this.views = services.views();
+        this.isolation =
+                new IsolationJob(
+                        Objects.requireNonNullElse(
+                                ports.tenant().zone().testIsolation(), TestIsolation.DEFAULT));
         this.store = new TestStore(ports, view);
         this.queue = runtime.queue(_ -> Urgency.NORMAL, this::look);
         this.progress =
@@ -105,6 +113,7 @@ public final class TestFailovers implements Capability {
     @Override
     public void close() {
         queue.close();
+        disks.close();
     }
 
     private Optional<Instant> look(TestId id) {
@@ -212,13 +221,10 @@ public final class TestFailovers implements Capability {
                 }
                 case TestStep.CreateVolumes() -> {
                     disks.create(test, objects(test));
-                    yield progress.enter(
-                            test,
-                            test.status()
-                                    .in(
-                                            TestFailoverPolicy.MACHINES,
-                                            "starting the copies of the VMs"));
+                    yield progress.enter(test, IsolationCheck.begin(test.status()));
                 }
+                case TestStep.CheckIsolation() ->
+                        progress.enter(test, isolation.run(test, site(test)));
                 case TestStep.StartMachines() ->
                         progress.enter(test, machines.start(test, site(test)));
                 case TestStep.Verify() -> progress.enter(test, machines.verify(test, site(test)));
@@ -251,6 +257,7 @@ public final class TestFailovers implements Capability {
         boolean isMaking =
                 step instanceof TestStep.TakeSnapshots
                         || step instanceof TestStep.CreateVolumes
+                        || step instanceof TestStep.CheckIsolation
                         || step instanceof TestStep.StartMachines
                         || step instanceof TestStep.Verify;
         if (!isMaking) {
@@ -260,7 +267,7 @@ public final class TestFailovers implements Capability {
     }
 
     private Optional<Instant> remove(TestContext test) {
-        return test.status().cluster() == null || isRemoved(test, objects(test))
+        return test.status().cluster() == null || isRemoved(test)
                 ? progress.enter(test, test.status().removed(test.now()))
                 : Optional.of(test.now().plus(RECHECK));
     }
@@ -268,12 +275,14 @@ public final class TestFailovers implements Capability {
     /**
      * Deletes the objects in the order of their dependencies. Returns true when nothing is left.
      */
-    private boolean isRemoved(TestContext test, TestObjects objects) {
+    private boolean isRemoved(TestContext test) {
+        TestCleanup cleanup =
+                new TestCleanup(new Deletions(ports), site(test), test.namespace(), test.uid());
         List<String> copies =
                 TestMachines.machines(test.status()).stream().map(Machine::name).toList();
-        return objects.removeMachines(copies)
-                && disks.remove(test, objects)
-                && objects.removeNamespace();
+        return cleanup.removeMachines(copies)
+                && disks.remove(test, cleanup)
+                && cleanup.removeNamespace();
     }
 
     private TestObjects objects(TestContext test) {

@@ -4,11 +4,17 @@ import static io.vertx.core.Future.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.siterecovery.events.cluster.VirtualMachineDefinition;
+import io.siterecovery.events.cluster.VirtualMachineFact;
+import io.siterecovery.failover.core.group.Member;
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.testfailover.MachineCopy;
 import io.siterecovery.failover.core.testfailover.TestFailoverPolicy;
 import io.siterecovery.failover.core.testfailover.TestVerdict;
 import io.siterecovery.model.BootOrder;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.TestFailoverStatus;
+import io.siterecovery.model.TestFailoverStatus.Disk;
 import io.siterecovery.model.TestFailoverStatus.Machine;
 import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.KubernetesFailure;
@@ -20,7 +26,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Starts the copies of the VMs in the group's boot order, and checks them. */
@@ -77,9 +86,7 @@ final class TestMachines {
         List<Machine> machines = new ArrayList<>();
         for (Machine machine : machines(test.status())) {
             if (machine.state().equals("Waiting") && !waiting.contains(machine.name())) {
-                new TestObjects(cluster, test.namespace(), test.uid())
-                        .createMachine(test.group().namespace(), machine.name());
-                machines.add(with(machine, "Starting", test.now(), null, null));
+                machines.add(create(test, cluster, machine));
             } else if (machine.state().equals("Starting")) {
                 Guest guest = guests.getOrDefault(machine.name(), Guest.NONE);
                 machines.add(started(test, cluster, machine, guest));
@@ -94,6 +101,36 @@ final class TestMachines {
         return machines.stream().allMatch(m -> m.state().equals("Running"))
                 ? next.in(TestFailoverPolicy.VERIFYING, "all copies run; asking their guest agents")
                 : next;
+    }
+
+    private static Machine create(TestContext test, KubernetesApi cluster, Machine machine) {
+        Optional<Member> member =
+                test.seen().site(new ClusterId(cluster.name())).stream()
+                        .flatMap(site -> site.members().stream())
+                        .filter(each -> each.name().equals(machine.name()))
+                        .findFirst();
+        new TestObjects(cluster, test.namespace(), test.uid())
+                .createMachine(
+                        test.group().namespace(),
+                        machine.name(),
+                        member.map(Member::localDiscs).orElse(Set.of()),
+                        test.disks().stream().map(Disk::claim).collect(Collectors.toSet()));
+        return with(
+                machine,
+                "Starting",
+                test.now(),
+                null,
+                member.flatMap(TestMachines::omissions).orElse(null));
+    }
+
+    private static Optional<String> omissions(Member member) {
+        return MachineCopy.omissions(
+                member.localDiscs(),
+                member.vm()
+                        .map(VirtualMachineFact::definition)
+                        .filter(VirtualMachineDefinition::keepsState)
+                        .isPresent(),
+                member.disks().stream().flatMap(disk -> disk.pvc().stream()).toList());
     }
 
     private static boolean isReady(Map<String, Guest> guests, String vm, BootOrder order) {
@@ -208,6 +245,12 @@ final class TestMachines {
             @Nullable Instant since,
             @Nullable Long seconds,
             @Nullable String message) {
-        return new Machine(machine.name(), state, since, seconds, machine.agent(), message);
+        // An earlier message says what the copy started without.
+        String all =
+                Stream.of(message, machine.message())
+                        .filter(Objects::nonNull)
+                        .collect(Collectors.joining("; "));
+        return new Machine(
+                machine.name(), state, since, seconds, machine.agent(), all.isEmpty() ? null : all);
     }
 }

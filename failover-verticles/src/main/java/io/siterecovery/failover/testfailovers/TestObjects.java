@@ -24,12 +24,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Creates and deletes the objects of one test failover on its cluster. Each has the test's uid as a
- * label. Other objects are never changed or deleted.
+ * Creates the objects of one test failover on its cluster. Each has the test's uid as a label.
+ * Other objects are never changed.
  */
 final class TestObjects {
 
     private static final String DRIVER = "linstor.csi.linbit.com";
+    private static final String STATE_OF = "persistent-state-for";
 
     /** Configuration that a VM reads from its own namespace. */
     private static final Set<ResourceKind> LOCAL =
@@ -105,12 +106,26 @@ final class TestObjects {
                 .put("namespace", namespace)
                 .put("name", disk.claim());
         create(ResourceKind.PERSISTENT_VOLUME, volume);
-        ObjectNode bound = object(ResourceKind.PERSISTENT_VOLUME_CLAIM, namespace, disk.claim());
+        ObjectNode bound = claimLike(claim);
         ObjectNode wish = bound.putObject("spec");
         form(claim, wish);
         wish.put("storageClassName", "").put("volumeName", name);
         wish.putObject("resources").putObject("requests").put("storage", size);
         create(ResourceKind.PERSISTENT_VOLUME_CLAIM, bound);
+    }
+
+    /** The metadata of the copy of a PVC. KubeVirt finds a VM's TPM and EFI state by a label. */
+    ObjectNode claimLike(JsonNode original) {
+        ObjectNode copy =
+                object(
+                        ResourceKind.PERSISTENT_VOLUME_CLAIM,
+                        namespace,
+                        original.at("/metadata/name").asText());
+        JsonNode stateOf = original.at("/metadata/labels").path(STATE_OF);
+        if (stateOf.isTextual()) {
+            copy.withObject("/metadata/labels").set(STATE_OF, stateOf);
+        }
+        return copy;
     }
 
     /** Copies the volume mode, the type of the file system and its mount options. */
@@ -134,9 +149,22 @@ final class TestObjects {
         spec.put("volumeMode", claim.at("/spec/volumeMode").asText("Filesystem"));
     }
 
-    /** Creates and starts the copy of a VM, after the configuration to which it refers. */
-    void createMachine(String original, String name) {
+    /**
+     * Creates and starts the copy of a VM, after the configuration to which it refers.
+     *
+     * @param copied the PVCs in the test's namespace
+     */
+    void createMachine(String original, String name, Set<String> localDiscs, Set<String> copied) {
         JsonNode vm = read(ResourceKind.VIRTUAL_MACHINE, original, name);
+        ObjectNode machine = MachineCopy.of(vm, namespace, test, localDiscs);
+        Optional<String> lacking = MachineCopy.missingClaim(machine, copied);
+        if (lacking.isPresent()) {
+            throw new KubernetesFailure(
+                    Reason.INVALID,
+                    0,
+                    "VM %s cannot be tested: its ephemeral disk reads PVC %s, which a test does not copy. Use a containerDisk or a replicated disk instead"
+                            .formatted(name, lacking.get()));
+        }
         for (Reference reference : References.of(vm)) {
             boolean everywhere =
                     reference.kind().equals(ResourceKind.SERVICE_ACCOUNT)
@@ -145,7 +173,7 @@ final class TestObjects {
                 copy(reference);
             }
         }
-        create(ResourceKind.VIRTUAL_MACHINE, MachineCopy.of(vm, namespace, test));
+        create(ResourceKind.VIRTUAL_MACHINE, machine);
     }
 
     private void copy(Reference reference) {
@@ -173,57 +201,6 @@ final class TestObjects {
         ObjectNode job = object(ResourceKind.JOB, namespace, name);
         job.set("spec", spec);
         create(ResourceKind.JOB, job);
-    }
-
-    /** Deletes the copies of all VMs. Returns whether they and their pods are gone. */
-    boolean removeMachines(List<String> names) {
-        if (!isOurs()) {
-            return true;
-        }
-        for (String name : names) {
-            await(
-                    cluster.delete(ResourceKind.VIRTUAL_MACHINE, namespace, name, null)
-                            .recover(TestObjects::gone));
-        }
-        return await(cluster.list(ResourceKind.VIRTUAL_MACHINE_INSTANCE, namespace, null)).isEmpty()
-                && await(cluster.list(ResourceKind.POD, namespace, "kubevirt.io=virt-launcher"))
-                        .isEmpty();
-    }
-
-    /** Deletes the claim first. The driver then releases the volume. */
-    void removeDisk(Disk disk) {
-        if (isOurs()) {
-            await(
-                    cluster.delete(
-                                    ResourceKind.PERSISTENT_VOLUME_CLAIM,
-                                    namespace,
-                                    disk.claim(),
-                                    null)
-                            .recover(TestObjects::gone));
-        }
-        remove(ResourceKind.PERSISTENT_VOLUME, "", volume(disk));
-    }
-
-    /** Deletes the namespace with all remaining objects. Returns whether it is gone. */
-    boolean removeNamespace() {
-        return remove(ResourceKind.NAMESPACE, "", namespace);
-    }
-
-    private boolean isOurs() {
-        return namespaceOf().filter(test::equals).isPresent();
-    }
-
-    /** Deletes an object. Returns whether no object of this test has the name any more. */
-    boolean remove(ResourceKind kind, String in, String name) {
-        Optional<GenericKubernetesResource> found = await(cluster.get(kind, in, name));
-        if (found.isEmpty() || !label(KubernetesJson.tree(found.get())).equals(test)) {
-            return true;
-        }
-        String uid = found.get().getMetadata().getUid();
-        await(cluster.delete(kind, in, name, uid).recover(TestObjects::gone));
-        return await(cluster.get(kind, in, name))
-                .filter(still -> still.getMetadata().getUid().equals(uid))
-                .isEmpty();
     }
 
     static Future<Void> gone(Throwable failure) {
@@ -277,11 +254,11 @@ final class TestObjects {
         return object;
     }
 
-    private static String volume(Disk disk) {
+    static String volume(Disk disk) {
         return disk.volume() == 0 ? disk.copy() : disk.copy() + "-" + disk.volume();
     }
 
-    private static String label(JsonNode object) {
+    static String label(JsonNode object) {
         return object.at("/metadata/labels").path(ApiGroups.TEST_LABEL).asText();
     }
 }

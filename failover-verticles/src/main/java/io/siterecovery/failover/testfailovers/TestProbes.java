@@ -4,6 +4,8 @@ import static io.vertx.core.Future.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.siterecovery.failover.core.testfailover.IsolationCheck;
+import io.siterecovery.failover.core.testfailover.MachineCopy;
 import io.siterecovery.failover.core.testfailover.ProbeJob;
 import io.siterecovery.failover.core.testfailover.TestVerdict;
 import io.siterecovery.model.ResourceKind;
@@ -47,7 +49,7 @@ final class TestProbes {
                             ? known.get()
                             : look(test, probe, known, cluster, objects));
         }
-        return status.with(new Report(null, null, null, results));
+        return status.with(new Report(null, null, null, results, IsolationCheck.of(status)));
     }
 
     private static ProbeResult look(
@@ -71,7 +73,11 @@ final class TestProbes {
                         .orElse("");
         return switch (ProbeJob.end(KubernetesJson.tree(job.get()))) {
             case "Complete" -> new ProbeResult(probe.name(), SUCCEEDED, null);
-            case FAILED -> new ProbeResult(probe.name(), FAILED, failure(probe, said));
+            case FAILED ->
+                    new ProbeResult(
+                            probe.name(),
+                            FAILED,
+                            failure(probe, said) + hint(test, probe, said, cluster));
             default -> new ProbeResult(probe.name(), RUNNING, said.isEmpty() ? null : said);
         };
     }
@@ -84,6 +90,19 @@ final class TestProbes {
         return said.isEmpty()
                 ? "did not end within %d s".formatted(ProbeJob.limit(probe).toSeconds())
                 : said;
+    }
+
+    /** The likely cause if the copy did not answer at all. */
+    private static String hint(TestContext test, Probe probe, String said, KubernetesApi cluster) {
+        if (probe.vm() == null || !ProbeJob.mayBeUnreachable(probe, said)) {
+            return "";
+        }
+        return await(
+                        cluster.get(
+                                ResourceKind.VIRTUAL_MACHINE, test.group().namespace(), probe.vm()))
+                .flatMap(vm -> MachineCopy.addressHint(KubernetesJson.tree(vm)))
+                .map(hint -> ". " + hint)
+                .orElse("");
     }
 
     private static ProbeResult begin(

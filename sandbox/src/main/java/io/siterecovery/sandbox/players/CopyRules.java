@@ -46,7 +46,7 @@ public final class CopyRules {
                 : Optional.of("is in a namespace that is open");
     }
 
-    private static boolean isClosed(JsonNode policy) {
+    static boolean isClosed(JsonNode policy) {
         JsonNode spec = policy.path("spec");
         return spec.path("podSelector").isEmpty()
                 && spec.path("policyTypes").toString().equals("[\"Ingress\",\"Egress\"]")

@@ -1,16 +1,19 @@
 package io.siterecovery.sandbox.players;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.siterecovery.sandbox.players.ClusterApi.Answer;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
  * Jobs, as the Job controller and the kubelet carry them out. No container runs: {@code false}
- * fails, every other program succeeds.
+ * fails, and so does a program that wants the API service blocked where it is not. Every other
+ * program succeeds.
  */
 final class JobPlayer implements WorkQueue.Work {
 
@@ -31,14 +34,15 @@ final class JobPlayer implements WorkQueue.Work {
         }
         Job job = found.get();
         Container container = job.getSpec().getTemplate().getSpec().getContainers().getFirst();
-        boolean fails = container.getCommand().equals(List.of("false"));
+        Map<String, ?> terminated = run(container, name.namespace());
+        boolean fails = !Objects.equals(terminated.get("exitCode"), 0);
         String pods = "/api/v1/namespaces/%s/pods".formatted(name.namespace());
         String pod = name.name() + "-1";
         Answer created = ClusterApi.await(api.create(pods, pod(job, pod, container)));
         if (!created.ok() && !created.conflict()) {
             return created.missing() || created.refused();
         }
-        ClusterApi.await(api.merge(pods + "/" + pod + "/status", ended(fails)));
+        ClusterApi.await(api.merge(pods + "/" + pod + "/status", ended(fails, terminated)));
         Answer answer =
                 ClusterApi.await(
                         api.merge(
@@ -55,6 +59,34 @@ final class JobPlayer implements WorkQueue.Work {
                                                                 "status",
                                                                 "True"))))));
         return answer.ok() || answer.missing();
+    }
+
+    private Map<String, ?> run(Container container, String namespace)
+            throws IOException, InterruptedException {
+        if (container.getCommand().toString().contains("KUBERNETES_SERVICE_HOST")
+                && !blocksEgress(namespace)) {
+            return Map.of("exitCode", 3, "message", "a pod reached the Kubernetes API service");
+        }
+        return Map.of("exitCode", container.getCommand().equals(List.of("false")) ? 1 : 0);
+    }
+
+    /** A cluster with the namespace kube-flannel has Flannel, which ignores NetworkPolicies. */
+    private boolean blocksEgress(String namespace) throws IOException, InterruptedException {
+        Answer flannel = ClusterApi.await(api.get("/api/v1/namespaces/kube-flannel"));
+        Answer policies =
+                ClusterApi.await(
+                        api.get(
+                                "/apis/networking.k8s.io/v1/namespaces/%s/networkpolicies"
+                                        .formatted(namespace)));
+        if (!policies.ok() || !(flannel.ok() || flannel.missing())) {
+            throw new IOException("cannot read the network's configuration");
+        }
+        return flannel.missing()
+                && new ObjectMapper()
+                        .readTree(policies.body())
+                        .path("items")
+                        .valueStream()
+                        .anyMatch(CopyRules::isClosed);
     }
 
     private static boolean hasEnded(Job job) {
@@ -97,8 +129,7 @@ final class JobPlayer implements WorkQueue.Work {
                                         container.getImage()))));
     }
 
-    private static Map<String, ?> ended(boolean fails) {
-        Map<String, ?> terminated = Map.of("exitCode", fails ? 1 : 0);
+    private static Map<String, ?> ended(boolean fails, Map<String, ?> terminated) {
         return Map.of(
                 "status",
                 Map.of(

@@ -5,7 +5,9 @@ import io.siterecovery.sandbox.players.ResourceDefinition.Quorum;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
 /**
@@ -20,6 +22,7 @@ public final class LinstorNodes {
     private static final int FIRST_PORT = 7000;
 
     private final DrbdKernels kernels;
+    private final Map<String, Map<String, String>> origins = new ConcurrentHashMap<>();
 
     LinstorNodes(DrbdKernels kernels) {
         this.kernels = kernels;
@@ -33,6 +36,22 @@ public final class LinstorNodes {
                     .filter(replica -> nodes.contains(replica.node))
                     .forEach(replica -> replica.destroyed = true);
         }
+    }
+
+    /** Records the PVC for which a volume is created, as LINSTOR's CSI driver does once. */
+    public void createdFor(String resource, String namespace, String claim) {
+        origins.put(
+                resource,
+                Map.of(
+                        "Aux/csi.storage.k8s.io/pvc/namespace",
+                        namespace,
+                        "Aux/csi.storage.k8s.io/pvc/name",
+                        claim));
+    }
+
+    /** The properties that the CSI driver gave a resource definition. */
+    Map<String, String> origin(String resource) {
+        return origins.getOrDefault(resource, Map.of());
     }
 
     Output run(List<String> arguments) {

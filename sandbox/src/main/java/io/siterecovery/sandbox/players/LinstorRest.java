@@ -124,6 +124,18 @@ public final class LinstorRest implements ProxiedService {
         return all;
     }
 
+    /** Copies that LINSTOR's hourly balancing would give the second replica of DfltRscGrp. */
+    public synchronized List<String> dueForBalancing() {
+        return definitions.keySet().stream()
+                .filter(
+                        copy ->
+                                !described(copy)
+                                        .at("/props/BalanceResourcesEnabled")
+                                        .asText()
+                                        .equals("false"))
+                .toList();
+    }
+
     /** Resources whose writes are suspended on a node. */
     public List<String> suspended() {
         return drbd.resources().suspendedByUser();
@@ -339,6 +351,7 @@ public final class LinstorRest implements ProxiedService {
     private synchronized ObjectNode described(String resource) {
         ObjectNode found = JSON.objectNode().put("name", resource);
         ObjectNode props = found.putObject("props");
+        drbd.linstor().origin(resource).forEach(props::put);
         properties.getOrDefault(resource, Map.of()).forEach(props::put);
         return found;
     }

@@ -77,6 +77,15 @@ record MachineSetup(SiteApi primary, SiteApi dr, DrbdWorld drbd, Replicas replic
         String volumeName = Definitions.volumeName(claim);
         if (!machine.isPlain()) {
             replicate(machine, number, volumeName);
+            // CDI has a boot disk created for a temporary PVC: an import in the VM's namespace, a
+            // clone in that of its source.
+            String uid = claim.at("/metadata/uid").asText();
+            boolean imported = number % 2 == 0;
+            drbd.linstor()
+                    .createdFor(
+                            volumeName,
+                            imported ? machine.namespace() : "os-images",
+                            (imported ? "prime-" : "tmp-pvc-") + uid);
         }
         primary.ensure(ResourceKind.PERSISTENT_VOLUME, Definitions.volume(machine, claim));
         if (claim.at("/spec/volumeName").isMissingNode()) {

@@ -221,7 +221,7 @@ public record Member(
          * Whether the volume is still reserved for a PersistentVolumeClaim that was deleted, so
          * that no other claim can bind to it.
          */
-        boolean isReleased() {
+        public boolean isReleased() {
             return pv.filter(volume -> volume.phase().equals("Released")).isPresent();
         }
     }

@@ -3,19 +3,27 @@ package io.siterecovery.failover.core.testfailover;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.events.cluster.PersistentVolumeClaimFact;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.definition.DefinitionCopy;
 import io.siterecovery.model.definition.DefinitionCopy.Adaptation;
+import io.siterecovery.model.definition.GuestIdentity;
+import io.siterecovery.model.definition.Reference;
+import io.siterecovery.model.definition.References;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * Makes the copy of a VM for a test from its definition.
  *
  * <p>The copy cannot reach a production network: its only interface is masqueraded behind the pod
- * network, which a NetworkPolicy closes. The copy has no identity by which other systems could
- * mistake it for the original.
+ * network, which a NetworkPolicy closes. It has no MAC address or serial number of the original. It
+ * keeps the firmware UUID: the state of a TPM is stored under it, and cloud-init takes a new one
+ * for a first boot.
  */
 public final class MachineCopy {
 
@@ -32,9 +40,21 @@ public final class MachineCopy {
      * The copy, ready to be created and started.
      *
      * @param test uid of the TestFailover, which becomes a label of the copy
+     * @param localDiscs PVCs of CDs that are not replicated; the copy starts without them
      */
-    public static ObjectNode of(JsonNode vm, String namespace, String test) {
-        ObjectNode copy = DefinitionCopy.of(ResourceKind.VIRTUAL_MACHINE, vm, Adaptation.NONE);
+    public static ObjectNode of(
+            JsonNode vm, String namespace, String test, Set<String> localDiscs) {
+        ObjectNode copy =
+                DefinitionCopy.of(
+                        ResourceKind.VIRTUAL_MACHINE,
+                        vm,
+                        new Adaptation(
+                                Map.of(),
+                                Map.of(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                localDiscs));
+        GuestIdentity.complete(copy);
         ObjectNode metadata = copy.withObject("/metadata");
         metadata.put("namespace", namespace);
         metadata.remove("annotations");
@@ -55,10 +75,12 @@ public final class MachineCopy {
         guest.remove("priorityClassName");
         ObjectNode domain = guest.withObject("/domain");
         if (domain.get("firmware") instanceof ObjectNode firmware) {
-            firmware.remove(List.of("uuid", "serial"));
+            firmware.remove("serial");
         }
         ObjectNode devices = domain.withObject("/devices");
         devices.remove(HARDWARE);
+        // These claim the hardware, and are not in the test's namespace.
+        guest.remove("resourceClaims");
         isolate(guest, devices);
         withoutDumps(guest, devices);
         guest.path("volumes").forEach(MachineCopy::withoutHostFile);
@@ -74,6 +96,44 @@ public final class MachineCopy {
             String capacity = disk.remove("hostDisk").path("capacity").asText("0");
             disk.putObject("emptyDisk").put("capacity", capacity.equals("0") ? "1Gi" : capacity);
         }
+    }
+
+    /** A PVC that the copy needs besides its disks, and that the test's namespace lacks. */
+    public static Optional<String> missingClaim(JsonNode copy, Set<String> copied) {
+        return References.of(copy).stream()
+                .filter(reference -> reference.kind().equals(ResourceKind.PERSISTENT_VOLUME_CLAIM))
+                .map(Reference::name)
+                .filter(claim -> !copied.contains(claim))
+                .findFirst();
+    }
+
+    /** What the copy of a VM starts without; empty if it has everything. */
+    public static Optional<String> omissions(
+            Set<String> localDiscs, boolean keepsState, List<PersistentVolumeClaimFact> disks) {
+        List<String> notes = new ArrayList<>();
+        if (!localDiscs.isEmpty()) {
+            notes.add(
+                    "started without CDs and memory dumps that are not replicated (%.500s)"
+                            .formatted(String.join(", ", localDiscs.stream().sorted().toList())));
+        }
+        if (keepsState && disks.stream().allMatch(pvc -> pvc.stateOf() == null)) {
+            notes.add(
+                    "started with an empty TPM and EFI state, because this site has no PVC with it");
+        }
+        return notes.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", notes));
+    }
+
+    /**
+     * Why a guest that works in production may be unreachable in a test; empty if the VM has the
+     * pod network only, as its copy does.
+     */
+    public static Optional<String> addressHint(JsonNode original) {
+        return original.at("/spec/template/spec/networks")
+                        .valueStream()
+                        .anyMatch(n -> n.has("multus"))
+                ? Optional.of(
+                        "The VM uses a Multus network, but its copy has only the pod network, with a new MAC address and DHCP. A guest with a static IP address is unreachable there, although a failover would work. For such a guest, remove the probe and rely on the guest agent check")
+                : Optional.empty();
     }
 
     private static void isolate(ObjectNode guest, ObjectNode devices) {

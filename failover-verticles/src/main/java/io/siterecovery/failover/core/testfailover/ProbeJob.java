@@ -40,11 +40,10 @@ public final class ProbeJob {
 
     private static final Pattern RANGE = Pattern.compile("(\\d{1,10})[/-].*");
 
-    private static final String PROGRAM = program();
+    private static final String PROGRAM = script("/probe.sh");
 
-    private static String program() {
-        try (InputStream file =
-                Objects.requireNonNull(ProbeJob.class.getResourceAsStream("/probe.sh"))) {
+    static String script(String name) {
+        try (InputStream file = Objects.requireNonNull(ProbeJob.class.getResourceAsStream(name))) {
             return new String(file.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -155,6 +154,11 @@ public final class ProbeJob {
                                 : state.at("/waiting/reason").asText();
         String line = text.strip().replaceAll("\\p{Cntrl}+", " ");
         return line.length() <= 500 ? line : line.substring(0, 499) + "…";
+    }
+
+    /** Whether the output of a failed probe leaves open that it never reached its VM. */
+    public static boolean mayBeUnreachable(Probe probe, String said) {
+        return probe.exec() != null || said.endsWith("no answer");
     }
 
     /** The fault of a probe that names none of the group's VMs. */

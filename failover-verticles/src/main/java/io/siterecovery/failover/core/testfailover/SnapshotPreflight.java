@@ -1,12 +1,16 @@
 package io.siterecovery.failover.core.testfailover;
 
+import io.siterecovery.events.cluster.PersistentVolumeFact;
+import io.siterecovery.failover.core.proof.VolumeHandle;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /**
  * Decides whether LINSTOR can take snapshots of all disks, and from which replicas, before any call
@@ -15,8 +19,43 @@ import java.util.TreeSet;
  */
 public final class SnapshotPreflight {
 
-    /** A disk of the group. */
-    public record Wanted(String vm, String claim, String resource, int volume) {}
+    /** The temporary PVC of a clone, which CDI creates in the namespace of the clone's source. */
+    private static final Pattern CLONE =
+            Pattern.compile(
+                    "[^/]+/(tmp-pvc|cdi-tmp)-\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+
+    /**
+     * A disk of the group.
+     *
+     * @param bound whether the active site has bound or reserved this very volume for the PVC
+     */
+    public record Wanted(String vm, String claim, String resource, int volume, boolean bound) {
+
+        public Wanted(String vm, String claim, String resource, int volume) {
+            this(vm, claim, resource, volume, false);
+        }
+
+        /** The disk with the binding that these volumes of the active site show. */
+        public Wanted boundBy(Collection<PersistentVolumeFact> active, String namespace) {
+            VolumeHandle handle = new VolumeHandle(resource, volume);
+            return new Wanted(
+                    vm,
+                    claim,
+                    resource,
+                    volume,
+                    active.stream()
+                            .filter(pv -> !pv.phase().equals("Released"))
+                            .filter(
+                                    pv ->
+                                            namespace.equals(pv.claimNamespace())
+                                                    && claim.equals(pv.claimName()))
+                            .map(PersistentVolumeFact::volumeHandle)
+                            .anyMatch(
+                                    other ->
+                                            other != null
+                                                    && VolumeHandle.of(other).equals(handle)));
+        }
+    }
 
     /**
      * A replica as LINSTOR reports it.
@@ -79,8 +118,10 @@ public final class SnapshotPreflight {
                             .filter(r -> r.resource().equals(disk.resource()) && r.diskful())
                             .toList();
             String owner = linstor.owners().get(disk.resource());
-            if (owner != null && !owner.equals(namespace + "/" + disk.claim())) {
-                refusals.add(name + " belongs to the claim " + owner + " in LINSTOR");
+            if (owner != null && !mayBelongTo(owner, namespace, disk)) {
+                refusals.add(
+                        "%s was created for PVC %s according to LINSTOR. If the volume was moved on purpose, correct the properties Aux/csi.storage.k8s.io/pvc/namespace and Aux/csi.storage.k8s.io/pvc/name of its resource definition"
+                                .formatted(name, owner));
                 continue;
             }
             for (Replica replica : all) {
@@ -115,6 +156,17 @@ public final class SnapshotPreflight {
                         .toList();
         refusals.addAll(space.refusals(copied, linstor.pools()));
         return new Verdict(Map.copyOf(nodes), refusals.stream().distinct().toList());
+    }
+
+    /**
+     * LINSTOR records the PVC for which a volume was created, and never updates it. CDI and other
+     * populators create a volume for a temporary PVC and then bind it to the real one, so another
+     * name is no evidence against a binding that Kubernetes shows.
+     */
+    private static boolean mayBelongTo(String owner, String namespace, Wanted disk) {
+        return owner.equals(namespace + "/" + disk.claim())
+                || (disk.bound()
+                        && (owner.startsWith(namespace + "/") || CLONE.matcher(owner).matches()));
     }
 
     private static String why(List<Replica> all, Set<String> site, Set<String> online) {

@@ -57,8 +57,6 @@ public final class TestFailoverPolicy {
     /** How long a test may wait for its turn. */
     private static final Duration LONGEST_WAIT = Duration.ofHours(24);
 
-    private static final Report INCONCLUSIVE = new Report(true, null, null, null);
-
     private static final Duration NOTHING_TO_DO = Duration.ofHours(1);
 
     public static TestStep next(TestFailoverStatus status, TestObservation seen) {
@@ -133,7 +131,7 @@ public final class TestFailoverPolicy {
                     running
                             ? new Enter(
                                     failed(
-                                            status.with(over(pause, seen)).with(INCONCLUSIVE),
+                                            inconclusive(status.with(over(pause, seen))),
                                             "the control plane was restarted while the snapshot was"
                                                     + " taken; production's writes go on. Make another"
                                                     + " TestFailover",
@@ -184,13 +182,17 @@ public final class TestFailoverPolicy {
 
     /** The status of a test that could not begin. It says nothing about the group. */
     public static TestFailoverStatus notBegun(TestFailoverStatus status, String why, Instant now) {
-        return refused(status.with(INCONCLUSIVE), why, now);
+        return refused(inconclusive(status), why, now);
+    }
+
+    private static TestFailoverStatus inconclusive(TestFailoverStatus status) {
+        return status.with(new Report(true, null, null, null, IsolationCheck.of(status)));
     }
 
     private static Optional<TestFailoverStatus> removal(
             TestFailoverStatus status, TestObservation seen) {
         if (status.result() == null && seen.givesWay().isPresent()) {
-            return Optional.of(failed(status.with(INCONCLUSIVE), seen.givesWay().get(), seen));
+            return Optional.of(failed(inconclusive(status), seen.givesWay().get(), seen));
         }
         if (seen.givesWay().isPresent() || seen.deleting()) {
             String words =
@@ -198,7 +200,7 @@ public final class TestFailoverPolicy {
                             + seen.givesWay().map(why -> "; copies removed: " + why).orElse("");
             return Optional.of(
                     status.result() == null
-                            ? failed(status.with(INCONCLUSIVE), "deleted before it had ended", seen)
+                            ? failed(inconclusive(status), "deleted before it had ended", seen)
                             : status.in(CLEANING, words));
         }
         boolean over =
@@ -226,7 +228,10 @@ public final class TestFailoverPolicy {
         }
         return switch (phase) {
             case SNAPSHOTS -> new TakeSnapshots();
-            case VOLUMES -> new CreateVolumes();
+            case VOLUMES ->
+                    IsolationCheck.of(status) == null
+                            ? new CreateVolumes()
+                            : new TestStep.CheckIsolation();
             case MACHINES -> new StartMachines();
             case VERIFYING -> new Verify();
             default -> new Rest(endOfStay(status, seen));

@@ -18,6 +18,9 @@ public sealed interface TestStep {
     /** Creates the test's namespace, and the copies of the disks in it. */
     record CreateVolumes() implements TestStep {}
 
+    /** Checks that the test's namespace is isolated, before any copy starts. */
+    record CheckIsolation() implements TestStep {}
+
     /** Starts the copies of the VMs whose turn in the boot order has come. */
     record StartMachines() implements TestStep {}
 

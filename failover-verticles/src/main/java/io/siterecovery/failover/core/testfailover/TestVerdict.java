@@ -43,12 +43,14 @@ public final class TestVerdict {
                                 null,
                                 took.map(Duration::toSeconds).orElse(null),
                                 estimate.map(Duration::toSeconds).orElse(null),
-                                probes.isEmpty() ? null : probes));
+                                probes.isEmpty() ? null : probes,
+                                IsolationCheck.of(status)));
         if (!faults.isEmpty()) {
             return reported.ended(
                     TestFailoverPolicy.FAILED,
                     TestFailoverPolicy.FAILED,
-                    failure(machines, probes, faults),
+                    failure(machines, probes, faults)
+                            + IsolationCheck.warning(status).map(w -> "; " + w).orElse(""),
                     now);
         }
         List<String> words = new ArrayList<>();
@@ -60,6 +62,7 @@ public final class TestVerdict {
         }
         took.ifPresent(t -> words.add("they were ready after " + compared(t, estimate)));
         paused(status.writePause()).ifPresent(words::add);
+        IsolationCheck.warning(status).ifPresent(words::add);
         return reported.ended(
                 TestFailoverPolicy.SUCCEEDED,
                 TestFailoverPolicy.SUCCEEDED,

@@ -2,11 +2,14 @@ package io.siterecovery.failover.core.testfailover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.siterecovery.events.cluster.ObjectMeta;
+import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Linstor;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Pool;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Replica;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Verdict;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Wanted;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SnapshotPreflightTest {
 
@@ -36,6 +41,7 @@ class SnapshotPreflightTest {
                             "dr-2/thin", new Pool(true, 10 * GIB)));
     private final Set<String> unfinished = new HashSet<>();
     private final Map<String, String> owners = new HashMap<>();
+    private List<PersistentVolumeFact> active = List.of();
     private CopySpace space = CopySpace.of(null);
 
     @Test
@@ -78,8 +84,55 @@ class SnapshotPreflightTest {
         assertThat(judge().refusals()).isEmpty();
         owners.put("data", "payroll/salaries");
         assertThat(judge().refusals())
-                .containsExactly(
-                        "disk data-claim (data) belongs to the claim payroll/salaries in LINSTOR");
+                .singleElement()
+                .asString()
+                .startsWith("disk data-claim (data) was created for PVC payroll/salaries");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "default/prime-0b0e4f0c-5f0b-4a55-9d5c-3f6d1c2a7e11, true",
+        "default/tmp-pvc-0b0e4f0c-5f0b-4a55-9d5c-3f6d1c2a7e11, true",
+        "os-images/tmp-pvc-0b0e4f0c-5f0b-4a55-9d5c-3f6d1c2a7e11, true",
+        "default/its-name-before-a-rename, true",
+        "payroll/prime-0b0e4f0c-5f0b-4a55-9d5c-3f6d1c2a7e11, false",
+        "payroll/tmp-pvc-salaries, false",
+        "default-2/data-claim, false"
+    })
+    void a_volume_that_was_created_for_another_pvc_needs_the_binding(String owner, boolean copied) {
+        owners.put("data", owner);
+        assertThat(judge().refusals()).as("without a binding").hasSize(1);
+
+        active = List.of(volume("data", "default", "data-claim", "Bound"));
+        assertThat(judge().refusals().isEmpty()).isEqualTo(copied);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "other, default, data-claim, Bound",
+        "data/1, default, data-claim, Bound",
+        "data, payroll, data-claim, Bound",
+        "data, default, other-claim, Bound",
+        "data, default, data-claim, Released"
+    })
+    void another_binding_at_the_active_site_does_not_count(
+            String handle, String namespace, String claim, String phase) {
+        owners.put("data", "default/prime-0b0e4f0c-5f0b-4a55-9d5c-3f6d1c2a7e11");
+        active = List.of(volume(handle, namespace, claim, phase));
+
+        assertThat(judge().refusals()).hasSize(1);
+    }
+
+    private static PersistentVolumeFact volume(
+            String handle, String namespace, String claim, String phase) {
+        return new PersistentVolumeFact(
+                new ObjectMeta("u", "1", 1, Instant.EPOCH, null, Map.of()),
+                "linstor.csi.linbit.com",
+                handle,
+                namespace,
+                claim,
+                phase,
+                null);
     }
 
     @Test
@@ -118,7 +171,7 @@ class SnapshotPreflightTest {
     private Verdict judge() {
         return SnapshotPreflight.of(
                 List.of(
-                        new Wanted("vm", "data-claim", "data", 0),
+                        new Wanted("vm", "data-claim", "data", 0).boundBy(active, "default"),
                         new Wanted("vm", "root-claim", "root", 0)),
                 Set.of("dr-1", "dr-2"),
                 "default",
