@@ -417,7 +417,9 @@ public final class Projections {
                             // On a Node, agents name disks of all deployments.
                             boolean ours =
                                     kind != WatchedKind.NODE && name.startsWith(ApiGroups.PREFIX);
-                            if (value != null && (device || ours)) {
+                            // The digest of a Secret would let readers of the topic guess its data.
+                            boolean confidential = name.equals(ApiGroups.LAST_SYNC);
+                            if (value != null && !confidential && (device || ours)) {
                                 kept.put(name, value);
                             }
                         });

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
+import io.siterecovery.failover.core.deletion.DeletionReason;
+import io.siterecovery.failover.core.deletion.Provenance;
 import io.siterecovery.failover.core.group.GroupEffect;
 import io.siterecovery.failover.core.group.GroupObservation.Copy;
 import io.siterecovery.failover.core.group.SpecReconciliation;
@@ -28,10 +30,14 @@ public final class GroupObjects {
 
     private final Ports ports;
     private final TenantView view;
+    private final Deletions deletions;
+    private final Events events;
 
     public GroupObjects(Ports ports, TenantView view) {
         this.ports = ports;
         this.view = view;
+        this.deletions = new Deletions(ports);
+        this.events = new Events(ports);
     }
 
     public Future<?> makeCopy(GroupId group, GroupEffect.MakeCopy e) {
@@ -45,6 +51,8 @@ public final class GroupObjects {
                                 Map.of(
                                         ApiGroups.COPY_OF,
                                         e.copyOf(),
+                                        ApiGroups.SEAL,
+                                        Provenance.pendingSeal(group.namespace(), group.name()),
                                         ApiGroups.COPIED_FROM,
                                         e.origin(),
                                         ApiGroups.COPIED_SPEC,
@@ -59,22 +67,46 @@ public final class GroupObjects {
         metadata.put("resourceVersion", e.resourceVersion());
         ObjectNode annotations = metadata.putObject("annotations");
         annotations.put(ApiGroups.COPIED_FROM, e.origin().orElse(null));
-        if (e.origin().isEmpty()) {
-            annotations.putNull(ApiGroups.COPY_OF).putNull(ApiGroups.COPIED_SPEC);
+        if (e.origin().isPresent()) {
+            return mergeGroup(e.cluster(), group, patch);
         }
-        return mergeGroup(e.cluster(), group, patch);
+        annotations.putNull(ApiGroups.COPY_OF);
+        return mergeGroup(e.cluster(), group, patch)
+                .onSuccess(
+                        kept ->
+                                events.write(
+                                        ports.cluster(e.cluster().name()),
+                                        about(group, kept.getMetadata().getUid()),
+                                        "GroupKept",
+                                        "The original of this group no longer exists. This object is the"
+                                                + " original now, and the VMs stay protected. To end the"
+                                                + " protection, delete the group on "
+                                                + e.cluster(),
+                                        true,
+                                        ports.clock().instant()));
+    }
+
+    public Future<?> seal(GroupId group, GroupEffect.SealCopy e) {
+        return ResponseFacts.learn(
+                view,
+                key(e.cluster(), group),
+                Seals.write(ports.cluster(e.cluster().name()), about(group, e.uid()), e.uid()));
+    }
+
+    private static Events.About about(GroupId group, String uid) {
+        return new Events.About(
+                ResourceKind.PROTECTION_GROUP, group.namespace(), group.name(), uid);
     }
 
     public Future<?> deleteCopy(GroupId group, GroupEffect.DeleteCopy e) {
         return ResponseFacts.forgetMissing(
                 view,
                 key(e.cluster(), group),
-                ports.cluster(e.cluster().name())
-                        .delete(
-                                ResourceKind.PROTECTION_GROUP,
-                                group.namespace(),
-                                group.name(),
-                                e.uid()));
+                deletions.deleteUnchanged(
+                        ports.cluster(e.cluster().name()),
+                        about(group, e.uid()),
+                        e.resourceVersion(),
+                        DeletionReason.GROUP_COPY_ORPHANED));
     }
 
     /** Updates a copy. The same write notes what was copied. */
@@ -122,7 +154,8 @@ public final class GroupObjects {
         return mergeGroup(e.cluster(), group, patch);
     }
 
-    private Future<?> mergeGroup(ClusterId cluster, GroupId group, ObjectNode patch) {
+    private Future<GenericKubernetesResource> mergeGroup(
+            ClusterId cluster, GroupId group, ObjectNode patch) {
         return ResponseFacts.learn(
                 view,
                 key(cluster, group),

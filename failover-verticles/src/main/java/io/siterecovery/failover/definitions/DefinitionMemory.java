@@ -7,6 +7,7 @@ import io.siterecovery.failover.core.definition.DefinitionPair.Stamp;
 import io.siterecovery.failover.core.definition.DefinitionPair.Way;
 import io.siterecovery.failover.core.definition.Finding;
 import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.definition.StandbyEdits;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesFailure;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +42,9 @@ final class DefinitionMemory {
     static final int WRITES_IN_A_ROW = 5;
 
     static final Duration TRUCE = Duration.ofMinutes(10);
+
+    /** The epoch of a group that has never failed over. */
+    private static final long FIRST_EPOCH = 1;
 
     /**
      * The result of a comparison, with the digests of both objects.
@@ -71,13 +76,30 @@ final class DefinitionMemory {
 
     final Way way;
     final boolean mend;
+
+    /** Of the group's ownership. Results do not outlast a failover, even one there and back. */
+    final long epoch;
+
+    /** Seals that were written, until a fact shows them. */
+    final Map<Named, String> seals = new HashMap<>();
+
+    /** The last record of a sync that needed a write of its own. */
+    final Map<Named, String> records = new HashMap<>();
+
+    /** The standby object when it last agreed with its source. */
+    private final Map<Named, Stamp> agreed = new HashMap<>();
+
+    /** Facts about these VMs may be from before the failover, so they prove no agreement. */
+    private Set<String> stillOn = Set.of();
+
     private final Map<Named, Looked> looked = new HashMap<>();
     private final Map<Named, Written> written = new HashMap<>();
 
     /** The last change of each VM during a pass; null between passes. */
     private @Nullable Map<FactKey, Change.Rewritten> duringPass;
 
-    DefinitionMemory(Way way, boolean mend) {
+    DefinitionMemory(Way way, boolean mend, long epoch) {
+        this.epoch = epoch;
         this.way = way;
         this.mend = mend;
     }
@@ -86,6 +108,9 @@ final class DefinitionMemory {
     List<DefinitionPair> open(List<DefinitionPair> pairs, Instant now) {
         List<DefinitionPair> open = new ArrayList<>();
         for (DefinitionPair pair : pairs) {
+            if (pair.isSameAtSight()) {
+                agree(pair, pair.there());
+            }
             Looked last = looked.get(pair.id());
             boolean known =
                     last != null
@@ -116,7 +141,47 @@ final class DefinitionMemory {
     }
 
     void found(DefinitionPair pair, Optional<Finding> finding) {
-        looked.put(pair.id(), new Looked(pair.here(), pair.there(), finding, Optional.empty()));
+        stands(pair, pair.there(), finding);
+    }
+
+    /** Disks are not edited by users, and would take two thirds of the memory. */
+    private void agree(DefinitionPair pair, Stamp there) {
+        ResourceKind kind = pair.id().kind();
+        if (!there.isAbsent()
+                && !stillOn.contains(pair.vm())
+                && (kind.equals(ResourceKind.VIRTUAL_MACHINE)
+                        || ResourceKind.CONFIGURATION.contains(kind))) {
+            agreed.put(pair.id(), there);
+        }
+    }
+
+    /** Whether both objects are known to agree as they are now. */
+    boolean agrees(DefinitionPair pair) {
+        Looked last = looked.get(pair.id());
+        return pair.isSameAtSight()
+                || (last != null && last.isStillOf(pair) && last.finding().isEmpty());
+    }
+
+    /**
+     * @param found the state of the standby object that was read, which may be newer than its fact
+     */
+    StandbyEdits standbyEdits(Named id, Stamp found) {
+        if (mayHaveUnsyncedEdit(id)) {
+            return StandbyEdits.UNKNOWN;
+        }
+        return found.equals(agreed.get(id)) ? StandbyEdits.NONE : StandbyEdits.WHILE_STANDBY;
+    }
+
+    /** Notes a finding whose cause is in neither object, so that they are compared again. */
+    void postpone(DefinitionPair pair, Finding finding, Instant now) {
+        Duration pause = longer(pair);
+        looked.put(
+                pair.id(),
+                new Looked(
+                        pair.here(),
+                        pair.there(),
+                        Optional.of(finding),
+                        Optional.of(new Retry(now.plus(pause), pause))));
     }
 
     /**
@@ -216,6 +281,9 @@ final class DefinitionMemory {
     /** Notes the object as it was returned by our write. The watch will report the same digest. */
     void stands(DefinitionPair pair, Stamp there, Optional<Finding> finding) {
         looked.put(pair.id(), new Looked(pair.here(), there, finding, Optional.empty()));
+        if (finding.isEmpty()) {
+            agree(pair, there);
+        }
     }
 
     /** The object is missing at the target, so digests of earlier writes no longer count. */
@@ -226,6 +294,16 @@ final class DefinitionMemory {
     private void forget(DefinitionPair pair) {
         looked.remove(pair.id());
         written.remove(pair.id());
+    }
+
+    /** Notes the VMs that the standby site has not halted yet, as far as its facts say. */
+    void stillOn(Set<String> vms) {
+        stillOn = vms;
+    }
+
+    /** Whether the standby object may have an edit from the time when its site was active. */
+    boolean mayHaveUnsyncedEdit(Named id) {
+        return epoch > FIRST_EPOCH && !agreed.containsKey(id);
     }
 
     void beginPass() {
@@ -285,7 +363,8 @@ final class DefinitionMemory {
         List<DefinitionPair> pairs = phases.stream().flatMap(List::stream).toList();
         Set<Named> present = pairs.stream().map(DefinitionPair::id).collect(Collectors.toSet());
         looked.keySet().retainAll(present);
-        written.keySet().retainAll(present);
+        Stream.of(written, seals, records, agreed)
+                .forEach(byName -> byName.keySet().retainAll(present));
         List<Finding> found = new ArrayList<>();
         boolean all = true;
         for (DefinitionPair pair : pairs) {

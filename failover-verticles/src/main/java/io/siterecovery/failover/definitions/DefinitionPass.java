@@ -4,6 +4,7 @@ import static io.vertx.core.Future.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.failover.adapter.ObjectUsers;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.definition.DefinitionPair;
 import io.siterecovery.failover.core.definition.DefinitionPair.Named;
@@ -11,7 +12,10 @@ import io.siterecovery.failover.core.definition.DefinitionPair.Stamp;
 import io.siterecovery.failover.core.definition.DefinitionPolicy;
 import io.siterecovery.failover.core.definition.DefinitionPolicy.Step;
 import io.siterecovery.failover.core.definition.Finding;
+import io.siterecovery.failover.core.deletion.DeletionReason;
+import io.siterecovery.failover.core.deletion.Workloads.Used;
 import io.siterecovery.failover.core.group.GroupObservation;
+import io.siterecovery.failover.core.group.Member;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Ownership;
@@ -27,7 +31,9 @@ import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,7 +44,7 @@ final class DefinitionPass {
     private static final Logger LOG = LoggerFactory.getLogger(DefinitionPass.class);
 
     /** Definitions of one group that are read and written at a time. */
-    private static final int AT_ONCE = 16;
+    static final int AT_ONCE = 16;
 
     private final DeploymentServices services;
     private final TenantRuntime runtime;
@@ -47,6 +53,7 @@ final class DefinitionPass {
     private final GroupId group;
     private final GroupObservation seen;
     private final DefinitionMemory memory;
+    private final CopyMarks marks;
     private final Ownership decidedOn;
     private @Nullable Future<Boolean> stillHeld;
 
@@ -63,6 +70,7 @@ final class DefinitionPass {
         this.group = group;
         this.seen = seen;
         this.memory = memory;
+        this.marks = new CopyMarks(services, memory);
         this.decidedOn = seen.ownership().map(OwnershipSeen::ownership).orElseThrow();
     }
 
@@ -119,8 +127,12 @@ final class DefinitionPass {
                                         both.<Optional<JsonNode>>resultAt(1)));
     }
 
+    /** After a failover the watch of a site that returned may lag, so its cache is not trusted. */
     private Future<Optional<JsonNode>> found(DefinitionPair pair) {
-        return read(memory.way.to(), pair.id());
+        return ResourceKind.CONFIGURATION.contains(pair.id().kind())
+                        && memory.mayHaveUnsyncedEdit(pair.id())
+                ? writes.read(memory.way.to(), pair.id(), "")
+                : read(memory.way.to(), pair.id());
     }
 
     private Future<Optional<JsonNode>> read(ClusterId cluster, Named id) {
@@ -134,9 +146,36 @@ final class DefinitionPass {
                         memory.way,
                         decidedOn.claim(services.tenant().name(), group),
                         memory.mend,
-                        CopyAdaptation.of(pair, memory.way, seen, services.tenant()));
-        return switch (policy.step(pair, source, found, accepted(pair, found))) {
+                        CopyAdaptation.of(pair, memory.way, seen, services.tenant()),
+                        memory.standbyEdits(
+                                pair.id(),
+                                found.map(object -> stamp(pair, object)).orElse(Stamp.ABSENT)));
+        return carryOut(
+                policy.step(pair, source, found, accepted(pair, found)),
+                pair,
+                policy,
+                source,
+                found);
+    }
+
+    private static Stamp stamp(DefinitionPair pair, JsonNode object) {
+        ResourceKind kind = pair.id().kind();
+        return DefinitionPairs.stamp(kind, object, DefinitionCopy.digest(kind, object));
+    }
+
+    private Future<Void> carryOut(
+            Step step,
+            DefinitionPair pair,
+            DefinitionPolicy policy,
+            Optional<JsonNode> source,
+            Optional<JsonNode> found) {
+        return switch (step) {
+            // A VM gets its record with each write, so that a failover causes no further ones.
+            case Step.Nothing() when ResourceKind.CONFIGURATION.contains(pair.id().kind()) ->
+                    record(pair, source, found).compose(_ -> looked(pair, Optional.empty()));
             case Step.Nothing() -> looked(pair, Optional.empty());
+            case Step.MendIfUnused(var mend) ->
+                    ifUnused(pair, () -> carryOut(mend, pair, policy, source, found));
             case Step.Tell(var finding) -> looked(pair, Optional.of(finding));
             case Step.Create(var copy) ->
                     write(
@@ -145,7 +184,7 @@ final class DefinitionPass {
                                     "copied",
                                     List.of(),
                                     () -> writes.create(memory.way.to(), pair.id(), copy))
-                            .map(made -> stands(pair, policy, source, made));
+                            .compose(made -> stands(pair, policy, source, made));
             case Step.Mend mend when memory.isChangedBack(pair, runtime.now()) -> {
                 memory.leave(
                         pair,
@@ -160,11 +199,25 @@ final class DefinitionPass {
                                     "mended",
                                     differences,
                                     () -> writes.change(memory.way.to(), pair.id(), patch))
-                            .map(made -> stands(pair, policy, source, made));
-            case Step.Remake(var version, var differences) ->
-                    delete(pair, version, found, "is made again", differences);
-            case Step.Discard(var version) ->
-                    delete(pair, version, found, "is not used any more", List.of());
+                            .compose(made -> stands(pair, policy, source, made));
+            case Step.Remake(_, var differences) ->
+                    ifUnused(
+                            pair,
+                            () ->
+                                    delete(
+                                            pair,
+                                            found.get(),
+                                            DeletionReason.COPY_REPLACED,
+                                            differences));
+            case Step.Discard _ ->
+                    ifUnused(
+                            pair,
+                            () ->
+                                    delete(
+                                            pair,
+                                            found.get(),
+                                            DeletionReason.DISK_REPLACED,
+                                            List.of()));
             case Step.Retain(ObjectNode patch) ->
                     write(
                                     holds(),
@@ -193,7 +246,7 @@ final class DefinitionPass {
     }
 
     /** Compares the answer to a write with the source, which saves another read. */
-    private @Nullable Void stands(
+    private Future<Void> stands(
             DefinitionPair pair,
             DefinitionPolicy policy,
             Optional<JsonNode> source,
@@ -204,10 +257,45 @@ final class DefinitionPass {
             switch (policy.step(pair, source, made, digest)) {
                 case Step.Nothing() -> memory.stands(pair, there, Optional.empty());
                 case Step.Tell(var finding) -> memory.stands(pair, there, Optional.of(finding));
-                case Step.Create _, Step.Mend _, Step.Remake _, Step.Discard _, Step.Retain _ -> {}
+                case Step.Create _,
+                        Step.Mend _,
+                        Step.MendIfUnused _,
+                        Step.Remake _,
+                        Step.Discard _,
+                        Step.Retain _ -> {}
             }
         }
-        return null;
+        // A webhook may have changed what was written, and that is no edit by a user.
+        return record(pair, source, made);
+    }
+
+    private Future<Void> record(
+            DefinitionPair pair, Optional<JsonNode> source, Optional<JsonNode> found) {
+        return source.isPresent() && found.isPresent()
+                ? marks.record(pair.id(), source.get(), found.get())
+                : Future.succeededFuture();
+    }
+
+    /** Makes a write unless workloads outside of the group run with the object. */
+    private Future<Void> ifUnused(DefinitionPair pair, Supplier<Future<Void>> write) {
+        Set<String> members =
+                seen.sites().getFirst().members().stream()
+                        .map(Member::name)
+                        .collect(Collectors.toSet());
+        Named id = pair.id();
+        return new ObjectUsers(
+                        services.ports().cluster(memory.way.to().name()),
+                        group.namespace(),
+                        members)
+                .isInUseNow(new Used(id.kind(), id.namespace(), id.name()))
+                .compose(
+                        used -> {
+                            if (!used) {
+                                return write.get();
+                            }
+                            memory.postpone(pair, new Finding.InUse(id, memory.way), runtime.now());
+                            return Future.succeededFuture();
+                        });
     }
 
     /** Writes an object. The result is empty if the ownership has changed since the decision. */
@@ -236,29 +324,17 @@ final class DefinitionPass {
 
     /** Deletes a copy. After the watch has reported the deletion, the object is copied again. */
     private Future<Void> delete(
-            DefinitionPair pair,
-            String version,
-            Optional<JsonNode> found,
-            String done,
-            List<String> differences) {
-        String volume = found.map(claim -> claim.at("/spec/volumeName").asText()).orElse("");
+            DefinitionPair pair, JsonNode found, DeletionReason reason, List<String> differences) {
         return holds().compose(
                         held ->
                                 held
-                                        ? delete(pair, version, volume)
-                                        : Future.succeededFuture(false))
-                .onSuccess(
-                        deleted -> {
-                            if (deleted) {
-                                say(pair, done, differences);
-                                memory.isMissing(pair);
-                            }
-                        })
-                .mapEmpty();
-    }
-
-    private Future<Boolean> delete(DefinitionPair pair, String version, String volume) {
-        return writes.delete(memory.way.to(), pair.id(), version, volume).map(true);
+                                        ? writes.delete(memory.way.to(), pair.id(), found, reason)
+                                                .onSuccess(
+                                                        _ -> {
+                                                            say(pair, "deleted", differences);
+                                                            memory.isMissing(pair);
+                                                        })
+                                        : Future.succeededFuture());
     }
 
     /**

@@ -3,8 +3,11 @@ package io.siterecovery.failover.definitions;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.siterecovery.failover.adapter.Deletions;
+import io.siterecovery.failover.adapter.Events;
 import io.siterecovery.failover.adapter.RetainedVolumes;
 import io.siterecovery.failover.core.definition.DefinitionPair.Named;
+import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.model.ResourceKind;
@@ -18,9 +21,11 @@ import java.util.Optional;
 public final class DefinitionWrites {
 
     private final Ports tenant;
+    private final Deletions deletions;
 
     public DefinitionWrites(Ports tenant) {
         this.tenant = tenant;
+        this.deletions = new Deletions(tenant);
     }
 
     /**
@@ -54,16 +59,16 @@ public final class DefinitionWrites {
     /**
      * Deletes an object, but no claim of a volume that is not retained.
      *
-     * @param resourceVersion as it was read; an object that has changed since is not deleted
-     * @param volume to which the object is bound, if it is a claim; otherwise empty
+     * @param found as it was read; an object that has changed since is not deleted
      */
-    public Future<Void> delete(ClusterId cluster, Named id, String resourceVersion, String volume) {
+    public Future<Void> delete(ClusterId cluster, Named id, JsonNode found, DeletionReason reason) {
         KubernetesApi api = tenant.cluster(cluster.name());
-        return RetainedVolumes.check(api, volume)
-                .compose(
-                        _ ->
-                                api.deleteUnchanged(
-                                        id.kind(), id.namespace(), id.name(), resourceVersion));
+        Events.About object =
+                new Events.About(
+                        id.kind(), id.namespace(), id.name(), found.at("/metadata/uid").asText());
+        String version = found.at("/metadata/resourceVersion").asText();
+        return RetainedVolumes.check(api, found.at("/spec/volumeName").asText())
+                .compose(_ -> deletions.deleteUnchanged(api, object, version, reason));
     }
 
     public Future<JsonNode> change(ClusterId cluster, Named id, ObjectNode patch) {

@@ -8,6 +8,7 @@ import io.siterecovery.failover.core.definition.DefinitionPair.Way;
 import io.siterecovery.failover.core.definition.Findings;
 import io.siterecovery.failover.core.group.CopyDirection;
 import io.siterecovery.failover.core.group.GroupObservation;
+import io.siterecovery.failover.core.group.Member;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantRuntime;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -117,6 +119,12 @@ public final class Definitions implements Capability {
                         .flatMap(List::stream)
                         .toList();
         SharedNetworks.Result shared = networks.check(seen, way.get(), findings(group).findings());
+        memory.stillOn(
+                seen.site(way.get().to()).stream()
+                        .flatMap(site -> site.members().stream())
+                        .filter(member -> member.vm().filter(vm -> !vm.halted()).isPresent())
+                        .map(Member::name)
+                        .collect(Collectors.toSet()));
         memory.beginPass();
         try {
             for (List<DefinitionPair> phase : phases) {
@@ -130,6 +138,7 @@ public final class Definitions implements Capability {
             }
             tell(group, memory.findings(phases).and(shared.missing()).with(waiting));
         }
+        phases.forEach(new CopyMarks(services, memory)::seal);
         Optional<Instant> back = fetch(group, way.get(), seen);
         return Stream.of(
                         memory.lookAgain(runtime.now()),
@@ -154,7 +163,7 @@ public final class Definitions implements Capability {
         DefinitionMemory known = fetched.get(group);
         DefinitionMemory memory =
                 known == null || !known.way.equals(back)
-                        ? new DefinitionMemory(back, false)
+                        ? new DefinitionMemory(back, false, epoch(seen))
                         : known;
         fetched.put(group, memory);
         DefinitionPass pass = new DefinitionPass(services, writes, group, seen, memory);
@@ -169,11 +178,18 @@ public final class Definitions implements Capability {
     private DefinitionMemory memory(GroupId group, Way way, GroupObservation seen) {
         boolean mend = seen.definition().map(CopyDirection::mends).orElse(false);
         DefinitionMemory known = memories.get(group);
-        if (known == null || !known.way.equals(way) || known.mend != mend) {
-            known = new DefinitionMemory(way, mend);
+        if (known == null
+                || !known.way.equals(way)
+                || known.mend != mend
+                || known.epoch != epoch(seen)) {
+            known = new DefinitionMemory(way, mend, epoch(seen));
             memories.put(group, known);
         }
         return known;
+    }
+
+    private static long epoch(GroupObservation seen) {
+        return seen.ownership().orElseThrow().ownership().epoch();
     }
 
     private void tell(GroupId group, Findings now) {

@@ -2,9 +2,11 @@ package io.siterecovery.failover.failovers;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.events.cluster.FactKey;
+import io.siterecovery.failover.adapter.Deletions;
 import io.siterecovery.failover.adapter.MicroTime;
 import io.siterecovery.failover.adapter.OwnershipStore;
 import io.siterecovery.failover.adapter.ResponseFacts;
+import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.core.failover.FailoverPlan;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.OwnershipSeen;
@@ -194,7 +196,7 @@ public final class LockLease {
         return remove(place, uid).onFailure(_ -> left.put(place, uid));
     }
 
-    private static Future<Void> remove(Place place, String uid) {
+    private Future<Void> remove(Place place, String uid) {
         return place.cluster()
                 .get(ResourceKind.LEASE, place.namespace(), place.name())
                 .compose(
@@ -204,13 +206,15 @@ public final class LockLease {
                                         .orElseGet(Future::succeededFuture));
     }
 
-    private static Future<Void> remove(Place place, GenericKubernetesResource lease) {
-        return place.cluster()
+    private Future<Void> remove(Place place, GenericKubernetesResource lease) {
+        return new Deletions(tenant)
                 .delete(
+                        place.cluster(),
                         ResourceKind.LEASE,
                         place.namespace(),
                         place.name(),
-                        lease.getMetadata().getUid())
+                        lease.getMetadata().getUid(),
+                        DeletionReason.LOCK_RELEASED)
                 .recover(
                         e ->
                                 e instanceof KubernetesFailure f

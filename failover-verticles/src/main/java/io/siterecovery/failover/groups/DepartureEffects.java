@@ -5,11 +5,15 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.VirtualMachineFact;
+import io.siterecovery.failover.adapter.Deletions;
 import io.siterecovery.failover.adapter.FenceWrites;
 import io.siterecovery.failover.adapter.GroupObjects;
+import io.siterecovery.failover.adapter.ObjectUsers;
 import io.siterecovery.failover.adapter.OwnershipStore;
 import io.siterecovery.failover.adapter.ResponseFacts;
 import io.siterecovery.failover.adapter.RetainedVolumes;
+import io.siterecovery.failover.core.deletion.DeletionReason;
+import io.siterecovery.failover.core.deletion.Workloads.Used;
 import io.siterecovery.failover.core.group.Departure;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
@@ -23,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.stream.Collectors;
 
 /** Releases VMs that left their group, and deletes the copies that were made for them. */
 public final class DepartureEffects {
@@ -32,6 +37,7 @@ public final class DepartureEffects {
     private final OwnershipStore ownerships;
     private final FenceWrites fences;
     private final GroupEffects effects;
+    private final Deletions deletions;
 
     public DepartureEffects(
             Ports tenant, TenantView view, OwnershipStore ownerships, FenceWrites fences) {
@@ -39,19 +45,43 @@ public final class DepartureEffects {
         this.view = view;
         this.ownerships = ownerships;
         this.fences = fences;
+        this.deletions = new Deletions(tenant);
         this.effects =
                 new GroupEffects(tenant, view, ownerships, fences, new GroupObjects(tenant, view));
+    }
+
+    /** The copies of these steps that other workloads use. One scan serves all VMs that leave. */
+    Future<Set<Used>> inUse(GroupId group, List<Departure.Step> steps) {
+        List<Departure.Step.Delete> deletes =
+                steps.stream()
+                        .filter(Departure.Step.Delete.class::isInstance)
+                        .map(Departure.Step.Delete.class::cast)
+                        .toList();
+        if (deletes.isEmpty()) {
+            return Future.succeededFuture(Set.of());
+        }
+        return new ObjectUsers(
+                        tenant.cluster(deletes.getFirst().at().name()),
+                        group.namespace(),
+                        deletes.stream().map(step -> step.vm().name()).collect(Collectors.toSet()))
+                .inUse(
+                        deletes.stream()
+                                .flatMap(step -> step.copies().stream())
+                                .map(Departure.Made::asUsed)
+                                .collect(Collectors.toSet()));
     }
 
     /**
      * Each write names the uid or version that was seen, so it does not touch a new object with the
      * same name.
      */
-    public Future<?> carryOut(GroupId group, Departure.Step step) {
+    public Future<?> carryOut(GroupId group, Departure.Step step, Set<Used> inUse) {
         return switch (step) {
             case Departure.Step.Hold(_, var holds) ->
                     Future.join(holds.stream().map(hold -> effects.carryOut(group, hold)).toList());
-            case Departure.Step.Delete(var at, var objects) -> delete(at, objects);
+            case Departure.Step.Delete copies ->
+                    delete(copies.at(), copies.unused(inUse))
+                            .compose(_ -> delete(copies.at(), List.of(copies.vm())));
             case Departure.Step.Unclaim(var at, var vm, var seen, var retained) ->
                     Future.join(retained.stream().map(volume -> giveBack(at, volume)).toList())
                             .transform(_ -> unclaim(group, at, vm, seen));
@@ -119,7 +149,13 @@ public final class DepartureEffects {
                         object.kind().qualified(),
                         object.namespace(),
                         object.name()),
-                cluster.delete(object.kind(), object.namespace(), object.name(), object.uid()));
+                deletions.delete(
+                        cluster,
+                        object.kind(),
+                        object.namespace(),
+                        object.name(),
+                        object.uid(),
+                        DeletionReason.MEMBER_REMOVED));
     }
 
     /**

@@ -6,6 +6,7 @@ import io.siterecovery.failover.adapter.OwnershipStore;
 import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
+import io.siterecovery.failover.core.deletion.Workloads.Used;
 import io.siterecovery.failover.core.group.Departure;
 import io.siterecovery.failover.core.group.Departure.Answer;
 import io.siterecovery.failover.core.group.Departure.Step;
@@ -133,6 +134,7 @@ public final class Departures implements Capability {
         if (answer.steps().isEmpty() || !runtime.mayActFor(group, seen.ownership())) {
             return answer.lookAgain();
         }
+        Set<Used> inUse = await(effects.inUse(group, answer.steps()));
         if (!stillHolds(group, seen)) {
             return Optional.empty();
         }
@@ -143,7 +145,7 @@ public final class Departures implements Capability {
                     .addKeyValue("group", group)
                     .addKeyValue("step", said(step))
                     .log("VMs leave their group");
-            running.add(effects.carryOut(group, step).onSuccess(_ -> tellStops(seen, step)));
+            running.add(effects.carryOut(group, step, inUse).onSuccess(_ -> tellStops(seen, step)));
         }
         await(Future.join(running));
         // Not every step is followed by a fact about the group or these VMs.
@@ -168,13 +170,7 @@ public final class Departures implements Capability {
     private static String said(Step step) {
         return switch (step) {
             case Step.Hold h -> "fence and halt on " + h.at();
-            case Step.Delete d ->
-                    "delete on "
-                            + d.at()
-                            + ": "
-                            + d.objects().stream()
-                                    .map(o -> o.kind().kind() + " " + o.name())
-                                    .toList();
+            case Step.Delete d -> "delete the copies for " + d.vm().name() + " on " + d.at();
             case Step.Unclaim u -> "take the claim off " + u.vm() + " on " + u.at();
             case Step.Unfence u -> "unfence " + u.vms() + " on " + u.at();
             case Step.UnfenceLast u -> "unfence " + u.vms() + " on " + u.at();

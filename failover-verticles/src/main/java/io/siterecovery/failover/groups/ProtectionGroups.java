@@ -209,7 +209,8 @@ public final class ProtectionGroups implements Capability {
         if (wanted.stream().anyMatch(ProtectionGroups::takesOn) && !mayBegin(seen)) {
             return Optional.empty();
         }
-        if (wanted.stream().anyMatch(ProtectionGroups::starts) && !stillHolds(group, seen)) {
+        if (wanted.stream().anyMatch(e -> starts(e) || e instanceof GroupEffect.DeleteCopy)
+                && !stillHolds(group, seen)) {
             return Optional.empty();
         }
         if (wanted.stream().anyMatch(GroupEffect.Unfence.class::isInstance)) {
@@ -281,6 +282,7 @@ public final class ProtectionGroups implements Capability {
                                             ? "make the copy the original on "
                                             : "record the origin of the copy on ")
                                     + c.cluster();
+                    case GroupEffect.SealCopy c -> "seal the copy on " + c.cluster();
                     case GroupEffect.DeleteCopy c -> "delete the copy on " + c.cluster();
                     case WriteStatus _ -> "write status";
                 };

@@ -122,6 +122,9 @@ final class ProtectionObserver {
     /** A request that was restored from a backup has a new uid, and keeps its DRBDVolumes. */
     private boolean isOfAnother(CustomResourceFact volume, Request request) {
         String origin = volume.meta().annotations().get(ApiGroups.ORIGIN_UID);
+        if (origin == null) {
+            return true; // A user created it.
+        }
         return !request.uid().equals(origin)
                 && new RequestList(ports, view)
                         .facts().values().stream()

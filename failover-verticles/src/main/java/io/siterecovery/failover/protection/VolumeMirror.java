@@ -5,7 +5,9 @@ import static io.vertx.core.Future.await;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
+import io.siterecovery.failover.adapter.Deletions;
 import io.siterecovery.failover.adapter.ResponseFacts;
+import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
@@ -130,12 +132,14 @@ final class VolumeMirror {
     private void remove(String name, CustomResourceFact copy) {
         try {
             await(
-                    ports.quorum()
+                    new Deletions(ports)
                             .delete(
+                                    ports.quorum(),
                                     ResourceKind.DRBD_VOLUME,
                                     namespace(),
                                     name,
-                                    copy.meta().uid()));
+                                    copy.meta().uid(),
+                                    DeletionReason.MIRROR_ORPHANED));
         } catch (KubernetesFailure failure) {
             if (failure.reason() != Reason.NOT_FOUND) {
                 throw failure;

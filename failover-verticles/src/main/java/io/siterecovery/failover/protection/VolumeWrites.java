@@ -5,7 +5,9 @@ import static io.vertx.core.Future.await;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
+import io.siterecovery.failover.adapter.Deletions;
 import io.siterecovery.failover.adapter.ResponseFacts;
+import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.core.protection.Eligibility.Planned;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.facts.TenantView;
@@ -188,12 +190,14 @@ final class VolumeWrites {
         String namespace = request.spec().vmNamespace();
         try {
             await(
-                    ports.cluster(cluster)
+                    new Deletions(ports)
                             .delete(
+                                    ports.cluster(cluster),
                                     ResourceKind.DRBD_VOLUME,
                                     namespace,
                                     disk.volume(),
-                                    fact.meta().uid()));
+                                    fact.meta().uid(),
+                                    DeletionReason.PROTECTION_REMOVED));
         } catch (KubernetesFailure failure) {
             if (failure.reason() != Reason.NOT_FOUND) {
                 throw failure;

@@ -3,9 +3,13 @@ package io.siterecovery.failover.requests;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.events.cluster.FactKey;
+import io.siterecovery.failover.adapter.Deletions;
+import io.siterecovery.failover.adapter.Events;
 import io.siterecovery.failover.adapter.Finalizers;
 import io.siterecovery.failover.adapter.ResponseFacts;
+import io.siterecovery.failover.adapter.Seals;
 import io.siterecovery.failover.adapter.SignedOrders;
+import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.failover.core.request.RequestPolicy.Place;
 import io.siterecovery.failover.core.request.RequestPolicy.Step;
@@ -28,10 +32,12 @@ public final class RequestEffects {
 
     private final Ports tenant;
     private final TenantView view;
+    private final Deletions deletions;
 
     public RequestEffects(Ports tenant, TenantView view) {
         this.tenant = tenant;
         this.view = view;
+        this.deletions = new Deletions(tenant);
     }
 
     public Future<?> carryOut(Step step) {
@@ -99,7 +105,14 @@ public final class RequestEffects {
                             .onSuccess(answer -> isNow(at, answer))
                             .<Void>mapEmpty()
                             .recover(e -> lookAgain(at, e));
-            case Step.Delete(var at, var uid) -> delete(at, uid);
+            case Step.Seal(var at, var uid) ->
+                    kept(
+                            at,
+                            Seals.write(
+                                    cluster(at),
+                                    new Events.About(at.kind(), at.namespace(), at.name(), uid),
+                                    uid));
+            case Step.Delete(var at, var uid, var reason) -> delete(at, uid, reason);
             case Step.DeleteTwin(var alias, var at, var uid) ->
                     cluster(alias)
                             .get(alias.kind(), alias.namespace(), alias.name())
@@ -108,14 +121,14 @@ public final class RequestEffects {
                                         found.ifPresent(object -> isNow(alias, object));
                                         return found.isPresent()
                                                 ? Future.succeededFuture()
-                                                : delete(at, uid);
+                                                : delete(at, uid, DeletionReason.ALIAS_DELETED);
                                     });
         };
     }
 
-    private Future<Void> delete(Place at, String uid) {
-        return cluster(at)
-                .delete(at.kind(), at.namespace(), at.name(), uid)
+    private Future<Void> delete(Place at, String uid, DeletionReason reason) {
+        return deletions
+                .delete(cluster(at), at.kind(), at.namespace(), at.name(), uid, reason)
                 .onSuccess(_ -> view.deleted(key(at)))
                 .recover(e -> lookAgain(at, e));
     }

@@ -5,12 +5,14 @@ import static io.vertx.core.Future.await;
 import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
+import io.siterecovery.failover.adapter.Deletions;
 import io.siterecovery.failover.adapter.Events;
 import io.siterecovery.failover.adapter.ResponseFacts;
 import io.siterecovery.failover.adapter.SignedOrders;
 import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
+import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.core.group.GroupObservation;
 import io.siterecovery.failover.core.group.GroupObservation.Definition;
 import io.siterecovery.failover.core.ownership.ClusterId;
@@ -210,12 +212,22 @@ public final class ScheduledTests implements Capability {
 
     private void delete(String name) {
         String namespace = ports.tenant().namespace();
+        FactKey key = new TestId(FactKey.QUORUM, namespace, name).key();
+        if (!(view.get(key).orElse(null) instanceof CustomResourceFact test)) {
+            return;
+        }
         await(
                 ResponseFacts.forgetMissing(
                                 view,
-                                new TestId(FactKey.QUORUM, namespace, name).key(),
-                                ports.quorum()
-                                        .delete(ResourceKind.TEST_FAILOVER, namespace, name, null))
+                                key,
+                                new Deletions(ports)
+                                        .delete(
+                                                ports.quorum(),
+                                                ResourceKind.TEST_FAILOVER,
+                                                namespace,
+                                                name,
+                                                test.meta().uid(),
+                                                DeletionReason.HISTORY_LIMIT))
                         .recover(TestObjects::gone));
     }
 }

@@ -6,10 +6,14 @@ import io.siterecovery.failover.core.group.CopyOrigin;
 import io.siterecovery.failover.core.group.GroupObservation.Copy;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.ownership.Holder;
+import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.failover.core.ownership.OwnershipSeen;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ResourceKind;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Compares the {@link CopyOrigin} of copies with the clusters that the deployment has now. */
 record CopyOrigins(TenantView view, String hubNamespace, List<ClusterId> sites) {
@@ -24,17 +28,29 @@ record CopyOrigins(TenantView view, String hubNamespace, List<ClusterId> sites) 
                 .orElseGet(() -> CopyOrigin.ofQuorum(siteId(FactKey.QUORUM)));
     }
 
-    /**
-     * A site's object of a group. A copy that outlived its original's site counts as the original.
-     */
-    Copy asObserved(ClusterId site, GroupId group, Copy object) {
+    /** A site's object of a group. A copy that outlives its original counts as the original. */
+    Copy asObserved(
+            ClusterId site, GroupId group, Copy object, Supplier<Optional<OwnershipSeen>> owned) {
         String other = (sites.getFirst().equals(site) ? sites.getLast() : sites.getFirst()).name();
         boolean inherited =
                 object.madeByUs()
-                        && CopyOrigin.outlivedSite(object, siteId(other))
                         && lacks(other, group.namespace(), group.name())
-                        && lacks(FactKey.QUORUM, hubNamespace, group.name());
+                        && lacks(FactKey.QUORUM, hubNamespace, group.name())
+                        && !outlivedQuorum(object)
+                        && (CopyOrigin.outlivedSite(object, siteId(other))
+                                || CopyOrigin.isKept(
+                                        group, object, mayBeActive(site, object, owned.get())));
         return inherited ? CopyOrigin.asOriginal(object) : object;
+    }
+
+    /** During an operation nothing is deleted, and its end shows which site is active. */
+    private static boolean mayBeActive(ClusterId site, Copy copy, Optional<OwnershipSeen> owned) {
+        Ownership ownership = owned.map(OwnershipSeen::ownership).orElseGet(Ownership::unclaimed);
+        return switch (ownership.holder()) {
+            case Holder.At(var active) -> active.equals(site);
+            case Holder.Moving _ -> ownership.lock().isEmpty();
+            case Holder.Unclaimed _ -> !"stopped".equals(copy.spec().desiredState());
+        };
     }
 
     boolean outlivedQuorum(Copy copy) {

@@ -2,6 +2,7 @@ package io.siterecovery.failover.view;
 
 import io.siterecovery.events.cluster.FenceFact;
 import io.siterecovery.events.cluster.VirtualMachineFact;
+import io.siterecovery.failover.core.definition.DefinitionPair.Way;
 import io.siterecovery.failover.core.group.Departure;
 import io.siterecovery.failover.core.group.GroupObservation;
 import io.siterecovery.failover.core.group.GroupObservation.Site;
@@ -86,7 +87,7 @@ final class DepartureViews {
                                         leavers.of(
                                                 members.of(holder.get(), group, vm, left),
                                                 members.of(other.get(), group, vm, left),
-                                                other.get()))
+                                                new Way(holder.get(), other.get())))
                         .toList(),
                 fencedAndGone(seen, other.get(), named),
                 leaving,

@@ -8,6 +8,8 @@ import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.events.cluster.VirtualMachineDefinition;
 import io.siterecovery.events.cluster.VirtualMachineDefinition.Need;
 import io.siterecovery.events.cluster.VirtualMachineFact;
+import io.siterecovery.failover.core.definition.DefinitionPair.Way;
+import io.siterecovery.failover.core.deletion.Provenance;
 import io.siterecovery.failover.core.group.Departure.Leaver;
 import io.siterecovery.failover.core.group.Departure.Made;
 import io.siterecovery.failover.core.group.Member;
@@ -34,47 +36,43 @@ final class ExclusiveCopies {
         this.namespace = namespace;
     }
 
-    Leaver of(Member here, Member there, ClusterId at) {
+    Leaver of(Member here, Member there, Way way) {
         List<Made> copies = new ArrayList<>();
-        for (Disk disk : there.disks()) {
-            boolean alone =
-                    view.users(at.name(), namespace, disk.claim()).equals(Set.of(there.name()));
-            // Deleting a claim also deletes its volume, unless the volume is retained as ours are.
-            boolean harmless = disk.pv().map(pv -> isMade(pv.meta())).orElse(true);
-            if (alone && harmless && !disk.attached()) {
-                disk.pvc()
-                        .flatMap(
-                                pvc ->
-                                        made(
-                                                ResourceKind.PERSISTENT_VOLUME_CLAIM,
-                                                namespace,
-                                                disk.claim(),
-                                                pvc.meta()))
-                        .ifPresent(copies::add);
-                for (String volume : view.volumesFor(at.name(), namespace, disk.claim())) {
-                    view.get(
-                                    PersistentVolumeFact.class,
-                                    at.name(),
-                                    ResourceKind.PERSISTENT_VOLUME,
-                                    "",
-                                    volume)
-                            .flatMap(
-                                    pv ->
-                                            made(
-                                                    ResourceKind.PERSISTENT_VOLUME,
-                                                    "",
-                                                    volume,
-                                                    pv.meta()))
-                            .ifPresent(copies::add);
-                }
-            }
-        }
+        there.disks().forEach(disk -> copies.addAll(disk(disk, there.name(), way)));
         there.vm()
                 .map(VirtualMachineFact::definition)
                 .map(VirtualMachineDefinition::needs)
                 .orElse(List.of())
-                .forEach(need -> configuration(need, there.name(), at).ifPresent(copies::add));
-        return new Leaver(there.name(), here, there, List.copyOf(copies), retained(here, at));
+                .forEach(need -> configuration(need, there.name(), way).ifPresent(copies::add));
+        return new Leaver(there.name(), here, there, List.copyOf(copies), retained(here, way.to()));
+    }
+
+    /** A user's PVC needs its volume, and a user's volume may be deleted with its PVC. */
+    private List<Made> disk(Disk disk, String vm, Way way) {
+        String at = way.to().name();
+        Optional<String> volume = disk.pvc().map(PersistentVolumeClaimFact::volumeName);
+        boolean ours =
+                !isForeign(ResourceKind.PERSISTENT_VOLUME_CLAIM, namespace, disk.claim(), way)
+                        && volume.filter(
+                                        name ->
+                                                isForeign(
+                                                        ResourceKind.PERSISTENT_VOLUME,
+                                                        "",
+                                                        name,
+                                                        way))
+                                .isEmpty();
+        if (!ours
+                || disk.attached()
+                || !view.users(at, namespace, disk.claim()).equals(Set.of(vm))) {
+            return List.of();
+        }
+        List<Made> copies = new ArrayList<>();
+        made(ResourceKind.PERSISTENT_VOLUME_CLAIM, namespace, disk.claim(), way)
+                .ifPresent(copies::add);
+        for (String name : view.volumesFor(at, namespace, disk.claim())) {
+            made(ResourceKind.PERSISTENT_VOLUME, "", name, way).ifPresent(copies::add);
+        }
+        return copies;
     }
 
     /**
@@ -106,40 +104,34 @@ final class ExclusiveCopies {
         return new Made(ResourceKind.PERSISTENT_VOLUME, "", name, meta.uid());
     }
 
-    private Optional<Made> configuration(Need need, String vm, ClusterId at) {
-        FactKey key = new FactKey(at.name(), need.kind(), need.namespace(), need.name());
+    private Optional<Made> configuration(Need need, String vm, Way way) {
+        FactKey key = new FactKey(way.to().name(), need.kind(), need.namespace(), need.name());
         if (need.isOutside(namespace) || !view.needing(key).equals(Set.of(vm))) {
             return Optional.empty();
         }
         return ResourceKind.CONFIGURATION.stream()
                 .filter(kind -> kind.qualified().equals(need.kind()))
                 .findAny()
-                .flatMap(
-                        kind ->
-                                view.get(
-                                                ClusterFact.class,
-                                                at.name(),
-                                                kind,
-                                                need.namespace(),
-                                                need.name())
-                                        .map(Facts::meta)
-                                        .flatMap(
-                                                meta ->
-                                                        made(
-                                                                kind,
-                                                                need.namespace(),
-                                                                need.name(),
-                                                                meta)));
+                .flatMap(kind -> made(kind, need.namespace(), need.name(), way));
     }
 
-    private static boolean isMade(ObjectMeta meta) {
-        return meta.annotations().containsKey(ApiGroups.COPY_OF);
+    /** A copy that is marked as specific to its site has a user's content. */
+    private Optional<Made> made(ResourceKind kind, String in, String name, Way way) {
+        return meta(way.to(), kind, in, name)
+                .filter(meta -> !meta.deleting() && !isForeign(kind, in, name, way))
+                .filter(meta -> !"true".equals(meta.annotations().get(ApiGroups.SITE_SPECIFIC)))
+                .map(meta -> new Made(kind, in, name, meta.uid()));
     }
 
-    private static Optional<Made> made(
-            ResourceKind kind, String namespace, String name, ObjectMeta meta) {
-        return isMade(meta) && !meta.deleting()
-                ? Optional.of(new Made(kind, namespace, name, meta.uid()))
-                : Optional.empty();
+    /** Whether the object exists, and the control plane is not known to have created it. */
+    private boolean isForeign(ResourceKind kind, String in, String name, Way way) {
+        String source = meta(way.from(), kind, in, name).map(ObjectMeta::uid).orElse("");
+        return meta(way.to(), kind, in, name)
+                .filter(meta -> !Provenance.of(in, name, meta, source).mayDelete())
+                .isPresent();
+    }
+
+    private Optional<ObjectMeta> meta(ClusterId site, ResourceKind kind, String in, String name) {
+        return view.get(ClusterFact.class, site.name(), kind, in, name).map(Facts::meta);
     }
 }

@@ -6,6 +6,7 @@ import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.ReachabilityFact;
+import io.siterecovery.failover.core.group.CopyOrigin;
 import io.siterecovery.failover.core.group.GroupObservation.Copy;
 import io.siterecovery.failover.core.group.GroupObservation.Definition;
 import io.siterecovery.failover.core.group.GroupObservation.Operation;
@@ -189,8 +190,11 @@ final class GroupRegister {
     Optional<Copy> siteCopy(ClusterId site, GroupId group) {
         return object(site, group)
                 .flatMap(this::copy)
-                .map(copy -> origins.asObserved(site, group, copy))
-                .filter(copy -> copy.madeByUs() || !deployment.leaving(group.namespace()))
+                .map(copy -> origins.asObserved(site, group, copy, () -> ownership(group)))
+                .filter(
+                        copy ->
+                                !deployment.leaving(group.namespace())
+                                        || CopyOrigin.isDeletable(group, copy))
                 .filter(
                         copy ->
                                 InvalidGroups.fault(copy.spec(), group.namespace(), tenant)
@@ -199,15 +203,17 @@ final class GroupRegister {
     }
 
     /**
-     * An object that a user created while the site of the original was silent. It replaces the
-     * copy.
+     * An object that takes the place of the copy: a user created it while the site of the original
+     * was unreachable, or it was the copy before.
      */
     private Copy madeAgain(ClusterId site, GroupId group, Copy object) {
         return sites.stream()
-                .filter(other -> !other.equals(site) && wentBefore(other, object))
+                .filter(other -> !other.equals(site))
+                .filter(other -> wentBefore(other, object) || CopyOrigin.wasCopy(object))
                 .flatMap(other -> object(other, group).stream())
                 .flatMap(fact -> copy(fact).stream())
                 .filter(original -> !original.madeByUs())
+                .filter(original -> !CopyOrigin.wasCopy(object) || !CopyOrigin.wasCopy(original))
                 .findFirst()
                 .map(original -> SpecReconciliation.madeAgain(original, object))
                 .orElse(object);

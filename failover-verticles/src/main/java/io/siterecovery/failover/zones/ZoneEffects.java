@@ -6,9 +6,11 @@ import io.siterecovery.events.Topics;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.operation.SiteDiagnosed;
+import io.siterecovery.failover.adapter.Deletions;
 import io.siterecovery.failover.adapter.Events;
 import io.siterecovery.failover.adapter.ResponseFacts;
 import io.siterecovery.failover.adapter.SignedOrders;
+import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.core.diagnosis.AutomaticResponse.Answer.Order;
 import io.siterecovery.failover.core.diagnosis.ZoneReport;
 import io.siterecovery.failover.core.ownership.GroupId;
@@ -137,8 +139,14 @@ public final class ZoneEffects {
         return ResponseFacts.forgetMissing(
                 view,
                 key(ResourceKind.FAILOVER, name),
-                ports.quorum()
-                        .delete(ResourceKind.FAILOVER, ports.tenant().namespace(), name, uid));
+                new Deletions(ports)
+                        .delete(
+                                ports.quorum(),
+                                ResourceKind.FAILOVER,
+                                ports.tenant().namespace(),
+                                name,
+                                uid,
+                                DeletionReason.FAILOVER_RETRIED));
     }
 
     private FactKey key(ResourceKind kind, String name) {

@@ -37,6 +37,7 @@ import io.vertx.core.Future;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -91,7 +92,7 @@ class MissedDeletionsTest {
         forgets(
                 new FactKey("west", PROTECTION_GROUP.qualified(), "shop", "web"),
                 RESOURCE,
-                () -> groups.deleteCopy(GROUP, new GroupEffect.DeleteCopy(WEST, "u")));
+                () -> groups.deleteCopy(GROUP, new GroupEffect.DeleteCopy(WEST, "u", "1")));
     }
 
     @Test
@@ -102,7 +103,9 @@ class MissedDeletionsTest {
                 vm,
                 () ->
                         departures.carryOut(
-                                GROUP, new Departure.Step.Unclaim(WEST, "db", vm, List.of())));
+                                GROUP,
+                                new Departure.Step.Unclaim(WEST, "db", vm, List.of()),
+                                Set.of()));
     }
 
     @Test
@@ -112,7 +115,9 @@ class MissedDeletionsTest {
         forgets(
                 new FactKey("west", kind.qualified(), "shop", "disk"),
                 RESOURCE,
-                () -> departures.carryOut(GROUP, new Departure.Step.Delete(WEST, List.of(copy))));
+                () ->
+                        departures.carryOut(
+                                GROUP, new Departure.Step.Delete(WEST, copy, List.of()), Set.of()));
     }
 
     /** The group gets a new record then. */

@@ -32,7 +32,7 @@ class DefinitionMemoryTest {
                     Stamp.ABSENT);
 
     private final DefinitionMemory memory =
-            new DefinitionMemory(new Way(new ClusterId("here"), new ClusterId("there")), true);
+            new DefinitionMemory(new Way(new ClusterId("here"), new ClusterId("there")), true, 3);
 
     @Test
     void a_comparison_is_valid_until_one_object_changes() {

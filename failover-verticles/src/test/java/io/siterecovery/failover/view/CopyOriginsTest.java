@@ -68,11 +68,62 @@ class CopyOriginsTest {
     }
 
     @Test
-    void an_original_that_is_gone_from_its_own_cluster_was_deleted() {
+    void the_standby_site_cannot_end_the_group() {
         cluster("east", "east-1", true);
         copy("west", "east-1");
 
-        assertThat(copyEffects()).containsExactly(new DeleteCopy(WEST, "west"));
+        assertThat(copyEffects()).containsExactly(new RecordOrigin(WEST, "1", Optional.empty()));
+        assertThat(departure()).isEmpty();
+    }
+
+    @Test
+    void a_clone_of_a_copy_is_a_users_group() {
+        activeAt(EAST);
+        cluster("east", "east-1", true);
+        group(
+                "west",
+                Map.of(
+                        ApiGroups.COPY_OF,
+                        "east",
+                        ApiGroups.SEAL,
+                        "another",
+                        ApiGroups.COPIED_FROM,
+                        "east-1"));
+
+        assertThat(copyEffects()).containsExactly(new RecordOrigin(WEST, "1", Optional.empty()));
+    }
+
+    @Test
+    void a_kept_copy_is_a_copy_again_if_the_original_is_created_again() {
+        cluster("east", "east-1", true);
+        group(
+                "west",
+                Map.of(
+                        ApiGroups.SEAL,
+                        "west",
+                        ApiGroups.COPIED_SPEC,
+                        SpecReconciliation.note(SPEC)));
+        group("east", Map.of());
+
+        assertThat(GroupPolicy.decide(views.observe(GROUP, "us", NOW)).actions())
+                .filteredOn(GroupEffect.Settle.class::isInstance)
+                .singleElement()
+                .matches(
+                        e ->
+                                "east"
+                                        .equals(
+                                                ((GroupEffect.Settle) e)
+                                                        .notes()
+                                                        .get(ApiGroups.COPY_OF)));
+    }
+
+    @Test
+    void an_original_that_is_gone_from_the_active_site_was_deleted() {
+        activeAt(EAST);
+        cluster("east", "east-1", true);
+        copy("west", "east-1");
+
+        assertThat(copyEffects()).containsExactly(new DeleteCopy(WEST, "west", "1"));
         assertThat(departure()).as("the VM is released").isNotEmpty();
     }
 
@@ -183,6 +234,8 @@ class CopyOriginsTest {
                         ApiGroups.CLAIM,
                         ownership.claim("prod", GROUP).toString(),
                         ApiGroups.COPY_OF,
+                        "vm",
+                        ApiGroups.SEAL,
                         "vm");
         put(
                 "west",
@@ -199,6 +252,8 @@ class CopyOriginsTest {
                 Map.of(
                         ApiGroups.COPY_OF,
                         "east",
+                        ApiGroups.SEAL,
+                        site,
                         ApiGroups.COPIED_SPEC,
                         SpecReconciliation.note(SPEC),
                         ApiGroups.COPIED_FROM,

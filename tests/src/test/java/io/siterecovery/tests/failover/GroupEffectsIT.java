@@ -228,8 +228,11 @@ class GroupEffectsIT {
     @Test
     void a_copy_goes_only_where_its_data_is_retained() {
         Departure.Step.Delete step =
-                new Departure.Step.Delete(CLUSTER, List.of(claim(), volume("Delete")));
-        assertThatThrownBy(() -> run(() -> departures.carryOut(GROUP, step)))
+                new Departure.Step.Delete(
+                        CLUSTER,
+                        new Departure.Made(ResourceKind.VIRTUAL_MACHINE, NAMESPACE, "gone", "uid"),
+                        List.of(claim(), volume("Delete")));
+        assertThatThrownBy(() -> run(() -> departures.carryOut(GROUP, step, Set.of())))
                 .hasMessageContaining("not Retain");
         assertThat(stands(ResourceKind.PERSISTENT_VOLUME_CLAIM, NAMESPACE, "disk")).isTrue();
         run(
@@ -240,7 +243,7 @@ class GroupEffectsIT {
                                 "pv",
                                 JsonPatch.create()
                                         .add("/spec/persistentVolumeReclaimPolicy", "Retain")));
-        run(() -> departures.carryOut(GROUP, step));
+        run(() -> departures.carryOut(GROUP, step, Set.of()));
         assertThat(stands(ResourceKind.PERSISTENT_VOLUME_CLAIM, NAMESPACE, "disk")).isFalse();
         assertThat(stands(ResourceKind.PERSISTENT_VOLUME, "", "pv")).isFalse();
     }

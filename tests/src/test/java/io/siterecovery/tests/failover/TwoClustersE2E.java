@@ -70,6 +70,13 @@ class TwoClustersE2E {
             await().atMost(TIMEOUT)
                     .until(() -> vms.message("shop").contains("take it out of the group first"));
             in.primary.ok("delete", "pg", "shop", "-n", NAMESPACE, "--timeout=60s");
+            // The object at the active site outlives its original, and ends the group.
+            await().atMost(TIMEOUT)
+                    .until(
+                            () ->
+                                    !in.dr.field("pg", "shop", NAMESPACE, "{.metadata.annotations}")
+                                            .contains("copy-of"));
+            in.dr.ok("delete", "pg", "shop", "-n", NAMESPACE, "--timeout=60s");
             in.quorum.ok(
                     "wait", "--for=delete", "protect/protect-shop", "-n", HUB, "--timeout=300s");
             assertThat(ProtectedVms.claim(in.dr, "shop")).isEqualTo("shop-disk-backing");

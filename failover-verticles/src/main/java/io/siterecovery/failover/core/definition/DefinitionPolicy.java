@@ -7,6 +7,8 @@ import io.siterecovery.events.cluster.ConfigurationFact;
 import io.siterecovery.failover.core.definition.DefinitionPair.Backing;
 import io.siterecovery.failover.core.definition.DefinitionPair.Named;
 import io.siterecovery.failover.core.definition.DefinitionPair.Way;
+import io.siterecovery.failover.core.definition.Overwrite.Verdict;
+import io.siterecovery.failover.core.deletion.Provenance;
 import io.siterecovery.failover.core.ownership.Claim;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
@@ -14,7 +16,6 @@ import io.siterecovery.model.definition.DataVolumeTemplates;
 import io.siterecovery.model.definition.DefinitionCopy;
 import io.siterecovery.model.definition.DefinitionCopy.Adaptation;
 import io.siterecovery.model.definition.Difference;
-import io.siterecovery.model.definition.ForeignMarks;
 import io.siterecovery.model.definition.GuestIdentity;
 import java.util.HashSet;
 import java.util.List;
@@ -54,6 +55,9 @@ public final class DefinitionPolicy {
          */
         record Mend(ObjectNode patch, List<String> differences, boolean late) implements Step {}
 
+        /** Change the object, unless a workload at its site runs with it. */
+        record MendIfUnused(Mend mend) implements Step {}
+
         /**
          * Delete the object if it has not changed since it was read. The next comparison finds it
          * missing and creates it again. This is for fields that an API server refuses to change.
@@ -85,12 +89,15 @@ public final class DefinitionPolicy {
     private final Claim claim;
     private final boolean mend;
     private final Adaptation adaptation;
+    private final StandbyEdits observed;
 
     /**
      * @param claim present claim of the group's VMs
      * @param mend whether differences are removed; false: they are only reported
      */
-    public DefinitionPolicy(Way way, Claim claim, boolean mend, Adaptation adaptation) {
+    public DefinitionPolicy(
+            Way way, Claim claim, boolean mend, Adaptation adaptation, StandbyEdits observed) {
+        this.observed = observed;
         this.way = way;
         this.claim = claim;
         this.mend = mend;
@@ -113,7 +120,8 @@ public final class DefinitionPolicy {
         boolean prevents = !pair.optional();
         OutdatedDisks outdated = new OutdatedDisks(way, mend);
         if (pair.backing() instanceof Backing.Outdated) {
-            return found.map(outdated::volume).orElseGet(Step.Nothing::new);
+            return found.map(volume -> outdated.volume(volume, source))
+                    .orElseGet(Step.Nothing::new);
         }
         if (pair.backing() instanceof Backing.FormerState(boolean handedOver)) {
             return found.map(state -> outdated.state(id, state, handedOver))
@@ -131,9 +139,8 @@ public final class DefinitionPolicy {
                                     "is gone on %s; the one on %s is kept"
                                             .formatted(way.from(), way.to())));
         }
-        if (ResourceKind.CONFIGURATION.contains(id.kind())
-                && found.isPresent()
-                && (isSiteSpecific(source.get()) || isSiteSpecific(found.get()))) {
+        if (found.isPresent()
+                && new Overwrite(id.kind(), source.get(), found.get()).isSiteSpecific()) {
             return new Step.Nothing();
         }
         String unusable = DefinitionCopy.uselessElsewhere(id.kind(), source.get());
@@ -176,7 +183,9 @@ public final class DefinitionPolicy {
                 && volumeOf(found.get()).equals(name)) {
             wanted.withObject("/spec").put("volumeName", name);
         }
-        if (isClaim(id) && volumeOf(found.get()).isEmpty() && !isOurs(source.get(), found.get())) {
+        if (isClaim(id)
+                && volumeOf(found.get()).isEmpty()
+                && !new Overwrite(id.kind(), source.get(), found.get()).follows()) {
             // The user created this PersistentVolumeClaim, and it is unbound. Kubernetes binds it
             // to the volume that is reserved for it.
             wanted.withObject("/spec").remove("volumeName");
@@ -206,8 +215,7 @@ public final class DefinitionPolicy {
         }
         boolean wasThere =
                 ResourceKind.CONFIGURATION.contains(id.kind())
-                        && annotation(found, ApiGroups.COPY_OF).isEmpty()
-                        && !annotation(found, ApiGroups.ADOPT).equals("true");
+                        && Provenance.of(found, source) == Provenance.FOREIGN;
         if (wasThere && SIZES.contains(id.kind())) {
             // VMs keep the revision with which they were created, and that is copied.
             return new Step.Nothing();
@@ -244,21 +252,26 @@ public final class DefinitionPolicy {
             return recreateClaim(pair, source, found, differences);
         }
         boolean otherData = isAnotherVolume(id, wanted, form);
-        if (!isOurs(source, found) || otherData || wasThere) {
+        Overwrite overwrite = new Overwrite(id.kind(), source, found);
+        Verdict verdict = overwrite.verdict(observed);
+        if (verdict == Verdict.FOREIGN || otherData) {
             boolean unfit = otherData || lacksDisks(id, wanted, form) || unusable.isPresent();
             return new Step.Tell(new Finding.Conflict(id, differences, unfit));
         }
-        ReversedCopy home = new ReversedCopy(source, found);
-        if (isVm && home.isContested()) {
+        if (verdict == Verdict.BOTH_EDITED && (mend || !overwrite.isCopy())) {
             return new Step.Tell(new Finding.Contested(id, differences));
         }
         if (!mend) {
             return new Step.Tell(new Finding.Drifted(id, differences));
         }
+        if (verdict == Verdict.UNSYNCED_EDIT) {
+            return new Step.Tell(new Finding.UnsyncedEdit(id, way, differences));
+        }
         ObjectNode patch = Difference.patch(wanted, form);
         if (ImmutableFields.isLost(id.kind(), found)
                 || ImmutableFields.forbids(id.kind(), found, patch)) {
-            return remake(id, found, differences, unusable.isPresent() && prevents);
+            boolean needed = (unusable.isPresent() && prevents) || verdict == Verdict.IF_UNUSED;
+            return remake(id, source, found, differences, needed);
         }
         if (ImmutableFields.isReleased(id.kind(), found) && !patch.at("/spec/claimRef").isNull()) {
             patch.withObject("/spec/claimRef").putNull("uid").putNull("resourceVersion");
@@ -266,13 +279,12 @@ public final class DefinitionPolicy {
         ObjectNode metadata = patch.withObject("/metadata");
         metadata.set("resourceVersion", found.at("/metadata/resourceVersion"));
         if (isVm) {
-            home.note(metadata.withObject("/annotations"));
+            new ReversedCopy(source, found).note(metadata.withObject("/annotations"));
             DataVolumeTemplates.removeUnused(patch, found);
         }
-        if (annotation(found, ApiGroups.ADOPT).equals("true") && !(isVm && home.isOriginal())) {
-            metadata.withObject("/annotations").put(ApiGroups.COPY_OF, copyOf(source));
-        }
-        return new Step.Mend(patch, differences, !isVm);
+        overwrite.annotate(metadata, wanted);
+        Step.Mend write = new Step.Mend(patch, differences, !isVm);
+        return verdict == Verdict.IF_UNUSED ? new Step.MendIfUnused(write) : write;
     }
 
     /** The finding for an object that another tool at the other site changes back each time. */
@@ -314,7 +326,7 @@ public final class DefinitionPolicy {
                 has.isEmpty()
                         ? "it is copied when the source is bound"
                         : pair.backing() instanceof Backing.Other(String why) ? why : "";
-        if (!isOurs(source, found) || annotation(found, ApiGroups.COPY_OF).isEmpty()) {
+        if (!Provenance.of(found, source).mayDelete()) {
             holdup = "it is not ours: " + OutdatedDisks.howToReplace(way.to(), found);
         } else if (!mend) {
             holdup = "driftPolicy of the group is Report";
@@ -349,8 +361,9 @@ public final class DefinitionPolicy {
      * Deletes a copy that cannot be changed, so that it is created again. Objects that are not
      * copies are left to their users.
      */
-    private Step remake(Named id, JsonNode found, List<String> differences, boolean prevents) {
-        if (annotation(found, ApiGroups.COPY_OF).isEmpty()) {
+    private Step remake(
+            Named id, JsonNode source, JsonNode found, List<String> differences, boolean prevents) {
+        if (!Provenance.of(found, source).mayDelete()) {
             String why =
                     "it cannot be changed (%s); %s"
                             .formatted(
@@ -359,21 +372,6 @@ public final class DefinitionPolicy {
             return new Step.Tell(new Finding.Refused(id, why, prevents));
         }
         return new Step.Remake(found.at("/metadata/resourceVersion").asText(), differences);
-    }
-
-    /**
-     * Whether we may change the object: it is a copy that we created, the original of such a copy,
-     * or has the annotation for adoption.
-     */
-    private static boolean isOurs(JsonNode source, JsonNode found) {
-        return !annotation(found, ApiGroups.COPY_OF).isEmpty()
-                || annotation(found, ApiGroups.ADOPT).equals("true")
-                || annotation(source, ApiGroups.COPY_OF).equals(found.at("/metadata/uid").asText());
-    }
-
-    private static boolean isSiteSpecific(JsonNode object) {
-        return annotation(object, ApiGroups.SITE_SPECIFIC).equals("true")
-                || ForeignMarks.isFilledBySite(object);
     }
 
     private static boolean isAnotherVolume(Named id, JsonNode wanted, JsonNode found) {
@@ -436,7 +434,11 @@ public final class DefinitionPolicy {
 
     private ObjectNode marked(Named id, ObjectNode copy, JsonNode source) {
         ObjectNode annotations = copy.withObject("/metadata/annotations");
-        annotations.put(ApiGroups.COPY_OF, copyOf(source));
+        annotations.put(ApiGroups.COPY_OF, source.at("/metadata/uid").asText());
+        annotations.put(ApiGroups.SEAL, Provenance.pendingSeal(id.namespace(), id.name()));
+        if (LastSync.KINDS.contains(id.kind())) {
+            annotations.put(ApiGroups.LAST_SYNC, new LastSync(id.kind(), source, copy).record());
+        }
         if (id.kind().equals(ResourceKind.VIRTUAL_MACHINE)) {
             annotations.put(ApiGroups.CLAIM, claim.toString());
             annotations.put(ApiGroups.COPIED_SPEC, ReversedCopy.digest(source));
@@ -446,10 +448,6 @@ public final class DefinitionPolicy {
             }
         }
         return copy;
-    }
-
-    private static String copyOf(JsonNode source) {
-        return source.at("/metadata/uid").asText();
     }
 
     static String annotation(JsonNode object, String key) {

@@ -1,6 +1,7 @@
 package io.siterecovery.failover.core.definition;
 
 import io.siterecovery.failover.core.definition.DefinitionPair.Named;
+import io.siterecovery.failover.core.definition.DefinitionPair.Way;
 import java.util.List;
 
 /** A difference between an object and its copy at the other site, which is reported to users. */
@@ -48,6 +49,28 @@ public sealed interface Finding {
          * A planned failover would decide between the versions: the one that it starts is copied
          * over the other.
          */
+        @Override
+        public boolean prevents() {
+            return true;
+        }
+    }
+
+    /**
+     * The copy has an edit that its source lacks, perhaps from the time when its site was active.
+     */
+    record UnsyncedEdit(Named id, Way way, List<String> differences) implements Finding {
+        public UnsyncedEdit {
+            differences = List.copyOf(differences);
+        }
+
+        @Override
+        public boolean prevents() {
+            return true;
+        }
+    }
+
+    /** The object is outdated, and stays so because other workloads at its site run with it. */
+    record InUse(Named id, Way way) implements Finding {
         @Override
         public boolean prevents() {
             return true;

@@ -76,6 +76,21 @@ public record Findings(
                     ("%s was changed on both sites: annotate the one that is to be replaced with"
                                     + " %s=true. Differences: %s")
                             .formatted(id, ApiGroups.ADOPT, String.join(", ", differences));
+            case Finding.UnsyncedEdit(var id, var way, var differences) ->
+                    ("%s has an edit on %s that never reached %s, and is not overwritten: %s. Make"
+                                    + " the same edit on %s, or discard it by annotating the object on %s with %s=true")
+                            .formatted(
+                                    id,
+                                    way.to(),
+                                    way.from(),
+                                    String.join(", ", differences),
+                                    way.from(),
+                                    way.to(),
+                                    ApiGroups.ADOPT);
+            case Finding.InUse(var id, var way) ->
+                    ("%s differs from the one on %s, and is not replaced because other workloads on"
+                                    + " %s use it. Update or delete it on %s yourself")
+                            .formatted(id, way.from(), way.to(), way.to());
             case Finding.Conflict(var id, var differences, _) ->
                     id
                             + " is not ours and says something else: "

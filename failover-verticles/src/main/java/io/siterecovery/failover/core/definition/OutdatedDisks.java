@@ -1,14 +1,15 @@
 package io.siterecovery.failover.core.definition;
 
-import static io.siterecovery.failover.core.definition.DefinitionPolicy.annotation;
 import static io.siterecovery.failover.core.definition.DefinitionPolicy.isDeleting;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.siterecovery.failover.core.definition.DefinitionPair.Named;
 import io.siterecovery.failover.core.definition.DefinitionPair.Way;
 import io.siterecovery.failover.core.definition.DefinitionPolicy.Step;
+import io.siterecovery.failover.core.deletion.Provenance;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.model.ApiGroups;
+import java.util.Optional;
 
 /**
  * Decides about objects at the other site whose disk the VM no longer uses.
@@ -43,7 +44,7 @@ record OutdatedDisks(Way way, boolean mend) {
         if (isDeleting(state)) {
             return new Step.Nothing();
         }
-        boolean known = handedOver || !annotation(state, ApiGroups.COPY_OF).isEmpty();
+        boolean known = handedOver || Provenance.of(state, MissingNode.getInstance()).mayDelete();
         if (known && mend) {
             return new Step.Discard(state.at("/metadata/resourceVersion").asText());
         }
@@ -65,9 +66,9 @@ record OutdatedDisks(Way way, boolean mend) {
      * Deletes a volume that is no longer needed, but only a copy that we created, to which nothing
      * is bound, and whose deletion keeps the data.
      */
-    Step volume(JsonNode volume) {
+    Step volume(JsonNode volume, Optional<JsonNode> source) {
         boolean free =
-                !annotation(volume, ApiGroups.COPY_OF).isEmpty()
+                Provenance.of(volume, source.orElseGet(MissingNode::getInstance)).mayDelete()
                         && !isDeleting(volume)
                         && !volume.at("/status/phase").asText().equals("Bound")
                         && !volume.at("/spec/persistentVolumeReclaimPolicy")

@@ -23,14 +23,13 @@ record ReversedCopy(JsonNode source, JsonNode found) {
     }
 
     /**
-     * Whether both VMs were changed since the copy, and no user has decided yet which version wins.
+     * Whether the original was changed since it was copied, and before it first followed the copy.
      */
     boolean isContested() {
         String copied = note(source, ApiGroups.COPIED_SPEC);
         return isOriginal()
                 && !copied.isEmpty()
                 && !copied.equals(note(found, ApiGroups.CARRIED_SPEC))
-                && !note(found, ApiGroups.ADOPT).equals("true")
                 && !copied.equals(digest(found))
                 && !DefinitionCopy.formerDigests(ResourceKind.VIRTUAL_MACHINE, found)
                         .contains(copied);
@@ -47,9 +46,6 @@ record ReversedCopy(JsonNode source, JsonNode found) {
         String copied = note(source, ApiGroups.COPIED_SPEC);
         if (!copied.isEmpty()) {
             annotations.put(ApiGroups.CARRIED_SPEC, copied);
-        }
-        if (!note(found, ApiGroups.ADOPT).isEmpty()) {
-            annotations.putNull(ApiGroups.ADOPT);
         }
     }
 

@@ -2,7 +2,7 @@ package io.siterecovery.failover.core.deletion;
 
 /**
  * All reasons for which the control plane deletes an object. None of them is that the standby site
- * lacks something. docs/deletions.md holds each of them against the rule.
+ * lacks something. docs/safety.md holds each of them against the rule.
  */
 public enum DeletionReason {
     MEMBER_REMOVED("it was a copy for a VM that is no longer in its group"),

@@ -1,9 +1,13 @@
 package io.siterecovery.failover.core.group;
 
 import io.siterecovery.events.cluster.ObjectMeta;
+import io.siterecovery.failover.core.deletion.Provenance;
 import io.siterecovery.failover.core.group.GroupEffect.RecordOrigin;
+import io.siterecovery.failover.core.group.GroupEffect.SealCopy;
 import io.siterecovery.failover.core.group.GroupObservation.Copy;
+import io.siterecovery.failover.core.group.GroupObservation.Definition;
 import io.siterecovery.failover.core.group.GroupObservation.Site;
+import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.model.ApiGroups;
 import java.util.HashMap;
 import java.util.Map;
@@ -50,6 +54,33 @@ public final class CopyOrigin {
                 && !origin.equals(ofQuorum(quorumSiteId));
     }
 
+    /**
+     * Whether a copy whose original is gone becomes the original, instead of being deleted. The
+     * standby site cannot end a group: its namespace may have been cleaned up after a failover.
+     *
+     * @param active whether the copy is at the site that runs the group
+     */
+    public static boolean isKept(GroupId group, Copy copy, boolean active) {
+        return !isDeletable(group, copy) || (active && !isOfQuorum(copy));
+    }
+
+    /** Whether the control plane created this very object. */
+    public static boolean isDeletable(GroupId group, Copy copy) {
+        return Provenance.of(group.namespace(), group.name(), copy.meta(), "").mayDelete();
+    }
+
+    static boolean isOfQuorum(Copy copy) {
+        return recorded(copy).startsWith(QUORUM);
+    }
+
+    /**
+     * Whether an original was a copy before. It is one again if a user creates the group at the
+     * other site, as a Git tool does after it has deleted it there.
+     */
+    public static boolean wasCopy(Copy original) {
+        return original.meta().annotations().containsKey(ApiGroups.COPIED_SPEC);
+    }
+
     /** The copy as the original that it is about to become. */
     public static Copy asOriginal(Copy copy) {
         ObjectMeta meta = copy.meta();
@@ -89,8 +120,21 @@ public final class CopyOrigin {
     static Optional<RecordOrigin> correction(GroupObservation seen, Site site, Copy copy) {
         return seen.definition()
                 .filter(d -> !d.origin().isEmpty() && !d.origin().equals(recorded(copy)))
-                .filter(d -> d.at().flatMap(seen::site).map(Site::known).orElse(seen.hubComplete()))
+                .filter(d -> isListed(seen, d))
                 .map(d -> write(site, copy, Optional.of(d.origin())));
+    }
+
+    /** The write that seals a copy. Its original exists, but may have been created again. */
+    static Optional<SealCopy> seal(GroupObservation seen, Site site, Copy copy) {
+        String source = copy.meta().annotations().getOrDefault(ApiGroups.COPY_OF, "");
+        return Provenance.of(seen.group().namespace(), seen.group().name(), copy.meta(), source)
+                .missingSeal(copy.meta().uid(), false)
+                .filter(_ -> seen.definition().filter(d -> isListed(seen, d)).isPresent())
+                .map(uid -> new SealCopy(site.cluster(), uid));
+    }
+
+    private static boolean isListed(GroupObservation seen, Definition original) {
+        return original.at().flatMap(seen::site).map(Site::known).orElse(seen.hubComplete());
     }
 
     private static RecordOrigin write(Site site, Copy copy, Optional<String> origin) {

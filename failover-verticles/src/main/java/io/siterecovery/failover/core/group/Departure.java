@@ -2,6 +2,8 @@ package io.siterecovery.failover.core.group;
 
 import io.siterecovery.events.cluster.FenceFact;
 import io.siterecovery.events.cluster.VirtualMachineFact;
+import io.siterecovery.failover.core.deletion.Provenance;
+import io.siterecovery.failover.core.deletion.Workloads.Used;
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.group.GroupObservation.Site;
 import io.siterecovery.failover.core.ownership.Claim;
@@ -9,7 +11,6 @@ import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Holder;
 import io.siterecovery.failover.core.ownership.OwnershipSeen;
-import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,7 +50,11 @@ public final class Departure {
     public record Leaver(
             String name, Member here, Member there, List<Made> copies, List<Made> retained) {}
 
-    public record Made(ResourceKind kind, String namespace, String name, String uid) {}
+    public record Made(ResourceKind kind, String namespace, String name, String uid) {
+        public Used asUsed() {
+            return new Used(kind, namespace, name);
+        }
+    }
 
     /**
      * @param goneSince when the definition of the group was deleted; empty while it exists
@@ -93,7 +98,30 @@ public final class Departure {
         /** Fence and halt VMs at the site that does not hold the group. */
         record Hold(ClusterId at, List<GroupEffect> effects) implements Step {}
 
-        record Delete(ClusterId at, List<Made> objects) implements Step {}
+        /** Delete the copy of a VM, after those of its other copies that nothing else uses. */
+        record Delete(ClusterId at, Made vm, List<Made> copies) implements Step {
+
+            /** The copies that may be deleted. Volumes stay if a PVC does. */
+            public List<Made> unused(Set<Used> inUse) {
+                boolean keepsDisk =
+                        copies.stream()
+                                .filter(
+                                        copy ->
+                                                copy.kind()
+                                                        .equals(
+                                                                ResourceKind
+                                                                        .PERSISTENT_VOLUME_CLAIM))
+                                .anyMatch(pvc -> inUse.contains(pvc.asUsed()));
+                return copies.stream()
+                        .filter(copy -> !inUse.contains(copy.asUsed()))
+                        .filter(
+                                copy ->
+                                        !keepsDisk
+                                                || !copy.kind()
+                                                        .equals(ResourceKind.PERSISTENT_VOLUME))
+                        .toList();
+            }
+        }
 
         /**
          * Remove the claim from a VM.
@@ -195,7 +223,7 @@ public final class Departure {
             Optional<VirtualMachineFact> here = ours(leaver.here(), seen);
             if (seen.forgotten().contains(leaver.name())) {
                 releaseLeftBehind(leaver, there, holder, here, other).ifPresent(steps::add);
-            } else if (there.filter(Departure::isCopy).isPresent()) {
+            } else if (there.filter(vm -> isCopy(seen.group().group(), leaver, vm)).isPresent()) {
                 remove(leaver, there.get(), seen.group().group(), other.cluster(), steps);
             } else if (here.isPresent()) {
                 steps.add(new Step.Unclaim(holder, leaver.name(), here.get(), leaver.retained()));
@@ -309,17 +337,13 @@ public final class Departure {
         if (!still) {
             return;
         }
-        steps.add(
-                new Step.Delete(
-                        at,
-                        leaver.copies().isEmpty()
-                                ? List.of(
-                                        new Made(
-                                                ResourceKind.VIRTUAL_MACHINE,
-                                                group.namespace(),
-                                                leaver.name(),
-                                                vm.meta().uid()))
-                                : leaver.copies()));
+        Made copy =
+                new Made(
+                        ResourceKind.VIRTUAL_MACHINE,
+                        group.namespace(),
+                        leaver.name(),
+                        vm.meta().uid());
+        steps.add(new Step.Delete(at, copy, leaver.copies()));
     }
 
     private static Optional<VirtualMachineFact> ours(Member member, Seen seen) {
@@ -332,8 +356,9 @@ public final class Departure {
         return group.ownership().orElseThrow().ownership().claim(group.deployment(), group.group());
     }
 
-    private static boolean isCopy(VirtualMachineFact vm) {
-        return vm.meta().annotations().containsKey(ApiGroups.COPY_OF);
+    private static boolean isCopy(GroupId group, Leaver leaver, VirtualMachineFact vm) {
+        String source = leaver.here().vm().map(original -> original.meta().uid()).orElse("");
+        return Provenance.of(group.namespace(), leaver.name(), vm.meta(), source).mayDelete();
     }
 
     private Departure() {}

@@ -93,7 +93,10 @@ final class GroupCopies {
         if (copy.madeByUs() && (unnoted || !copy.spec().equals(next))) {
             actions.add(new UpdateCopy(site.cluster(), copy.meta().resourceVersion(), next));
         } else if (copy.madeByUs()) {
-            CopyOrigin.correction(seen, site, copy).ifPresent(actions::add);
+            CopyOrigin.correction(seen, site, copy)
+                    .ifPresentOrElse(
+                            actions::add,
+                            () -> CopyOrigin.seal(seen, site, copy).ifPresent(actions::add));
         }
     }
 
@@ -116,10 +119,20 @@ final class GroupCopies {
         if (running || !seen.hubComplete() || !seen.sites().stream().allMatch(Site::known)) {
             return;
         }
+        boolean both = seen.sites().stream().allMatch(site -> site.copy().isPresent());
         for (Site site : seen.sites()) {
+            // Of two copies without an original, that of the active site becomes the original.
+            boolean last = both && seen.holder().filter(site.cluster()::equals).isPresent();
             site.copy()
-                    .filter(Copy::madeByUs)
-                    .ifPresent(c -> actions.add(new DeleteCopy(site.cluster(), c.meta().uid())));
+                    .filter(copy -> CopyOrigin.isDeletable(seen.group(), copy))
+                    .filter(copy -> !last || CopyOrigin.isOfQuorum(copy))
+                    .ifPresent(
+                            c ->
+                                    actions.add(
+                                            new DeleteCopy(
+                                                    site.cluster(),
+                                                    c.meta().uid(),
+                                                    c.meta().resourceVersion())));
         }
     }
 

@@ -31,6 +31,7 @@ public sealed interface GroupEffect {
             case Settle e -> Optional.of(e.cluster());
             case RecordOrigin e -> Optional.of(e.cluster());
             case DeleteCopy e -> Optional.of(e.cluster());
+            case SealCopy e -> Optional.of(e.cluster());
             case WriteStatus e -> e.cluster();
         };
     }
@@ -162,7 +163,11 @@ public sealed interface GroupEffect {
     record RecordOrigin(ClusterId cluster, String resourceVersion, Optional<String> origin)
             implements GroupEffect {}
 
-    record DeleteCopy(ClusterId cluster, String uid) implements GroupEffect {}
+    /** Marks a copy as the very object that the control plane created. */
+    record SealCopy(ClusterId cluster, String uid) implements GroupEffect {}
+
+    record DeleteCopy(ClusterId cluster, String uid, String resourceVersion)
+            implements GroupEffect {}
 
     /**
      * @param cluster empty for the group's object in {@code dr-<d>}

@@ -131,6 +131,11 @@ record ReadinessConditions(GroupObservation seen, Findings found, List<String> w
     private List<String> findings() {
         List<String> findings = new ArrayList<>();
         paused().ifPresent(findings::add);
+        SpecReconciliation.condition(seen)
+                .ifPresent(
+                        _ ->
+                                findings.add(
+                                        "the group was edited at both sites; see its condition Contested"));
         if (!found.findings().isEmpty()) {
             findings.add("not all definitions there are as they should be; see " + SYNCED);
         }

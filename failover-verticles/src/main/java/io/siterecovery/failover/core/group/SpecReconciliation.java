@@ -3,6 +3,7 @@ package io.siterecovery.failover.core.group;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.events.cluster.ObjectMeta;
+import io.siterecovery.failover.core.deletion.Provenance;
 import io.siterecovery.failover.core.group.GroupEffect.Settle;
 import io.siterecovery.failover.core.group.GroupObservation.Copy;
 import io.siterecovery.failover.core.group.GroupObservation.Site;
@@ -140,7 +141,8 @@ public record SpecReconciliation(Copy original, Copy copy) {
     public static Copy madeAgain(Copy original, Copy object) {
         Map<String, String> notes = new HashMap<>(object.meta().annotations());
         notes.put(ApiGroups.COPY_OF, original.meta().uid());
-        notes.put(ApiGroups.COPIED_SPEC, note(original.spec()));
+        notes.putIfAbsent(ApiGroups.COPIED_SPEC, note(original.spec()));
+        notes.putIfAbsent(ApiGroups.SEAL, Provenance.adoptedSeal(object.meta().uid()));
         notes.put(UNWRITTEN, "");
         ObjectMeta meta = object.meta();
         return new Copy(
@@ -161,7 +163,7 @@ public record SpecReconciliation(Copy original, Copy copy) {
      */
     Optional<Settle> marked(ClusterId cluster) {
         Map<String, String> notes = new HashMap<>(copy.meta().annotations());
-        notes.keySet().retainAll(Set.of(ApiGroups.COPY_OF, ApiGroups.COPIED_SPEC));
+        notes.keySet().retainAll(Set.of(ApiGroups.COPY_OF, ApiGroups.COPIED_SPEC, ApiGroups.SEAL));
         return copy.meta().annotations().containsKey(UNWRITTEN)
                 ? Optional.of(new Settle(cluster, copy, copy.spec(), notes))
                 : Optional.empty();

@@ -2,6 +2,8 @@ package io.siterecovery.failover.core.request;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.events.cluster.CustomResourceFact;
+import io.siterecovery.failover.core.deletion.DeletionReason;
+import io.siterecovery.failover.core.deletion.Provenance;
 import io.siterecovery.failover.core.failover.FailoverOrder;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
@@ -44,7 +46,10 @@ public final class RequestPolicy {
         /** Write to the original's status why there is no follower. */
         record Refuse(Place at, String reason, String message) implements Step {}
 
-        record Delete(Place at, String uid) implements Step {}
+        record Delete(Place at, String uid, DeletionReason reason) implements Step {}
+
+        /** Mark the twin of an alias as the very object that the control plane created. */
+        record Seal(Place at, String uid) implements Step {}
 
         /**
          * Delete the twin of an alias if the alias does not exist. The watch of the aliases may not
@@ -78,7 +83,9 @@ public final class RequestPolicy {
         }
         Optional<String> follows = twin.map(t -> t.meta().annotations().get(ApiGroups.ALIAS_OF));
         if (alias.isEmpty()) {
-            return twin.isPresent() && follows.isPresent() && !twin.get().meta().deleting()
+            return follows.isPresent()
+                            && provenance(twinPlace, twin.get(), "").mayDelete()
+                            && !twin.get().meta().deleting()
                     ? new Step.DeleteTwin(aliasPlace, twinPlace, twin.get().meta().uid())
                     : new Step.Nothing();
         }
@@ -88,7 +95,8 @@ public final class RequestPolicy {
         }
         if (twin.isEmpty()) {
             return wasFollowed(original)
-                    ? new Step.Delete(aliasPlace, original.meta().uid())
+                    ? new Step.Delete(
+                            aliasPlace, original.meta().uid(), DeletionReason.ALIAS_DELETED)
                     : new Step.Make(twinPlace, original.spec(), marks(twinPlace, original));
         }
         if (follows.filter(original.meta().uid()::equals).isEmpty()) {
@@ -103,7 +111,16 @@ public final class RequestPolicy {
                                     twinPlace.namespace(),
                                     twinPlace.name()));
         }
-        return follow(aliasPlace, original, twinPlace, twin.get());
+        Step step = follow(aliasPlace, original, twinPlace, twin.get());
+        return step instanceof Step.Nothing
+                        && provenance(twinPlace, twin.get(), original.meta().uid())
+                                == Provenance.UNSEALED
+                ? new Step.Seal(twinPlace, twin.get().meta().uid())
+                : step;
+    }
+
+    private static Provenance provenance(Place at, CustomResourceFact twin, String aliasUid) {
+        return Provenance.of(at.namespace(), at.name(), twin.meta(), aliasUid);
     }
 
     /**
@@ -260,6 +277,8 @@ public final class RequestPolicy {
                 Map.of(
                         ApiGroups.ALIAS_OF,
                         alias.meta().uid(),
+                        ApiGroups.SEAL,
+                        Provenance.pendingSeal(twinPlace.namespace(), twinPlace.name()),
                         FOLLOWS_GENERATION,
                         Long.toString(alias.meta().generation()));
         return twinPlace.kind().equals(ResourceKind.FAILOVER)
@@ -310,7 +329,8 @@ public final class RequestPolicy {
                         request,
                         "NameUsed",
                         "a Failover of this name was carried out before; use another name")
-                : new Step.Delete(operationPlace, earlier.meta().uid());
+                : new Step.Delete(
+                        operationPlace, earlier.meta().uid(), DeletionReason.FAILOVER_RETRIED);
     }
 
     private static Step follow(

@@ -21,6 +21,7 @@ import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -40,6 +41,12 @@ final class ChangeDetector {
 
     private static final Change EVERYTHING = new Change.Everything();
 
+    private static final Set<String> NOTES =
+            Set.of(
+                    ApiGroups.COPIED_SPEC,
+                    ApiGroups.CARRIED_SPEC,
+                    ApiGroups.SEAL,
+                    ApiGroups.LAST_SYNC);
     private static final Set<String> OF_DRBD_OPERATOR =
             Set.of(
                     ResourceKind.PROTECTION_REQUEST.qualified(),
@@ -163,12 +170,11 @@ final class ChangeDetector {
 
     /** The annotations without the notes about copies, which change with each copy. */
     private static Map<String, String> withoutNotes(Map<String, String> annotations) {
-        if (!annotations.containsKey(ApiGroups.COPIED_SPEC)
-                && !annotations.containsKey(ApiGroups.CARRIED_SPEC)) {
+        if (Collections.disjoint(annotations.keySet(), NOTES)) {
             return annotations;
         }
         Map<String, String> rest = new HashMap<>(annotations);
-        rest.keySet().removeAll(Set.of(ApiGroups.COPIED_SPEC, ApiGroups.CARRIED_SPEC));
+        rest.keySet().removeAll(NOTES);
         return rest;
     }
 

@@ -60,7 +60,7 @@ class DefinitionPolicyTest extends DefinitionScene {
                                     .containsExactly(
                                             "spec.template.spec.domain.memory.guest is 2Gi and"
                                                     + " should be 4Gi");
-                            assertThat(mend.patch())
+                            assertThat(withoutRecord(mend))
                                     .hasToString(
                                             "{\"spec\":{\"template\":{\"spec\":{\"domain\":{\"memory\":"
                                                     + "{\"guest\":\"4Gi\"}}}}},\"metadata\":"
@@ -196,7 +196,7 @@ class DefinitionPolicyTest extends DefinitionScene {
                 .isInstanceOfSatisfying(
                         Step.Mend.class,
                         mend ->
-                                assertThat(mend.patch().at("/metadata/annotations"))
+                                assertThat(withoutRecord(mend).at("/metadata/annotations"))
                                         .isEqualTo(
                                                 new ObjectMapper()
                                                         .createObjectNode()
@@ -204,6 +204,13 @@ class DefinitionPolicyTest extends DefinitionScene {
                                                                 ApiGroups.CARRIED_SPEC,
                                                                 notes.path(ApiGroups.COPIED_SPEC)
                                                                         .asText())));
+    }
+
+    /** {@link OverwriteTest} covers the record of the sync. */
+    private static JsonNode withoutRecord(Step.Mend mend) {
+        ObjectNode patch = mend.patch().deepCopy();
+        patch.withObject("/metadata/annotations").remove(ApiGroups.LAST_SYNC);
+        return patch;
     }
 
     private Step returned(ObjectNode copy, ObjectNode original) {
@@ -389,7 +396,8 @@ class DefinitionPolicyTest extends DefinitionScene {
     @Test
     void configuration_that_was_there_first_or_is_right_at_its_site_stays_as_it_is()
             throws Exception {
-        for (String mark : List.of("copy-of: u9", "copy-of: u9, X/site-specific: 'true'", "")) {
+        for (String mark :
+                List.of("copy-of: u9, X/seal: u1", "copy-of: u9, X/site-specific: 'true'", "")) {
             String notes = mark.isEmpty() ? "" : "X/" + mark;
             JsonNode found =
                     yaml(
@@ -406,8 +414,8 @@ class DefinitionPolicyTest extends DefinitionScene {
                             Optional.empty());
             if (mark.isEmpty()) {
                 assertThat(((Step.Tell) step).finding())
-                        .as("the original, which VMs outside of the group may use")
-                        .isInstanceOf(Finding.Conflict.class);
+                        .as("the original, and no record says which of the two was edited")
+                        .isInstanceOf(Finding.Contested.class);
             } else {
                 assertThat(step)
                         .isInstanceOf(

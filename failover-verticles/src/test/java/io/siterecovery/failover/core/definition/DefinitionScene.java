@@ -24,14 +24,18 @@ abstract class DefinitionScene {
     static final Way WAY = new Way(new ClusterId("here"), new ClusterId("there"));
     static final Claim CLAIM = new Claim("prod", "shop.web", 4, 2);
 
-    final DefinitionPolicy mending = new DefinitionPolicy(WAY, CLAIM, true, Adaptation.NONE);
-    final DefinitionPolicy reporting = new DefinitionPolicy(WAY, CLAIM, false, Adaptation.NONE);
+    final DefinitionPolicy mending =
+            new DefinitionPolicy(WAY, CLAIM, true, Adaptation.NONE, StandbyEdits.WHILE_STANDBY);
+    final DefinitionPolicy reporting =
+            new DefinitionPolicy(WAY, CLAIM, false, Adaptation.NONE, StandbyEdits.WHILE_STANDBY);
 
     /** The copy that the control plane created from an object with the uid u1. */
     static ObjectNode copy(String text) throws JsonProcessingException {
         ObjectNode copy = (ObjectNode) yaml(text);
         copy.withObject("/metadata").put("uid", "u2").put("resourceVersion", "9");
-        copy.withObject("/metadata/annotations").put("siterecovery.trilio.io/copy-of", "u1");
+        copy.withObject("/metadata/annotations")
+                .put("siterecovery.trilio.io/copy-of", "u1")
+                .put("siterecovery.trilio.io/seal", "u2");
         return copy;
     }
 

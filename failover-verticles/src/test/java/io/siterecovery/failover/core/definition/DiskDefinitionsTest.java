@@ -54,7 +54,12 @@ class DiskDefinitionsTest extends DefinitionScene {
     @Test
     void a_storage_class_has_its_name_of_the_other_site() throws Exception {
         DefinitionPolicy policy =
-                new DefinitionPolicy(WAY, CLAIM, true, new Adaptation(Map.of("a", "b"), Map.of()));
+                new DefinitionPolicy(
+                        WAY,
+                        CLAIM,
+                        true,
+                        new Adaptation(Map.of("a", "b"), Map.of()),
+                        StandbyEdits.WHILE_STANDBY);
         String claim =
                 "{metadata: {name: d, namespace: shop}, spec: {storageClassName: a, volumeName: v}}";
         assertThat(step(policy, ResourceKind.PERSISTENT_VOLUME_CLAIM, claim, null))

@@ -42,6 +42,7 @@ class DepartureTest {
     private Ownership ownership = Ownership.unclaimed().takenBy("us").claimedBy(SOURCE);
     private Optional<Instant> goneSince = Optional.of(LONG_AGO);
     private boolean targetKnown = true;
+    private String seal = "u";
     private Member here = member(true, false, true, true);
     private Member there = member(true, true, false, false);
     private List<Made> copies = List.of(DISK);
@@ -52,18 +53,8 @@ class DepartureTest {
 
     @Test
     void copies_go_first_then_the_vm_then_the_claim_then_the_fence_then_the_ownership() {
-        assertThat(steps()).containsExactly(new Step.Delete(TARGET, List.of(DISK)));
-        copies = List.of();
-        assertThat(steps())
-                .containsExactly(
-                        new Step.Delete(
-                                TARGET,
-                                List.of(
-                                        new Made(
-                                                ResourceKind.VIRTUAL_MACHINE,
-                                                GROUP.namespace(),
-                                                "vm",
-                                                "u"))));
+        Made vm = new Made(ResourceKind.VIRTUAL_MACHINE, GROUP.namespace(), "vm", "u");
+        assertThat(steps()).containsExactly(new Step.Delete(TARGET, vm, List.of(DISK)));
         there = member(false, false, false, false);
         assertThat(steps())
                 .containsExactly(new Step.Unclaim(SOURCE, "vm", here.vm().orElseThrow()));
@@ -235,6 +226,26 @@ class DepartureTest {
         assertThat(steps()).singleElement().isInstanceOf(Step.Delete.class);
     }
 
+    @Test
+    void a_clone_with_the_annotations_of_a_copy_is_released_and_not_deleted() {
+        seal = "uid of the copy";
+        here = member(false, false, false, false);
+        there = member(true, true, false, false);
+        assertThat(steps()).isNotEmpty().noneMatch(Step.Delete.class::isInstance);
+    }
+
+    @Test
+    void a_pvc_that_is_in_use_keeps_its_volume() {
+        Made pvc = new Made(ResourceKind.PERSISTENT_VOLUME_CLAIM, "shop", "disk", "1");
+        Made volume = new Made(ResourceKind.PERSISTENT_VOLUME, "", "volume", "2");
+        Made secret = new Made(ResourceKind.SECRET, "shop", "keys", "3");
+        copies = List.of(pvc, volume, secret);
+        Step.Delete step = (Step.Delete) steps().getFirst();
+
+        assertThat(step.unused(Set.of(pvc.asUsed()))).containsExactly(secret);
+        assertThat(step.unused(Set.of(secret.asUsed()))).containsExactly(pvc, volume);
+    }
+
     private Member withDisk(Optional<String> sharedWith) {
         Member off = member(true, true, false, false);
         var attached = Map.of("a", new VolumeAttachmentFact(meta(Map.of()), "pv", "n", true));
@@ -327,6 +338,7 @@ class DepartureTest {
         }
         if (copied) {
             annotations.put(ApiGroups.COPY_OF, "u0");
+            annotations.put(ApiGroups.SEAL, seal);
         }
         return new Member(
                 "vm",

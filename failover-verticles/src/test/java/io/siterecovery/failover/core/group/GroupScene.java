@@ -285,6 +285,8 @@ abstract class GroupScene {
                                                             ? Map.of(
                                                                     ApiGroups.COPY_OF,
                                                                     "pg",
+                                                                    ApiGroups.SEAL,
+                                                                    cluster.name(),
                                                                     ApiGroups.COPIED_SPEC,
                                                                     SpecReconciliation.note(spec))
                                                             : Map.of()),

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.ObjectMeta;
+import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.core.request.RequestPolicy.Place;
 import io.siterecovery.failover.core.request.RequestPolicy.Step;
 import io.siterecovery.model.ApiGroups;
@@ -198,7 +199,8 @@ class RequestPolicyTest {
                 .isInstanceOfSatisfying(
                         Step.Refuse.class, r -> assertThat(r.reason()).isEqualTo("NameUsed"));
         assertThat(step(other, operation(ENDED)))
-                .isEqualTo(new Step.Delete(OPERATION, "operation"));
+                .isEqualTo(
+                        new Step.Delete(OPERATION, "operation", DeletionReason.FAILOVER_RETRIED));
         CustomResourceFact refused =
                 fact("another", List.of(), null, "{\"state\": \"Failed\"}", false, Map.of());
         assertThat(step(held(refused), operation(RUNNING)))
@@ -231,6 +233,22 @@ class RequestPolicyTest {
     private static CustomResourceFact held(CustomResourceFact fact) {
         return new CustomResourceFact(
                 fact.meta(), List.of(ApiGroups.FINALIZER), fact.spec(), fact.status());
+    }
+
+    @Test
+    void a_clone_of_the_twin_of_an_alias_is_not_deleted_for_lack_of_an_alias() {
+        assertThat(withoutAlias("twin")).isInstanceOf(Step.DeleteTwin.class);
+        assertThat(withoutAlias("uid of another twin")).isEqualTo(new Step.Nothing());
+    }
+
+    private static Step withoutAlias(String seal) {
+        Map<String, String> marks = Map.of(ApiGroups.ALIAS_OF, "alias", ApiGroups.SEAL, seal);
+        return RequestPolicy.alias(
+                new Place("cluster1", ResourceKind.ALIAS_FAILOVER, "production", "fo"),
+                Optional.empty(),
+                REQUEST,
+                Optional.of(fact("twin", List.of(), null, NONE, false, marks)),
+                true);
     }
 
     private static CustomResourceFact cancelled(CustomResourceFact fact) {
