@@ -40,6 +40,9 @@ final class RevealingFaults {
         if (isIn(Mutants.OF_GUARDS, mutant)) {
             return EnumSet.of(Trouble.REQUESTS);
         }
+        if (isIn(Mutants.OF_USER_CHANGES, mutant)) {
+            return EnumSet.of(Trouble.CHANGES, Trouble.ORDERS);
+        }
         if (isIn(Mutants.OF_LOSSES, mutant)) {
             return EnumSet.of(Trouble.RESCUES, Trouble.TIMEOUTS, Trouble.REPLICATION);
         }

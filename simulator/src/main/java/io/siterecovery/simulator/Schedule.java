@@ -51,6 +51,7 @@ public final class Schedule {
     private final ControlPlane control;
     private final Troubles troubles;
     private final VmOwners people;
+    private final UserChanges changes;
     private final Operators operators;
     private final Oracle oracle;
     private final Optional<NodeClosures> closures;
@@ -119,6 +120,7 @@ public final class Schedule {
                                 oracle.isolation()::published));
         RandomSource human = dice.fork();
         people = new VmOwners(agenda, human, story, world, chaosEnds);
+        changes = new UserChanges(agenda, human, story, world, chaosEnds);
         operators = new Operators(agenda, human, story, world, chaosEnds);
         RandomSource when = dice.fork();
         closures =
@@ -184,13 +186,17 @@ public final class Schedule {
     private static Set<Trouble> draw(Set<Trouble> allowed, RandomSource dice) {
         double share = dice.of(List.of(0.0, 0.15, 0.3, 0.6));
         Set<Trouble> wanted = EnumSet.noneOf(Trouble.class);
-        for (Trouble trouble : Trouble.values()) {
+        // One more draw would change what each seed means.
+        for (Trouble trouble : EnumSet.range(Trouble.CALLS, Trouble.REQUESTS)) {
             if (dice.chance(share) && allowed.contains(trouble)) {
                 wanted.add(trouble);
             }
         }
         if (allowed.contains(Trouble.RESCUES)) {
             wanted.add(Trouble.RESCUES);
+        }
+        if (allowed.contains(Trouble.CHANGES)) {
+            wanted.add(Trouble.CHANGES);
         }
         return wanted;
     }
@@ -218,6 +224,9 @@ public final class Schedule {
         }
         if (troubles.has(Trouble.MEMBERS)) {
             people.changeMembers();
+        }
+        if (troubles.has(Trouble.CHANGES)) {
+            changes.start();
         }
         if (troubles.has(Trouble.ORDERS)) {
             operators.moreOrders();

@@ -68,7 +68,8 @@ public final class Simulate implements Callable<Integer> {
                             + " tiebreakers, verify. Faults of DRBD: timeouts, freezes, bitmaps,"
                             + " standalone, unreachable, actions. requests: only node agents, with"
                             + " arbitrary requests. mixed: those up to stubborn, and those from"
-                            + " rescues on. all: every fault except requests.")
+                            + " rescues on. changes: users edit and clone objects."
+                            + " all: every fault except requests and changes.")
     private @Nullable String faults;
 
     @Option(

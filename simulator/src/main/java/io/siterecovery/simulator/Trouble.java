@@ -101,7 +101,9 @@ public enum Trouble {
     /**
      * Agents get arbitrary requests. This is a kind of schedule of its own: {@link GuardSchedule}.
      */
-    REQUESTS;
+    REQUESTS,
+    /** Users edit VMs at both sites, clone objects with their annotations, and clean up. */
+    CHANGES;
 
     private static final String NONE = "none";
     private static final String MIXED = "mixed";

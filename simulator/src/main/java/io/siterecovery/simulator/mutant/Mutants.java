@@ -31,6 +31,9 @@ public final class Mutants {
     /** Bugs that schedules with a link that fails unnoticed find. */
     public static final List<Mutant> OF_LOSSES = LossMutants.all();
 
+    /** Bugs that schedules with edits and clones by users find. */
+    public static final List<Mutant> OF_USER_CHANGES = KeepMutants.all();
+
     /** Bugs that tests of test failovers find. Schedules have no test failovers. */
     public static final List<Mutant> OF_TEST_FAILOVERS = TestFailoverMutants.all();
 
@@ -41,6 +44,7 @@ public final class Mutants {
                             OF_RESCUES,
                             OF_LOSSES,
                             OF_GUARDS,
+                            OF_USER_CHANGES,
                             TaintMutants.all())
                     .flatMap(List::stream)
                     .toList();

@@ -38,6 +38,7 @@ public final class Oracle {
     private final BootRules boot;
     private final TaintRules taints;
     private final DiskRules disks;
+    private final KeepRules keep;
     private final EndRules end;
     private final RescueRules rescue;
     private final Isolation isolation;
@@ -62,6 +63,7 @@ public final class Oracle {
         this.boot = new BootRules(world, truth, agenda::micros, this::found);
         this.taints = new TaintRules(world, truth, agenda::micros, this::found);
         this.disks = new DiskRules(world, truth, this::found);
+        this.keep = new KeepRules(world, truth, this::found);
         this.end = new EndRules(world, truth, disks, this::found);
         this.rescue = new RescueRules(world, truth, agenda::micros, story, this::found);
         this.isolation = new Isolation(world, this::found);
@@ -110,6 +112,7 @@ public final class Oracle {
         ownerships.landed(change);
         writes.landed(change);
         disks.landed(change);
+        keep.landed(change);
         taints.landed(change);
         progress.landed(change);
         loss.landed(change);

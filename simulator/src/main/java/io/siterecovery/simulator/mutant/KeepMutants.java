@@ -1,0 +1,93 @@
+package io.siterecovery.simulator.mutant;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.siterecovery.events.cluster.ObjectMeta;
+import io.siterecovery.failover.core.group.GroupEffect;
+import io.siterecovery.failover.core.group.GroupObservation;
+import io.siterecovery.failover.runtime.Ports;
+import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.ResourceKind;
+import io.siterecovery.platform.KubernetesJson;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Bugs in which the control plane deletes or reverts what users made. */
+final class KeepMutants {
+
+    static List<Mutant> all() {
+        return List.of(
+                Mutant.doing(
+                        "standby-ends-group",
+                        "the group at the active site is deleted because the standby site lacks it",
+                        (seen, actions) ->
+                                actions.stream()
+                                        .map(action -> deleting(seen, action, true))
+                                        .toList()),
+                Mutant.doing(
+                        "annotations-prove-origin",
+                        "a user's clone of a copy is deleted like the copy",
+                        (seen, actions) ->
+                                actions.stream()
+                                        .map(action -> deleting(seen, action, false))
+                                        .toList()),
+                Mutant.acting(
+                        "active-site-always-wins",
+                        "a VM that was edited at both sites is overwritten",
+                        ports -> reading(ports, notes -> notes.put(ApiGroups.ADOPT, "true"))),
+                Mutant.acting(
+                        "last-sync-forgotten",
+                        "an edit of a VM is not noticed once the VM has followed the other site",
+                        ports -> reading(ports, notes -> notes.remove(ApiGroups.LAST_SYNC))));
+    }
+
+    /**
+     * Deletes a group's object that would become the original.
+     *
+     * @param sealed whether that hits the objects that the control plane created, or the others
+     */
+    private static GroupEffect deleting(GroupObservation seen, GroupEffect action, boolean sealed) {
+        if (!(action instanceof GroupEffect.RecordOrigin kept) || kept.origin().isPresent()) {
+            return action;
+        }
+        ObjectMeta meta =
+                seen.site(kept.cluster()).flatMap(GroupObservation.Site::copy).orElseThrow().meta();
+        return meta.uid().equals(meta.annotations().get(ApiGroups.SEAL)) == sealed
+                ? new GroupEffect.DeleteCopy(kept.cluster(), meta.uid(), meta.resourceVersion())
+                : action;
+    }
+
+    /** VMs are read with other annotations than they have. */
+    private static Ports reading(Ports ports, Consumer<ObjectNode> alter) {
+        return AlteredApi.atSites(
+                ports,
+                sound ->
+                        new AlteredApi(sound) {
+                            @Override
+                            public Future<Optional<GenericKubernetesResource>> get(
+                                    ResourceKind kind,
+                                    String namespace,
+                                    String name,
+                                    String resourceVersion) {
+                                return sound.get(kind, namespace, name, resourceVersion)
+                                        .map(
+                                                found ->
+                                                        kind.equals(ResourceKind.VIRTUAL_MACHINE)
+                                                                ? found.map(
+                                                                        vm -> altered(vm, alter))
+                                                                : found);
+                            }
+                        });
+    }
+
+    private static GenericKubernetesResource altered(
+            GenericKubernetesResource vm, Consumer<ObjectNode> alter) {
+        ObjectNode tree = KubernetesJson.tree(vm).deepCopy();
+        alter.accept(tree.withObject("/metadata/annotations"));
+        return KubernetesJson.object(tree);
+    }
+
+    private KeepMutants() {}
+}

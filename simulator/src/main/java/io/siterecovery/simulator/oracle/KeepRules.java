@@ -1,0 +1,96 @@
+package io.siterecovery.simulator.oracle;
+
+import io.siterecovery.model.ResourceKind;
+import io.siterecovery.simulator.world.ApiServer.Change;
+import io.siterecovery.simulator.world.ObjectKey;
+import io.siterecovery.simulator.world.Stored;
+import io.siterecovery.simulator.world.World;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keep: the control plane deletes and reverts nothing that a user made. Who created an object, and
+ * who wrote a value, is known from the authors of the writes, and never from annotations.
+ */
+final class KeepRules {
+
+    private final World world;
+    private final StoredState truth;
+    private final BiConsumer<String, String> found;
+
+    /** Values that users wrote into VMs, and that no user has replaced or deleted since. */
+    private final Set<String> edits = new HashSet<>();
+
+    KeepRules(World world, StoredState truth, BiConsumer<String, String> found) {
+        this.world = world;
+        this.truth = truth;
+        this.found = found;
+    }
+
+    void landed(Change change) {
+        Stored before = change.before();
+        Stored after = change.now();
+        if (before == null) {
+            return;
+        }
+        if (change.author().ours() && !before.deleting() && (after == null || after.deleting())) {
+            deleted(change, before);
+        }
+        if (change.key().kind().equals(ResourceKind.VIRTUAL_MACHINE)
+                && !value(before).equals(value(after))) {
+            replaced(change, before);
+        }
+    }
+
+    /** The deletion of a launcher pod powers a guest off; other rules cover that. */
+    private void deleted(Change change, Stored gone) {
+        ObjectKey key = change.key();
+        String site = change.server().name();
+        String what = change.author().who() + " deleted " + key + " on " + site;
+        if (!truth.users().isMadeByControlPlane(gone) && !key.kind().equals(ResourceKind.POD)) {
+            found.accept("Keep", what + ", which it did not create");
+        } else if (key.kind().equals(ResourceKind.PROTECTION_GROUP)
+                && world.layout().groups().stream()
+                        .filter(group -> StoredState.isOf(group, key) && !group.atHub())
+                        .anyMatch(group -> truth.heldAt(group, site))) {
+            found.accept("Keep", what + ", its active site");
+        }
+    }
+
+    private void replaced(Change change, Stored before) {
+        String old = value(before);
+        if (change.author().human()) {
+            edits.remove(old);
+            if (!isDrift(change, before) && !value(change.now()).isEmpty()) {
+                edits.add(value(change.now()));
+            }
+        } else if (change.author().ours()
+                && edits.contains(old)
+                && world.servers()
+                        .flatMap(site -> site.get(change.key()).stream())
+                        .noneMatch(vm -> value(vm).equals(old))) {
+            found.accept(
+                    "Keep",
+                    "%s reverted %s in %s on %s"
+                            .formatted(
+                                    change.author().who(),
+                                    old,
+                                    change.key(),
+                                    change.server().name()));
+        }
+    }
+
+    /** An edit of the control plane's own copy at the standby site is there to be corrected. */
+    private boolean isDrift(Change change, Stored vm) {
+        return truth.users().isMadeByControlPlane(vm)
+                && truth.groupOf(change.key().namespace(), change.key().name())
+                        .filter(group -> truth.heldAt(group, change.server().name()))
+                        .isEmpty();
+    }
+
+    private static String value(@Nullable Stored vm) {
+        return vm == null || vm.deleting() ? "" : vm.text("spec", "template", "spec", "hostname");
+    }
+}

@@ -1,0 +1,49 @@
+package io.siterecovery.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.siterecovery.simulator.mutant.Mutant;
+import io.siterecovery.simulator.mutant.Mutants;
+import java.util.EnumSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The control plane deletes and reverts nothing that a user made. */
+@Tag("thorough")
+class UserChangesTest {
+
+    private static final int SCHEDULES = 50;
+    private static final int MAX_SCHEDULES_FOR_A_BUG = 200;
+
+    @Test
+    void edits_and_clones_outlast_failovers_and_lost_sites() {
+        Workers.check(
+                SCHEDULES,
+                EnumSet.of(
+                        Trouble.CHANGES,
+                        Trouble.ORDERS,
+                        Trouble.SITES,
+                        Trouble.EMERGENCIES,
+                        Trouble.CRASHES,
+                        Trouble.CALLS),
+                "");
+    }
+
+    static Stream<String> bugs() {
+        return Mutants.OF_USER_CHANGES.stream().map(Mutant::name);
+    }
+
+    @ParameterizedTest
+    @MethodSource("bugs")
+    void a_planted_bug_is_found(String name) {
+        MutantHunt.Catch result =
+                new MutantHunt(Workers.ALL, RevealingFaults.of(name), 1, MAX_SCHEDULES_FOR_A_BUG)
+                        .hunt(Mutants.named(name).orElseThrow());
+
+        assertThat(result.soundToo()).as("without it").isEmpty();
+        assertThat(result.caught()).isTrue();
+    }
+}
