@@ -27,6 +27,7 @@ final class Completion {
     static void complete(List<String> typed) {
         Completion command = new Completion();
         command.clusters.requestTimeout = TIMEOUT_SECONDS;
+        command.clusters.warns = false;
         Terminal terminal = Terminal.ofProcess();
         try {
             command.candidates(typed).forEach(terminal::say);

@@ -43,7 +43,7 @@ final class CompletionCommand implements CommandSyntax.Command {
     @Override
     public Integer call() {
         Terminal.ofProcess()
-                .say(
+                .document(
                         switch (shell) {
                             case BASH -> BASH;
                             case ZSH -> ZSH;

@@ -24,8 +24,9 @@ final class ConfigCommand implements CommandSyntax.Command {
 
     @Override
     public Integer call() {
-        Settings settings = Settings.read(Settings.home());
-        Terminal terminal = Terminal.ofProcess();
+        Connection clusters = new Connection();
+        Settings settings = clusters.settings();
+        Terminal terminal = clusters.terminal();
         terminal.say("# " + settings.folder().resolve("config"));
         for (Role role : List.of(Role.PRIMARY, Role.DR, Role.QUORUM)) {
             String name = settings.value(role.name() + "_CLUSTER");
@@ -76,7 +77,10 @@ final class ConfigCommand implements CommandSyntax.Command {
         @Override
         public Integer call() {
             if (!name.matches("[A-Za-z0-9]([-A-Za-z0-9.]*[A-Za-z0-9])?")) {
-                throw Failure.configuration(name + " is no cluster name: letters, digits, - and .");
+                throw Failure.configuration(
+                        "--name is "
+                                + Failure.quoted(name)
+                                + "; it must consist of letters, digits, - and .");
             }
             Settings settings = Settings.read(Settings.home());
             settings.create();
@@ -120,6 +124,7 @@ final class ConfigCommand implements CommandSyntax.Command {
         @Override
         public Integer call() {
             Terminal terminal = clusters.terminal();
+            clusters.settings().validate();
             List<Answer> answers =
                     ClusterSurvey.together(
                             clusters.sites().stream()
@@ -148,12 +153,27 @@ final class ConfigCommand implements CommandSyntax.Command {
                     terminal.bad(answer.failure().sentence());
                 }
             }
+            reportMissingSites(terminal);
+            if (!clusters.settings().warnings().isEmpty()) {
+                terminal.bad("The configuration has lines without effect. Correct them");
+                return Pgctl.FAILED;
+            }
             if (all) {
                 terminal.good("All clusters are accessible");
                 return 0;
             }
             terminal.say("  The kubeconfigs are in " + clusters.settings().folder());
             return Pgctl.FAILED;
+        }
+
+        private void reportMissingSites(Terminal terminal) {
+            for (Role role : List.of(Role.PRIMARY, Role.DR)) {
+                if (clusters.site(role).isEmpty() && clusters.site(Role.GIVEN).isEmpty()) {
+                    terminal.warning(
+                            "%s_CLUSTER is not set. Add it with pgctl config add-cluster --role %s"
+                                    .formatted(role.name(), role.word()));
+                }
+            }
         }
 
         private static Answer ask(Site site) {

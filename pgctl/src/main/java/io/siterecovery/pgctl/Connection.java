@@ -21,6 +21,7 @@ final class Connection {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(10);
+    private static final int MAX_TIMEOUT_SECONDS = 86_400;
 
     @Nullable Path kubeconfig;
     @Nullable String context;
@@ -28,10 +29,25 @@ final class Connection {
     @Nullable String deployment;
     @Nullable Integer requestTimeout;
 
+    /** False while a shell completes a word, where a message would garble the command line. */
+    boolean warns = true;
+
+    private final Path home;
     private Duration timeout = TIMEOUT;
     private @Nullable Settings settings;
     private @Nullable List<Site> sites;
     private @Nullable Terminal terminal;
+
+    Connection() {
+        this(Settings.home());
+    }
+
+    /**
+     * @param home the folder with pgctl's configuration
+     */
+    Connection(Path home) {
+        this.home = home;
+    }
 
     /** Declares the options, and {@code -n} for what the command works on. */
     void declare(CommandSyntax syntax, String ofWhat) {
@@ -68,7 +84,10 @@ final class Connection {
 
     Settings settings() {
         if (settings == null) {
-            settings = Settings.read(Settings.home());
+            settings = Settings.read(home);
+            if (warns) {
+                settings.warnings().forEach(warning -> terminal().error("pgctl: " + warning));
+            }
         }
         return settings;
     }
@@ -76,6 +95,7 @@ final class Connection {
     /** All clusters: those of pgctl's configuration, or the one that kubectl would ask. */
     List<Site> sites() {
         if (sites == null) {
+            validateOptions();
             sites = kubeconfig == null && context == null ? configured() : List.of();
             if (sites.isEmpty()) {
                 ClusterAccess access = Kubeconfig.read(kubectlFiles()).access(context);
@@ -86,34 +106,51 @@ final class Connection {
         return sites;
     }
 
+    private void validateOptions() {
+        if (namespace != null) {
+            ApiServer.segment("namespace", namespace);
+        }
+        if (deployment != null) {
+            ApiServer.segment("deployment", deployment);
+        }
+        if (requestTimeout != null
+                && (requestTimeout < 0 || requestTimeout > MAX_TIMEOUT_SECONDS)) {
+            throw new UsageError(
+                    "--request-timeout is %d; it must be from 0 to %d"
+                            .formatted(requestTimeout, MAX_TIMEOUT_SECONDS));
+        }
+    }
+
     private List<Site> configured() {
         List<Site> found = new ArrayList<>();
         for (Role role : List.of(Role.PRIMARY, Role.DR, Role.QUORUM)) {
-            String name = settings().value(role.name() + "_CLUSTER");
+            String key = role.name() + "_CLUSTER";
+            String name = settings().value(key);
             if (name != null) {
-                found.add(new Site(role, name, () -> connect(name, access(name))));
+                found.add(new Site(role, name, () -> connect(name, access(key, name))));
             }
         }
         return found;
     }
 
     /** The cluster's own kubeconfig, or a context of that name in kubectl's. */
-    private ClusterAccess access(String name) {
+    private ClusterAccess access(String key, String name) {
         Path own = settings().folder().resolve(name + ".kubeconfig");
         if (Files.exists(own)) {
             return Kubeconfig.read(List.of(own)).access(null);
         }
-        try {
-            return Kubeconfig.read(kubectlFiles()).access(name);
-        } catch (Failure e) {
-            throw Failure.configuration(
-                    "there is no kubeconfig for "
-                            + name
-                            + ": copy it to "
-                            + own
-                            + ", or give kubectl's kubeconfig a context "
-                            + name);
+        List<Path> files = kubectlFiles();
+        if (files.stream().anyMatch(Files::exists)) {
+            Kubeconfig ofKubectl = Kubeconfig.read(files);
+            if (ofKubectl.contexts().contains(name)) {
+                return ofKubectl.access(name);
+            }
         }
+        throw settings()
+                .refused(
+                        key,
+                        "%s is %s, but there is no kubeconfig for it: copy it to %s, or give kubectl's kubeconfig a context of that name"
+                                .formatted(key, Failure.quoted(name), own));
     }
 
     private ApiServer connect(String name, ClusterAccess access) {

@@ -1,22 +1,23 @@
 package io.siterecovery.pgctl;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ProtectionZoneSpec;
 import io.siterecovery.model.ResourceJson;
+import io.siterecovery.pgctl.cluster.DeploymentFile;
 import io.siterecovery.pgctl.cluster.Failure;
+import io.siterecovery.pgctl.cluster.TextFile;
 import io.siterecovery.pgctl.output.OutputFormat;
 import io.siterecovery.pgctl.output.Table;
 import io.siterecovery.pgctl.output.Terminal;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.TypeConversionException;
 
@@ -70,7 +71,7 @@ final class DeploymentCommand implements CommandSyntax.Command {
 
         private @Nullable String failureResponse;
 
-        private String drbdActions = ProtectionZoneSpec.AGENT;
+        private @Nullable String drbdActions;
         private @Nullable Path file;
 
         private boolean noWait;
@@ -118,7 +119,7 @@ final class DeploymentCommand implements CommandSyntax.Command {
                     .option(
                             "-f, --file",
                             "FILE",
-                            "The whole order as JSON instead, with all fields of the API.",
+                            "A JSON or YAML file instead, with all fields of the API.",
                             Path.class,
                             value -> file = value)
                     .flag("--no-wait", "Do not wait until it is active.", value -> noWait = value)
@@ -129,9 +130,8 @@ final class DeploymentCommand implements CommandSyntax.Command {
         @Override
         public Integer call() {
             Terminal terminal = onboarding.clusters.terminal();
-            JsonNode order = order();
-            String ordered = order.path("name").asText();
-            onboarding.api().create(Onboarding.DEPLOYMENTS, order);
+            String ordered =
+                    (file == null ? createFromOptions() : createFrom(file)).path("name").asText();
             terminal.good("Ordered deployment " + ordered);
             return noWait ? 0 : await(terminal, ordered);
         }
@@ -159,16 +159,26 @@ final class DeploymentCommand implements CommandSyntax.Command {
             return Pgctl.FAILED;
         }
 
-        private JsonNode order() {
-            if (file != null) {
-                try {
-                    return ResourceJson.mapper().readTree(Files.readString(file));
-                } catch (JsonProcessingException e) {
-                    throw Failure.configuration(file + " is not JSON: " + e.getOriginalMessage());
-                } catch (IOException e) {
-                    throw Failure.file("read " + file, e);
-                }
+        private JsonNode createFrom(Path path) {
+            if (Stream.of(primary, dr, namespaces, allowedCidrs, failureResponse, drbdActions)
+                    .anyMatch(Objects::nonNull)) {
+                throw new UsageError("with --file, set the deployment's options in the file");
             }
+            DeploymentFile request = new DeploymentFile(path);
+            String inFile = request.content().path("name").asText();
+            if (name != null && !name.equals(inFile)) {
+                throw new UsageError(
+                        "NAME is %s, but the name in %s is %s"
+                                .formatted(Failure.quoted(name), path, Failure.quoted(inFile)));
+            }
+            try {
+                return onboarding.api().create(Onboarding.DEPLOYMENTS, request.content());
+            } catch (Failure e) {
+                throw request.located(e);
+            }
+        }
+
+        private JsonNode createFromOptions() {
             if (name == null || primary == null || dr == null) {
                 throw Failure.configuration(
                         "a deployment needs a name, --primary and --dr, or an order with --file");
@@ -186,18 +196,24 @@ final class DeploymentCommand implements CommandSyntax.Command {
             if (failureResponse != null) {
                 order.put("failureResponse", failureResponse);
             }
-            return order.put("drbdActions", drbdActions);
+            order.put(
+                    "drbdActions",
+                    Objects.requireNonNullElse(drbdActions, ProtectionZoneSpec.AGENT));
+            try {
+                return onboarding.api().create(Onboarding.DEPLOYMENTS, order);
+            } catch (Failure e) {
+                Place at = e.pointer().startsWith("/clusters/dr/") ? dr : primary;
+                throw e.pointer().endsWith("/kubeconfig")
+                        ? new Failure(e.kind(), at.kubeconfig() + ": " + e.sentence())
+                        : e;
+            }
         }
 
         private static ObjectNode cluster(Place cluster) {
-            try {
-                return ResourceJson.mapper()
-                        .createObjectNode()
-                        .put("name", cluster.name())
-                        .put("kubeconfig", Files.readString(cluster.kubeconfig()));
-            } catch (IOException e) {
-                throw Failure.file("read " + cluster.kubeconfig(), e);
-            }
+            return ResourceJson.mapper()
+                    .createObjectNode()
+                    .put("name", cluster.name())
+                    .put("kubeconfig", TextFile.read(cluster.kubeconfig()));
         }
     }
 
@@ -350,7 +366,7 @@ final class DeploymentCommand implements CommandSyntax.Command {
     private static void show(
             Terminal terminal, OutputFormat form, List<JsonNode> deployments, boolean single) {
         if (form.raw()) {
-            terminal.say(form.of(deployments, single));
+            terminal.document(form.of(deployments, single));
             return;
         }
         Table table = new Table("NAME", "PHASE", "PRIMARY", "DR", "NAMESPACES", "ON FAILURE");

@@ -68,7 +68,7 @@ final class FailoverLister {
                         .sorted(Comparator.comparing(Found::created).reversed())
                         .toList();
         if (output.form.raw()) {
-            terminal.say(
+            terminal.document(
                     output.form.of(
                             wanted.stream().map(Found::order).toList(),
                             name != null && wanted.size() == 1));
@@ -88,7 +88,7 @@ final class FailoverLister {
         new ChangeFeed(terminal, api, listed.kind(), namespace, name)
                 .forEach(
                         order ->
-                                terminal.say(
+                                terminal.document(
                                         output.form.raw()
                                                 ? output.form.of(List.of(order), true)
                                                 : table(List.of(new Found(site, order)))

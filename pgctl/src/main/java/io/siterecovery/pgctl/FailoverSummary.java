@@ -36,7 +36,10 @@ final class FailoverSummary {
     }
 
     private String onGroup(String words) {
-        return "pgctl " + words + " -n " + group.namespace();
+        // Without it, the command could reach a group of this name in another deployment.
+        String deployment =
+                location.central() ? " --deployment " + location.deployment().orElseThrow() : "";
+        return "pgctl " + words + " -n " + group.namespace() + deployment;
     }
 
     int ended(FailoverStatus status) {

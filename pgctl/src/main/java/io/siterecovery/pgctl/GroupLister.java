@@ -78,7 +78,7 @@ final class GroupLister {
         GroupName group = named(name);
         Group found = holders(group);
         if (output.form.raw()) {
-            terminal.say(output.form.of(List.of(found.resource()), true));
+            terminal.document(output.form.of(List.of(found.resource()), true));
         } else {
             table(List.of(found), false).lines().forEach(terminal::say);
         }
@@ -171,7 +171,7 @@ final class GroupLister {
 
     private void tell(List<Group> groups) {
         if (output.form.raw()) {
-            terminal.say(output.form.of(groups.stream().map(Group::resource).toList(), false));
+            terminal.document(output.form.of(groups.stream().map(Group::resource).toList(), false));
         } else {
             table(groups, namespace == null).lines().forEach(terminal::say);
         }
@@ -226,7 +226,7 @@ final class GroupLister {
 
     private void print(Site site, JsonNode resource) {
         if (output.form.raw()) {
-            terminal.say(output.form.of(List.of(resource), true));
+            terminal.document(output.form.of(List.of(resource), true));
         } else {
             List<String> lines =
                     table(List.of(new Group(site.name(), resource)), namespace == null).lines();

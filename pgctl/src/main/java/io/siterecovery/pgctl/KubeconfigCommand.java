@@ -65,7 +65,7 @@ final class KubeconfigCommand implements CommandSyntax.Command {
     public Integer call() {
         Issued issued = issue(site().api(), hours);
         Terminal terminal = clusters.terminal();
-        terminal.say(issued.kubeconfig());
+        terminal.document(issued.kubeconfig());
         terminal.error(
                 "Good until "
                         + issued.expires()

@@ -49,6 +49,7 @@ final class Move {
         OrderLocation location = OrderLocation.find(clusters, group, wish.target());
         if (options.dryRun) {
             terminal.good("Dry run mode - no changes will be made");
+            sayDeployment(location);
         }
         FailoverStatus preflight = check(location);
         if (options.dryRun) {
@@ -102,6 +103,7 @@ final class Move {
         terminal.warning("FAILOVER OPERATION");
         terminal.say(
                 "Protection Group: " + group.name() + " (namespace " + group.namespace() + ")");
+        sayDeployment(location);
         terminal.say("Source: " + source + running(location, source));
         terminal.say("Target: " + target);
         FailoverSummary.forecast(terminal, group, preflight);
@@ -109,6 +111,10 @@ final class Move {
         terminal.say("1. Stop VMs on " + source);
         terminal.say("2. Wait for DRBD locks to release");
         terminal.say("3. Start VMs on " + target);
+    }
+
+    private void sayDeployment(OrderLocation location) {
+        location.deployment().ifPresent(name -> terminal.say("Deployment: " + name));
     }
 
     private String running(OrderLocation location, String source) {

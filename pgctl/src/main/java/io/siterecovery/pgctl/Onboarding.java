@@ -2,14 +2,14 @@ package io.siterecovery.pgctl;
 
 import io.siterecovery.model.SecretText;
 import io.siterecovery.pgctl.Site.Role;
+import io.siterecovery.pgctl.cluster.Addresses;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.ClusterAccess;
 import io.siterecovery.pgctl.cluster.ClusterAccess.Credential;
 import io.siterecovery.pgctl.cluster.ClusterAccess.Trust;
 import io.siterecovery.pgctl.cluster.Failure;
-import java.io.IOException;
+import io.siterecovery.pgctl.cluster.TextFile;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -59,7 +59,7 @@ final class Onboarding {
     }
 
     static String of(String deployment) {
-        return DEPLOYMENTS + "/" + deployment;
+        return DEPLOYMENTS + "/" + ApiServer.segment("deployment", deployment);
     }
 
     boolean isConfigured() {
@@ -75,7 +75,16 @@ final class Onboarding {
                         "where is the onboarding API? Name it with --server, or set ONBOARDING_SERVER in "
                                 + clusters.settings().folder().resolve("config"));
             }
-            String base = address.replaceFirst("/+$", "");
+            String base =
+                    Addresses.server(address)
+                            .orElseThrow(
+                                    () ->
+                                            Failure.configuration(
+                                                    "--server is "
+                                                            + Addresses.quoted(address)
+                                                            + "; it "
+                                                            + Addresses.RULE))
+                            .toString();
             api =
                     new ApiServer(
                             "the onboarding API",
@@ -83,7 +92,7 @@ final class Onboarding {
                                     "onboarding",
                                     URI.create(base.endsWith(VERSION) ? base : base + VERSION),
                                     new Trust(
-                                            authorities == null ? null : content(authorities),
+                                            authorities == null ? null : TextFile.read(authorities),
                                             false,
                                             null),
                                     new Credential(token(), null, null, null, Map.of()),
@@ -96,7 +105,11 @@ final class Onboarding {
 
     private SecretText token() {
         if (tokenFile != null) {
-            return SecretText.of(content(tokenFile).strip());
+            String text = TextFile.read(tokenFile).strip();
+            if (!Credential.isToken(text)) {
+                throw Failure.configuration(tokenFile + ": " + Credential.TOKEN_RULE);
+            }
+            return SecretText.of(text);
         }
         SecretText token =
                 clusters.site(Role.QUORUM)
@@ -111,13 +124,5 @@ final class Onboarding {
                             + " kubectl create token <account> > FILE, then add --token-file FILE");
         }
         return token;
-    }
-
-    private static String content(Path file) {
-        try {
-            return Files.readString(file);
-        } catch (IOException e) {
-            throw Failure.file("read " + file, e);
-        }
     }
 }

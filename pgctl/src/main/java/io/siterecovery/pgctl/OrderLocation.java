@@ -77,6 +77,16 @@ record OrderLocation(ApiServer api, String namespace, GroupName name, Optional<G
             throw Failure.configuration(
                     "--deployment needs the quorum cluster. Add it with pgctl config add-cluster --role quorum");
         }
+        return first(clusters, sites, name);
+    }
+
+    /** The first workload cluster that has the group. */
+    static OrderLocation atSite(Connection clusters, GroupName name) {
+        List<Site> sites = clusters.workloads();
+        return first(clusters, sites.isEmpty() ? clusters.sites() : sites, name);
+    }
+
+    private static OrderLocation first(Connection clusters, List<Site> sites, GroupName name) {
         List<Failure> failures = new ArrayList<>();
         for (Site site : sites) {
             // A group that both sites lack is not theirs, whatever other deployments have.
@@ -84,7 +94,7 @@ record OrderLocation(ApiServer api, String namespace, GroupName name, Optional<G
                 break;
             }
             try {
-                return at(site, name, clusters.deployment);
+                return at(clusters, site, name);
             } catch (Failure e) {
                 if (e.kind() == Failure.Kind.CONFLICT) {
                     throw e;
@@ -114,8 +124,9 @@ record OrderLocation(ApiServer api, String namespace, GroupName name, Optional<G
                 && failures.stream().allMatch(e -> e.kind() == Failure.Kind.NOT_FOUND);
     }
 
-    private static OrderLocation at(Site site, GroupName name, @Nullable String deployment) {
+    private static OrderLocation at(Connection clusters, Site site, GroupName name) {
         ApiServer api = site.api();
+        String deployment = clusters.deployment;
         // Only the quorum cluster knows which deployment a group belongs to.
         if (site.hasWorkloads() && deployment == null) {
             try {
@@ -132,27 +143,15 @@ record OrderLocation(ApiServer api, String namespace, GroupName name, Optional<G
                 }
             }
         }
-        List<String> deployments =
-                api
-                        .list(
-                                ResourceKind.GROUP_OWNERSHIP,
-                                deployment == null ? null : "dr-" + deployment)
-                        .stream()
-                        .filter(one -> one.at("/spec/namespace").asText().equals(name.namespace()))
-                        .filter(one -> one.at("/spec/group").asText().equals(name.name()))
-                        .map(one -> one.at("/metadata/namespace").asText().replaceFirst("^dr-", ""))
-                        .sorted()
-                        .toList();
-        if (deployments.isEmpty()) {
-            throw new Failure(Failure.Kind.NOT_FOUND, site.name() + " has no group " + name);
-        }
-        if (deployments.size() > 1) {
-            throw new Failure(
-                    Failure.Kind.CONFLICT,
-                    "%s is ambiguous: the deployments %s each have a group of this name. Add --deployment NAME"
-                            .formatted(name, Advice.names(deployments, one -> one)));
-        }
-        return new OrderLocation(api, "dr-" + deployments.getFirst(), name, Optional.empty());
+        String chosen = DeploymentChoice.ofGroup(clusters, site, name);
+        return new OrderLocation(api, "dr-" + chosen, name, Optional.empty());
+    }
+
+    /** The group's deployment; empty if the user may not read it here. */
+    Optional<String> deployment() {
+        return central()
+                ? Optional.of(namespace.replaceFirst("^dr-", ""))
+                : group.flatMap(found -> DeploymentChoice.inToken(api, found));
     }
 
     /** The message for an unknown group, with groups of the same name in other namespaces. */
@@ -190,7 +189,7 @@ record OrderLocation(ApiServer api, String namespace, GroupName name, Optional<G
     }
 
     /** True if this is {@code dr-<deployment>} on the quorum cluster. */
-    private boolean central() {
+    boolean central() {
         return !namespace.equals(name.namespace());
     }
 

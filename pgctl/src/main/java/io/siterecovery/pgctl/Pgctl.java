@@ -103,7 +103,7 @@ public final class Pgctl implements CommandSyntax.Command {
     }
 
     private static int failed(PrintWriter errors, Failure failure) {
-        errors.println("pgctl: " + Printable.text(failure.sentence()));
+        errors.println("pgctl: " + Printable.message(failure.sentence()));
         errors.flush();
         return FAILED;
     }
@@ -114,7 +114,7 @@ public final class Pgctl implements CommandSyntax.Command {
      */
     private static int misused(ParameterException e, String... arguments) {
         PrintWriter errors = e.getCommandLine().getErr();
-        errors.println("pgctl: " + Printable.text(sentence(e)));
+        errors.println("pgctl: " + Printable.message(sentence(e)));
         if (e instanceof UnmatchedArgumentException unknown
                 && !unknown.getSuggestions().isEmpty()) {
             errors.println("Did you mean: " + String.join(" or ", unknown.getSuggestions()) + "?");

@@ -33,6 +33,11 @@ final class ProtectCommand implements CommandSyntax.Command {
                         "--no-wait",
                         "Order it, and do not wait for the end.",
                         value -> noWait = value)
+                .text(
+                        "--deployment",
+                        "NAME",
+                        "Deployment of the VM, if several have its namespace.",
+                        value -> clusters.deployment = value)
                 .timeout(
                         "Stop waiting after this time. The protection continues.",
                         value -> timeout = value);
@@ -45,7 +50,8 @@ final class ProtectCommand implements CommandSyntax.Command {
         String where = clusters.namespace();
         ApiServer api = clusters.site(Role.QUORUM).orElse(clusters.sites().getFirst()).api();
         Zone zone = zone(api, where);
-        String name = "protect-" + vm;
+        terminal.say("Deployment: " + zone.deployment());
+        String name = "protect-" + ApiServer.segment("VM name", vm);
         String typed = " protect " + name + " -n " + zone.namespace();
         try {
             api.create(
@@ -88,32 +94,21 @@ final class ProtectCommand implements CommandSyntax.Command {
 
     /** The deployment that the VM's namespace belongs to. */
     private Zone zone(ApiServer api, String where) {
-        List<Zone> zones =
-                api.list(ResourceKind.PROTECTION_ZONE, null).stream()
-                        .map(Zone::new)
-                        .filter(zone -> zone.covers(where))
-                        .toList();
-        List<Zone> fit = zones.stream().filter(zone -> zone.storageModel().equals(MODEL)).toList();
-        if (fit.size() == 1) {
-            return fit.getFirst();
+        Optional<Zone> zone = DeploymentChoice.ofNamespace(clusters, api, where);
+        if (zone.filter(found -> found.storageModel().equals(MODEL)).isPresent()) {
+            return zone.get();
         }
         throw new Failure(
                 Failure.Kind.REFUSED,
-                fit.size() > 1
-                        ? "several deployments have the namespace "
+                zone.isEmpty()
+                        ? api.name() + " has no deployment with the namespace " + where
+                        : "VMs of the namespace "
                                 + where
-                                + ": "
-                                + String.join(", ", fit.stream().map(Zone::namespace).toList())
-                                + ". Create a ProtectionRequest in one of them"
-                        : zones.isEmpty()
-                                ? api.name() + " has no deployment with the namespace " + where
-                                : "VMs of the namespace "
-                                        + where
-                                        + " have LINSTOR volumes, which are replicated already."
-                                        + " Protect them: pgctl create protectiongroup <group> --vm "
-                                        + vm
-                                        + " -n "
-                                        + where);
+                                + " have LINSTOR volumes, which are replicated already."
+                                + " Protect them: pgctl create protectiongroup <group> --vm "
+                                + vm
+                                + " -n "
+                                + where);
     }
 
     private ObjectNode order(String name, String where, Zone zone) {

@@ -5,9 +5,8 @@ import io.siterecovery.model.ResourceKind;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.cluster.ObjectWatch;
-import java.io.IOException;
+import io.siterecovery.pgctl.cluster.TextFile;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
@@ -82,7 +81,10 @@ final class ReplaceCredentialCommand implements CommandSyntax.Command {
                                                                 zone.primary(),
                                                                 zone.site(Site.Role.DR).orElse("?"),
                                                                 site)));
-        store(quorum, role.word() + "-kubeconfig", file == null ? create(zone, role) : read(file));
+        store(
+                quorum,
+                role.word() + "-kubeconfig",
+                file == null ? create(zone, role) : TextFile.read(file));
         boolean accepted =
                 new ObjectWatch(
                                 quorum,
@@ -132,14 +134,6 @@ final class ReplaceCredentialCommand implements CommandSyntax.Command {
                             .formatted(api.name(), role.title(), name));
         }
         return KubeconfigCommand.issue(api, KubeconfigCommand.YEAR_HOURS).kubeconfig();
-    }
-
-    private static String read(Path file) {
-        try {
-            return Files.readString(file);
-        } catch (IOException e) {
-            throw Failure.file("read " + file, e);
-        }
     }
 
     /** Either way the kubeconfig is tested before it replaces one that works. */

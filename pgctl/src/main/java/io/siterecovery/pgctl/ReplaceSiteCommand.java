@@ -3,10 +3,8 @@ package io.siterecovery.pgctl;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ResourceJson;
-import io.siterecovery.pgctl.cluster.Failure;
+import io.siterecovery.pgctl.cluster.TextFile;
 import io.siterecovery.pgctl.output.Terminal;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -92,11 +90,7 @@ final class ReplaceSiteCommand implements CommandSyntax.Command {
             }
             request.withArray("/abandon").add(group);
         }
-        try {
-            return request.put("kubeconfig", Files.readString(file));
-        } catch (IOException e) {
-            throw Failure.file("read " + file, e);
-        }
+        return request.put("kubeconfig", TextFile.read(file));
     }
 
     private JsonNode send(JsonNode request) {

@@ -1,12 +1,17 @@
 package io.siterecovery.pgctl;
 
+import io.siterecovery.model.crd.Names;
+import io.siterecovery.pgctl.cluster.Addresses;
 import io.siterecovery.pgctl.cluster.Failure;
+import io.siterecovery.pgctl.cluster.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,12 +39,54 @@ final class Settings {
                     Map.entry(DRBD_WAIT_TIME, 30),
                     Map.entry("TAINT_REMOVAL_WINDOW", 30));
 
+    private static final List<String> CLUSTERS =
+            List.of(PRIMARY_CLUSTER, DR_CLUSTER, QUORUM_CLUSTER);
+
     private final Path folder;
     private final List<String> lines;
+
+    /** As in a shell, the last line with a key counts. */
+    private final Map<String, SettingLine> byKey = new LinkedHashMap<>();
+
+    private final List<String> warnings = new ArrayList<>();
 
     private Settings(Path folder, List<String> lines) {
         this.folder = folder;
         this.lines = new ArrayList<>(lines);
+        for (int i = 0; i < lines.size(); i++) {
+            SettingLine.parse(file(), i + 1, lines.get(i)).ifPresent(this::add);
+        }
+    }
+
+    private void add(SettingLine line) {
+        SettingLine earlier = byKey.put(line.key(), line);
+        if (!keys().contains(line.key())) {
+            warn(
+                    line,
+                    "%.40s is not a setting and is ignored. The settings are %s"
+                            .formatted(line.key(), String.join(", ", keys())));
+        } else if (earlier != null
+                && !earlier.value().isEmpty()
+                && !earlier.value().equals(line.value())) {
+            warn(
+                    line,
+                    line.key()
+                            + " overrides the value in line "
+                            + earlier.number()
+                            + ". Delete one");
+        }
+    }
+
+    private void warn(SettingLine line, String text) {
+        warnings.add(Failure.at(file(), line.number(), text).sentence());
+    }
+
+    private static List<String> keys() {
+        List<String> keys = new ArrayList<>(CLUSTERS);
+        keys.add(DEFAULT_NAMESPACE);
+        keys.add(ONBOARDING_SERVER);
+        TIMEOUTS.forEach(timeout -> keys.add(timeout.getKey()));
+        return keys;
     }
 
     /** The folder of this user: {@code PGCTL_HOME}, or {@code ~/.kube/pgctl}. */
@@ -54,62 +101,95 @@ final class Settings {
         return Path.of(home != null ? home : System.getProperty("user.home"));
     }
 
+    /**
+     * @throws Failure with the line, if one is neither a setting nor a comment
+     */
     static Settings read(Path folder) {
         Path file = folder.resolve("config");
-        try {
-            return new Settings(folder, Files.exists(file) ? Files.readAllLines(file) : List.of());
-        } catch (IOException e) {
-            throw Failure.file("read " + file, e);
-        }
+        return new Settings(
+                folder, Files.exists(file) ? TextFile.read(file).lines().toList() : List.of());
     }
 
     Path folder() {
         return folder;
     }
 
-    /** The value of a key; empty ones do not count. */
+    private Path file() {
+        return folder.resolve("config");
+    }
+
+    /** One message for each line that has no effect. */
+    List<String> warnings() {
+        return warnings;
+    }
+
+    /** Checks all values. Other commands check only those they use, so that they still work. */
+    void validate() {
+        keys().forEach(this::value);
+    }
+
+    /**
+     * The value of a key; empty ones do not count.
+     *
+     * @throws Failure with the line and the rule, if the value is invalid
+     */
     @Nullable String value(String key) {
-        String found = null;
-        for (String line : lines) {
-            int equals = line.indexOf('=');
-            if (equals > 0 && line.substring(0, equals).strip().equals(key)) {
-                found = line.substring(equals + 1).strip().replaceAll("^([\"'])(.*)\\1$", "$2");
-            }
+        SettingLine line = byKey.get(key);
+        if (line == null || line.value().isEmpty()) {
+            return null;
         }
-        return found == null || found.isEmpty() ? null : found;
+        String value = line.value();
+        String rule = brokenRule(key, value);
+        if (rule != null) {
+            String shown =
+                    key.equals(ONBOARDING_SERVER) ? Addresses.quoted(value) : Failure.quoted(value);
+            throw refused(key, key + " is " + shown + "; it " + rule);
+        }
+        return value;
+    }
+
+    private static @Nullable String brokenRule(String key, String value) {
+        return switch (key) {
+            // It may also be the name of a context, such as default/api:6443/admin.
+            case PRIMARY_CLUSTER, DR_CLUSTER, QUORUM_CLUSTER ->
+                    value.matches("\\P{Cc}+") ? null : "must not have control characters";
+            case DEFAULT_NAMESPACE ->
+                    value.matches(Names.LABEL)
+                            ? null
+                            : "must consist of lowercase letters, digits and -";
+            case ONBOARDING_SERVER -> Addresses.server(value).isPresent() ? null : Addresses.RULE;
+            default ->
+                    value.matches("[1-9][0-9]{0,4}")
+                            ? null
+                            : "must be a number of seconds from 1 to 99999";
+        };
+    }
+
+    /** A failure that names the line of a key. */
+    Failure refused(String key, String reason) {
+        return Failure.at(file(), Objects.requireNonNull(byKey.get(key)).number(), reason);
     }
 
     /** The seconds that the user has set for a timeout; null if the deployment's value applies. */
     @Nullable Integer seconds(String key) {
         String value = value(key);
-        if (value == null) {
-            return null;
-        }
-        if (!value.matches("[1-9][0-9]{0,4}")) {
-            throw Failure.configuration(
-                    folder.resolve("config")
-                            + ": "
-                            + key
-                            + " must be a number of seconds, not "
-                            + value);
-        }
-        return Integer.valueOf(value);
+        return value == null ? null : Integer.valueOf(value);
     }
 
-    /** Writes a value, in the place of the old one. */
+    /** Writes a value, in the place of the old one or of a line that is commented out. */
     void set(String key, String value) {
-        String line = key + "=" + value;
-        int at = -1;
-        for (int i = 0; i < lines.size(); i++) {
+        SettingLine old = byKey.get(key);
+        int at = old == null ? lines.size() : old.number() - 1;
+        for (int i = 0; old == null && i < lines.size(); i++) {
             if (lines.get(i).matches("#?\\s*" + key + "\\s*=.*")) {
                 at = i;
             }
         }
-        if (at < 0) {
-            lines.add(line);
-        } else {
-            lines.set(at, line);
+        if (at == lines.size()) {
+            lines.add("");
         }
+        lines.set(at, key + "=" + value);
+        byKey.put(key, new SettingLine(at + 1, key, value));
         write();
     }
 

@@ -41,7 +41,7 @@ final class StatusCommand implements CommandSyntax.Command {
         Overview overview = new Overview(ClusterSurvey.withVms(clusters, clusters.namespace));
         StatusReport report = new StatusReport(overview, Advice.of(overview), clusters::scoped);
         if (form.raw()) {
-            terminal.say(form.of(List.of(report.json()), true));
+            terminal.document(form.of(List.of(report.json()), true));
         } else {
             report.print(terminal);
         }

@@ -46,7 +46,7 @@ final class SyncCommand implements CommandSyntax.Command {
                     default -> throw new UsageError("expected vm or protectiongroup, not " + kind);
                 };
         terminal.step("Syncing Protection Group: " + group.name());
-        OrderLocation location = OrderLocation.find(clusters, group, "primary");
+        OrderLocation location = OrderLocation.atSite(clusters, group);
         Optional<JsonNode> synced;
         try (WaitingLine waitingLine = new WaitingLine(terminal, "copying")) {
             synced =

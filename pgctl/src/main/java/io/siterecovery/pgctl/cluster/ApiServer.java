@@ -47,6 +47,9 @@ public final class ApiServer {
     private static final Pattern CLIENT_CERTIFICATE_REJECTED =
             Pattern.compile("Received fatal alert: (certificate_|bad_certificate|unknown_ca)");
 
+    /** Wider than DNS names, because roles and their bindings have other characters too. */
+    private static final Pattern SEGMENT = Pattern.compile("\\w[\\w.:-]*");
+
     private static final int TOO_MANY_REQUESTS = 429;
     private static final int MOST_ATTEMPTS = 5;
     private static final long MOST_SECONDS = 5;
@@ -85,13 +88,29 @@ public final class ApiServer {
     public static String path(ResourceKind kind, @Nullable String namespace) {
         return (kind.group().isEmpty() ? "/api/" : "/apis/")
                 + kind.apiVersion()
-                + (namespace == null || !kind.namespaced() ? "" : "/namespaces/" + namespace)
+                + (namespace == null || !kind.namespaced()
+                        ? ""
+                        : "/namespaces/" + segment("namespace", namespace))
                 + "/"
                 + kind.plural();
     }
 
     public static String path(ResourceKind kind, @Nullable String namespace, String object) {
-        return path(kind, namespace) + "/" + object;
+        return path(kind, namespace) + "/" + segment(kind.kind() + " name", object);
+    }
+
+    /**
+     * A name as part of a path.
+     *
+     * @throws Failure if no object can have the name, which could select another path or a query
+     */
+    public static String segment(String what, String name) {
+        if (!SEGMENT.matcher(name).matches()) {
+            throw Failure.configuration(
+                    "the %s %s is invalid: it must consist of lowercase letters, digits, - and ."
+                            .formatted(what, Failure.quoted(name)));
+        }
+        return name;
     }
 
     public JsonNode get(String path) {
@@ -256,16 +275,29 @@ public final class ApiServer {
             return connection.getInputStream();
         }
         String said = "";
+        String pointer = "";
         try (InputStream error = connection.getErrorStream()) {
             if (error != null) {
                 JsonNode status = JsonTrees.read(error.readAllBytes());
                 // A Status of Kubernetes, or a problem of the onboarding API.
-                said = status.path("message").asText(status.path("detail").asText(""));
+                pointer = status.path("pointer").asText();
+                said = status.path("message").asText(problem(status, pointer));
             }
         } catch (JsonProcessingException e) {
             // The answer does not come from the API server. The code is sufficient.
         }
-        throw refused(code, said, path);
+        Failure refusal = refused(code, said, path);
+        throw new Failure(refusal.kind(), refusal.sentence(), pointer);
+    }
+
+    /** The text of a problem of the onboarding API, beginning with the field that it is about. */
+    private static String problem(JsonNode problem, String pointer) {
+        String detail = problem.path("detail").asText("");
+        String field = pointer.isEmpty() ? "" : Failure.field(pointer);
+        StringBuilder text = new StringBuilder(detail.startsWith(field) ? "" : field + ": ");
+        text.append(detail);
+        problem.path("faults").forEach(fault -> text.append("\n- ").append(fault.asText()));
+        return text.toString();
     }
 
     private Failure refused(int code, String said, String path) {

@@ -32,6 +32,14 @@ public record ClusterAccess(
             @Nullable String basic,
             Map<String, List<String>> impersonation) {
 
+        public static final String TOKEN_RULE =
+                "the token must be one line of ASCII characters without spaces. Copy it again";
+
         static final Credential NONE = new Credential(null, null, null, null, Map.of());
+
+        /** For an invalid header, the JDK would throw an exception that quotes the token. */
+        public static boolean isToken(String text) {
+            return text.matches("[!-~]+");
+        }
     }
 }

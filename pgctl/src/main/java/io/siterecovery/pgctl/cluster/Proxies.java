@@ -21,7 +21,12 @@ final class Proxies {
                 return Proxy.NO_PROXY;
             }
         }
-        URI proxy = URI.create(address.contains("://") ? address : "http://" + address);
+        URI proxy = Addresses.proxy(address.strip()).orElse(null);
+        if (proxy == null) {
+            throw Failure.configuration(
+                    "the proxy %s of HTTPS_PROXY or HTTP_PROXY must have the form http://<host>[:<port>]"
+                            .formatted(Addresses.quoted(address)));
+        }
         return new Proxy(
                 proxy.getScheme().startsWith("socks") ? Proxy.Type.SOCKS : Proxy.Type.HTTP,
                 InetSocketAddress.createUnresolved(

@@ -6,6 +6,7 @@ import io.siterecovery.pgctl.cluster.ClusterAccess.Credential;
 import io.siterecovery.pgctl.cluster.ClusterAccess.Trust;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -34,7 +35,9 @@ import org.jspecify.annotations.Nullable;
 /** TLS with the authorities and the client certificate of a kubeconfig. */
 final class TlsSockets {
 
+    // Types of subject alternative names, from RFC 5280.
     private static final int DNS_NAME = 2;
+    private static final int IP_ADDRESS = 7;
 
     private final SSLSocketFactory all;
 
@@ -130,6 +133,29 @@ final class TlsSockets {
                         new ByteArrayInputStream(pem.getBytes(StandardCharsets.UTF_8)));
     }
 
+    /** As in kubectl, an IP address matches only an IP address, and a host only a DNS name. */
+    static boolean matches(List<?> alternativeName, String name) {
+        Object type = alternativeName.getFirst();
+        String certified = String.valueOf(alternativeName.get(1));
+        InetAddress address = literal(name);
+        if (address != null) {
+            return type.equals(IP_ADDRESS) && address.equals(literal(certified));
+        }
+        String host = name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
+        int dot = host.indexOf('.');
+        return type.equals(DNS_NAME)
+                && (certified.equalsIgnoreCase(host)
+                        || (dot > 0 && certified.equalsIgnoreCase("*" + host.substring(dot))));
+    }
+
+    private static @Nullable InetAddress literal(String name) {
+        try {
+            return InetAddress.ofLiteral(name);
+        } catch (IllegalArgumentException notAnAddress) {
+            return null;
+        }
+    }
+
     /**
      * For {@code tls-server-name}: the certificate must have this name. The JDK alone would also be
      * content with the name of the address.
@@ -148,17 +174,7 @@ final class TlsSockets {
                 throws CertificateException {
             authorities.checkServerTrusted(chain, type);
             Collection<List<?>> names = chain[0].getSubjectAlternativeNames();
-            int dot = name.indexOf('.');
-            if (names == null
-                    || names.stream()
-                            .filter(one -> Integer.valueOf(DNS_NAME).equals(one.getFirst()))
-                            .map(one -> String.valueOf(one.get(1)))
-                            .noneMatch(
-                                    one ->
-                                            one.equalsIgnoreCase(name)
-                                                    || (dot > 0
-                                                            && one.equalsIgnoreCase(
-                                                                    "*" + name.substring(dot))))) {
+            if (names == null || names.stream().noneMatch(one -> matches(one, name))) {
                 throw new CertificateException("the server's certificate is not for " + name);
             }
         }

@@ -17,7 +17,7 @@ final class LineWrapping {
     /** The text that stays on one line: a command up to the end of its clause, or a single word. */
     private static final Pattern PART =
             Pattern.compile(
-                    "((?:pgctl|kubectl|drbdadm|virtctl|linstor|echo) (?:'[^']*'|[^'])*?(?:[;,.](?= )|$)"
+                    "((?:pgctl|kubectl|drbdadm|virtctl|linstor|echo) (?:'[^']*+'|[^';,.]++|[;,.](?! ))*+(?:[;,.](?= )|$)"
                             + "|[^ ]+)(?: |$)");
 
     /**
@@ -31,15 +31,18 @@ final class LineWrapping {
         String start = first;
         for (String paragraph : text.lines().toList()) {
             StringBuilder line = new StringBuilder(start);
+            int columns = length(start);
             boolean empty = true;
             for (MatchResult part : PART.matcher(paragraph).results().toList()) {
                 String word = part.group(1);
-                if (!empty && length(line) + 1 + length(word) > width) {
+                if (!empty && columns + 1 + length(word) > width) {
                     lines.add(line.toString());
                     line = new StringBuilder(further);
+                    columns = length(further);
                     empty = true;
                 }
                 line.append(empty ? "" : " ").append(word);
+                columns += (empty ? 0 : 1) + length(word);
                 empty = false;
             }
             lines.add(line.toString());

@@ -1,5 +1,6 @@
 package io.siterecovery.pgctl.output;
 
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -9,26 +10,44 @@ import java.util.regex.Pattern;
  */
 public final class Printable {
 
-    private static final String CONTROL = "[\\p{Cc}\\u2028-\\u202e\\u2066-\\u2069]";
-    private static final Pattern ANY = Pattern.compile(CONTROL);
-    private static final Pattern IN_TEXT = Pattern.compile("(?![\n\t])" + CONTROL);
+    private static final String CONTROL =
+            "[\\p{Cc}\\u061c\\u200e\\u200f\\u2028-\\u202e\\u2066-\\u2069]";
 
-    /** Spares the codes of {@link Terminal}'s own colours, none of which hides or moves text. */
-    private static final Pattern IN_COLOURED_TEXT =
-            Pattern.compile("(?![\n\t]|\\e\\[(?:[012]|3[123])m)" + CONTROL);
+    /**
+     * Begins the colours that pgctl sets itself, until they are printed. Text from elsewhere cannot
+     * know the number, so it cannot set a colour.
+     */
+    private static final String OWN_COLOUR =
+            "\u001b[" + (ThreadLocalRandom.current().nextLong() >>> 1) + ";";
+
+    private static final String NOT_OWN = "(?!" + Pattern.quote(OWN_COLOUR) + ")";
+    private static final Pattern IN_LINE = Pattern.compile(NOT_OWN + CONTROL);
+    private static final Pattern IN_TEXT = Pattern.compile("(?![\n\t])" + NOT_OWN + CONTROL);
+
+    /** Escapes line breaks too, which would forge a row of a table or a line of pgctl. */
+    public static String line(String text) {
+        return escaped(IN_LINE, text);
+    }
 
     /** Keeps line breaks and tabs. */
-    public static String text(String text) {
+    static String text(String text) {
         return escaped(IN_TEXT, text);
     }
 
-    static String colouredText(String text) {
-        return escaped(IN_COLOURED_TEXT, text);
+    /**
+     * Keeps the line breaks of a message, and indents its later lines so that they belong to it.
+     */
+    public static String message(String text) {
+        return text(text).replace("\n", "\n  ");
     }
 
-    /** For a table's cell, where a line break would forge a row. */
-    static String cell(String text) {
-        return escaped(ANY, text);
+    static String coloured(String code, String text) {
+        return OWN_COLOUR + code + "m" + text + OWN_COLOUR + "0m";
+    }
+
+    /** Turns pgctl's own colours in an escaped text into those of the terminal. */
+    static String withColours(String escaped) {
+        return escaped.replace(OWN_COLOUR, "\u001b[");
     }
 
     private static String escaped(Pattern control, String text) {

@@ -17,7 +17,7 @@ public final class Table {
     }
 
     public Table row(String... cells) {
-        rows.add(Stream.of(cells).map(Printable::cell).toList());
+        rows.add(Stream.of(cells).map(Printable::line).toList());
         return this;
     }
 

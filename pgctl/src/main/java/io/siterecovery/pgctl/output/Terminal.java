@@ -94,10 +94,22 @@ public final class Terminal {
         return width;
     }
 
-    /** Prints text without wrapping it. Control characters are escaped. */
-    public synchronized void say(String text) {
+    /** Prints one line without wrapping it. Control characters and line breaks are escaped. */
+    public void say(String line) {
+        print(out, Printable.line(line));
+    }
+
+    /**
+     * Prints JSON, YAML or a script. Line breaks and tabs stay, other control characters are
+     * escaped.
+     */
+    public void document(String text) {
+        print(out, Printable.text(text));
+    }
+
+    private synchronized void print(PrintStream to, String escaped) {
         erase();
-        out.println(printable(text));
+        to.println(Printable.withColours(escaped));
     }
 
     /** True if standard output has no reader any longer, as behind {@code | head}. */
@@ -107,8 +119,8 @@ public final class Terminal {
 
     /** Prints a sentence, broken between words where the terminal ends. */
     public void sentence(String first, String further, String text) {
-        for (String line : LineWrapping.lines(first, further, printable(text), width)) {
-            say(line);
+        for (String line : LineWrapping.lines(first, further, Printable.text(text), width)) {
+            print(out, line);
         }
     }
 
@@ -133,24 +145,19 @@ public final class Terminal {
     }
 
     /** Prints to standard error: it does not belong to the result. */
-    public synchronized void error(String text) {
-        erase();
-        errors.println(printable(text));
+    public void error(String text) {
+        print(errors, Printable.message(text));
     }
 
     /** Shows what is waited for, in one line that the next output replaces. */
     public synchronized void wait(String text) {
         if (redraws) {
             String line = Printable.text(text.lines().findFirst().orElse(""));
-            out.print(
-                    CLEAR + dim(line.length() < width ? line : line.substring(0, width - 2) + "…"));
+            String cut = line.length() < width ? line : line.substring(0, width - 2) + "…";
+            out.print(CLEAR + Printable.withColours(dim(cut)));
             out.flush();
             drawn = true;
         }
-    }
-
-    private String printable(String text) {
-        return colours ? Printable.colouredText(text) : Printable.text(text);
     }
 
     private void erase() {
@@ -165,7 +172,7 @@ public final class Terminal {
         if (person == null) {
             return false;
         }
-        out.print(printable(question) + " [y/N]: ");
+        out.print(Printable.withColours(Printable.line(question)) + " [y/N]: ");
         out.flush();
         String answer = person.readLine();
         return answer != null
@@ -194,6 +201,6 @@ public final class Terminal {
     }
 
     private String coloured(String code, String text) {
-        return colours ? "\u001b[" + code + "m" + text + "\u001b[0m" : text;
+        return colours ? Printable.coloured(code, text) : text;
     }
 }

@@ -18,6 +18,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** API servers that refuse for a while. */
 class ApiServerTest {
@@ -75,6 +77,26 @@ class ApiServerTest {
                 });
         assertThatThrownBy(() -> api.get("/")).hasMessageContaining("Too many requests");
         assertThat(requests).hasValue(1);
+    }
+
+    @Test
+    void a_problem_of_the_onboarding_api_keeps_its_field_and_its_faults() {
+        String problem =
+                "{\"detail\":\"checks failed\",\"pointer\":\"/sites/0/kubeconfig\",\"faults\":[\"a\"]}";
+        server.createContext("/", exchange -> answer(exchange, 422, problem));
+
+        assertThatThrownBy(() -> api.get("/"))
+                .hasMessage("dr: sites[0].kubeconfig: checks failed\n- a")
+                .hasFieldOrPropertyWithValue("pointer", "/sites/0/kubeconfig");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"my group", "a?dryRun=All", "../secrets", "..", "a#b", ""})
+    void a_name_cannot_change_the_path(String name) {
+        assertThatThrownBy(() -> ApiServer.path(ResourceKind.FAILOVER, "shop", name))
+                .hasMessageStartingWith("the Failover name \"" + name + "\" is invalid");
+        assertThatThrownBy(() -> ApiServer.path(ResourceKind.FAILOVER, name))
+                .hasMessageStartingWith("the namespace \"" + name + "\" is invalid");
     }
 
     /** So it is with an object that was last written before the API server started. */

@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.siterecovery.model.SecretText;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class KubeconfigTest {
 
@@ -118,14 +121,86 @@ class KubeconfigTest {
                 .hasMessageContaining("there is no kubeconfig");
         Path broken = Files.writeString(folder.resolve("broken"), "clusters: [");
         assertThatThrownBy(() -> Kubeconfig.read(List.of(broken))).hasMessageContaining("not YAML");
-        Path wide = Files.writeString(folder.resolve("wide"), CLUSTER, StandardCharsets.UTF_16);
-        assertThatThrownBy(() -> Kubeconfig.read(List.of(wide)))
-                .hasMessageContaining("save it as UTF-8");
         Path good = Files.writeString(folder.resolve("good"), CLUSTER);
         assertThatThrownBy(() -> Kubeconfig.read(List.of(good)).access("nowhere"))
                 .hasMessageEndingWith("has no context nowhere; it has here, elsewhere");
         assertThatThrownBy(() -> Kubeconfig.read(List.of(good)).access("elsewhere"))
                 .hasMessageEndingWith("has no cluster two; it has one");
+    }
+
+    private static final String COMPLETE =
+            """
+            current-context: here
+            clusters:
+            - name: one
+              cluster:
+                server: https://one:6443
+            contexts:
+            - name: here
+              context: {cluster: one, user: me}
+            users:
+            - name: me
+              user:
+                token: s3cret
+            """;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "windows-1252"})
+    void reads_a_file_as_editors_save_it(String encoding) throws IOException {
+        String mark = encoding.startsWith("UTF") ? "\uFEFF" : "";
+        String text = mark + "# Zürich\n---\n" + COMPLETE.replace("    ", "\t\t") + "---\n";
+        Path file =
+                Files.writeString(
+                        folder.resolve("config"),
+                        text.replace("\n", "\r\n"),
+                        Charset.forName(encoding));
+
+        ClusterAccess access = Kubeconfig.read(List.of(file)).access(null);
+
+        assertThat(access.server()).hasToString("https://one:6443");
+        assertThat(access.credential().token()).isEqualTo(SecretText.of("s3cret"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    https://one:6443 | https://my host     | line 5: server is "https://my host"; it must have the form
+                    https://one:6443 | https://one:64430000 | line 5: server is "https://one:64430000"
+                    https://one:6443 | [a, b]              | line 5: server must be a single value
+                    server:          | sever:              | line 5: cluster one has no server
+                    user: me         | user: you           | line 8: the kubeconfig has no user you; it has me
+                    context: here    | context: there      | line 1: the kubeconfig has no context there
+                    s3cret           | s3cret again        | line 12: the token must be one line
+                    s3cret           | REDACTED            | line 12: token is REDACTED
+                    s3cret           | s3cret: x           | line 12: not YAML: mapping values are not allowed here
+                    token:           | tokenFile: missing # | line 12: tokenFile: cannot read
+                    token:           | client-key-data:    | line 12: client-key-data must be a complete PEM file
+                    users:           | ---\\nusers:         | line 10: a second YAML document
+                    """)
+    void a_refusal_names_the_line_the_field_and_no_secret(String old, String by, String refusal)
+            throws IOException {
+        Path file =
+                Files.writeString(
+                        folder.resolve("config"), COMPLETE.replace(old, by.translateEscapes()));
+
+        assertThatThrownBy(() -> Kubeconfig.read(List.of(file)).access(null))
+                .hasMessageContaining(file + ", " + refusal)
+                .hasMessageNotContaining("s3cret");
+    }
+
+    @Test
+    void aliases_cannot_expand_without_a_limit() throws IOException {
+        StringBuilder text = new StringBuilder("a0: &a0 [x]\n");
+        for (int i = 1; i < 16; i++) {
+            text.append("a%1$d: &a%1$d [*a%2$d, *a%2$d, *a%2$d]\n".formatted(i, i - 1));
+        }
+        Path file = Files.writeString(folder.resolve("config"), text);
+
+        assertThatThrownBy(() -> Kubeconfig.read(List.of(file)))
+                .hasMessageContaining("aliases expand");
     }
 
     private Path exec(String command) throws IOException {

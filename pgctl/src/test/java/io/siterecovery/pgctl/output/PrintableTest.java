@@ -29,4 +29,26 @@ class PrintableTest {
     void a_cell_cannot_forge_a_row() {
         assertThat(new Table("REASON").row("a\nb").lines()).containsExactly("REASON", "a\\u000ab");
     }
+
+    @Test
+    void text_cannot_set_a_colour() {
+        new Terminal(out, out, null, true, true, 80).say("\033[32m✓");
+        assertThat(bytes.toString(UTF_8)).isEqualTo("\\u001b[32m✓\n");
+    }
+
+    @Test
+    void text_cannot_begin_a_line() {
+        Terminal terminal = Terminal.plain(out, out);
+        terminal.say("Target: a\nReady for failover: YES");
+        terminal.error("pgctl: a\nb");
+        assertThat(bytes.toString(UTF_8))
+                .isEqualTo("Target: a\\u000aReady for failover: YES\npgctl: a\n  b\n");
+    }
+
+    @Test
+    void a_long_text_after_the_name_of_a_command_is_printed() {
+        String text = "kubectl " + "'a',b ".repeat(20_000) + "c";
+        Terminal.plain(out, out).sentence("", "", text);
+        assertThat(bytes.toString(UTF_8)).isEqualTo(text + "\n");
+    }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Types every command of the product's pages, and compares the output with the pages and with the
@@ -50,6 +52,26 @@ class PgctlE2E {
         in.primary.ok("delete", "pg", "production-pg", "-n", NAMESPACE);
     }
 
+    @Test
+    void reads_a_kubeconfig_from_powershell_with_an_address_as_server_name(@TempDir Path folder)
+            throws IOException {
+        String kubeconfig = Files.readString(in.world.kubeconfig("cluster1"));
+        Path file = folder.resolve("config");
+        for (String name : List.of("127.0.0.1", "127.0.0.2")) {
+            String named =
+                    kubeconfig.replaceFirst(
+                            "(?m)^( +)server:", "$1tls-server-name: " + name + "\n$0");
+            Files.writeString(
+                    file, "\uFEFF" + named.replace("\n", "\r\n"), StandardCharsets.UTF_16LE);
+
+            assertThat(pgctl.type("config test --kubeconfig " + file).text())
+                    .contains(
+                            name.endsWith("1")
+                                    ? "All clusters are accessible"
+                                    : "certificate is not for " + name);
+        }
+    }
+
     private void check(String command, List<String> expected) {
         if (command.isEmpty()) {
             return;
@@ -67,6 +89,9 @@ class PgctlE2E {
                     .as("pgctl %s does not print: %s%n%s", command, line, answer.text())
                     .isLessThan(lines.size());
             at++;
+        }
+        if (command.startsWith("failover")) {
+            assertThat(lines).contains("Deployment: prod");
         }
         if (command.startsWith("create")) {
             // The next commands read the status of each site once.

@@ -1,0 +1,122 @@
+package io.siterecovery.pgctl;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.model.ResourceKind;
+import io.siterecovery.pgctl.cluster.ApiServer;
+import io.siterecovery.pgctl.cluster.Failure;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Finds the deployment that a command means. An administrator's credential for the quorum cluster
+ * also shows other tenants, whose groups, namespaces and clusters may have the same names.
+ */
+final class DeploymentChoice {
+
+    /**
+     * The deployment of a group, from the quorum cluster.
+     *
+     * @throws Failure if no deployment has the group, or another one could be meant
+     */
+    static String ofGroup(Connection clusters, Site quorum, GroupName name) {
+        String named = clusters.deployment;
+        List<JsonNode> ownerships =
+                quorum.api()
+                        .list(ResourceKind.GROUP_OWNERSHIP, named == null ? null : "dr-" + named);
+        List<String> owners =
+                deployments(
+                        ownerships.stream()
+                                .filter(
+                                        one ->
+                                                one.at("/spec/namespace")
+                                                        .asText()
+                                                        .equals(name.namespace()))
+                                .filter(one -> one.at("/spec/group").asText().equals(name.name())));
+        if (owners.isEmpty()) {
+            throw new Failure(Failure.Kind.NOT_FOUND, quorum.name() + " has no group " + name);
+        }
+        if (owners.size() > 1) {
+            throw ambiguous(name.toString(), owners, "a group of this name");
+        }
+        boolean sitesWereAsked =
+                quorum.role() == Site.Role.QUORUM && !clusters.workloads().isEmpty();
+        if (named == null
+                && sitesWereAsked
+                && deployments(Stream.concat(ownerships.stream(), zones(quorum))).size() > 1) {
+            throw new Failure(
+                    Failure.Kind.CONFLICT,
+                    ("%s was not found at a reachable site. Deployment %s has a group of this name,"
+                                    + " but may belong to other clusters. If it is yours, add --deployment %2$s")
+                            .formatted(name, owners.getFirst()));
+        }
+        return owners.getFirst();
+    }
+
+    /** The deployment that has a namespace. Those that name the user's clusters come first. */
+    static Optional<Zone> ofNamespace(Connection clusters, ApiServer quorum, String namespace) {
+        String named = clusters.deployment;
+        List<Zone> all =
+                quorum
+                        .list(ResourceKind.PROTECTION_ZONE, named == null ? null : "dr-" + named)
+                        .stream()
+                        .map(Zone::new)
+                        .toList();
+        List<Zone> own =
+                all.stream()
+                        .filter(zone -> clusters.workloads().stream().anyMatch(zone::names))
+                        .toList();
+        List<Zone> covering =
+                (own.isEmpty() ? all : own)
+                        .stream().filter(zone -> zone.covers(namespace)).toList();
+        if (covering.size() > 1) {
+            throw ambiguous(
+                    "namespace " + namespace,
+                    covering.stream().map(Zone::deployment).toList(),
+                    "a namespace of this name");
+        }
+        return covering.stream().findFirst();
+    }
+
+    /**
+     * The deployment in the fencing token of a group's first VM. Users can write it: only show it.
+     */
+    static Optional<String> inToken(ApiServer site, Group group) {
+        try {
+            return group.names().stream()
+                    .findFirst()
+                    .map(
+                            vm ->
+                                    site.get(
+                                            ApiServer.path(
+                                                    ResourceKind.VIRTUAL_MACHINE,
+                                                    group.namespace(),
+                                                    vm)))
+                    .flatMap(vm -> FencingToken.of(vm.path("metadata"), group))
+                    .map(FencingToken::deployment);
+        } catch (Failure e) {
+            // An account may fail groups over without the right to read VMs.
+            return Optional.empty();
+        }
+    }
+
+    private static Stream<JsonNode> zones(Site quorum) {
+        return quorum.api().list(ResourceKind.PROTECTION_ZONE, null).stream();
+    }
+
+    private static List<String> deployments(Stream<JsonNode> objects) {
+        return objects.map(one -> one.at("/metadata/namespace").asText().replaceFirst("^dr-", ""))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private static Failure ambiguous(String what, List<String> deployments, String have) {
+        return new Failure(
+                Failure.Kind.CONFLICT,
+                "%s is ambiguous: the deployments %s each have %s. Add --deployment NAME"
+                        .formatted(what, Advice.names(deployments, one -> one), have));
+    }
+
+    private DeploymentChoice() {}
+}
