@@ -93,7 +93,9 @@ final class Deployment {
                                         "the deployment "
                                                 + tenant.name()
                                                 + " is cordoned ("
-                                                + why
+                                                // A line break would let the reason forge a next
+                                                // step.
+                                                + why.replaceAll("\\R", " ")
                                                 + "); an emergency failover is still possible");
         return cordoned.isEmpty()
                 ? DeploymentRestrictions.GOOD
