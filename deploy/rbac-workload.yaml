@@ -133,7 +133,7 @@ rules:
   # namespaces of these names only: add yours, if you name another one as testNamespace.
   - apiGroups: [siterecovery.trilio.io]
     resources: [testfailovers]
-    verbs: [get, list, watch, patch]
+    verbs: [get, list, watch, patch, delete]
   - apiGroups: [siterecovery.trilio.io]
     resources: [testfailovers/status]
     verbs: [patch]

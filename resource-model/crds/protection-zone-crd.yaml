@@ -253,6 +253,12 @@ spec:
                     type: string
                     minLength: 1
                     maxLength: 512
+              historyLimit:
+                description: "How many finished Failovers are kept. Dry runs with refused Failovers, and TestFailovers, are each counted separately. Objects that were applied, as by a GitOps tool, are never deleted. Absent: all are kept."
+                type: integer
+                format: int32
+                minimum: 1
+                maximum: 100000
             required:
             - primary
             - dr

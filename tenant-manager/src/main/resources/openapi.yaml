@@ -275,6 +275,7 @@ components:
         automaticDelaySeconds: {type: integer, minimum: 60, maximum: 86400}
         taintPolicy: {type: string, enum: [Remove, Tolerate], default: Remove}
         drbdActions: {type: string, enum: [Agent, Manual], description: Who runs the DRBD commands of a recovery. Absent means Manual.}
+        historyLimit: {type: integer, minimum: 1, maximum: 100000, default: 500, description: How many finished Failovers are kept.}
         isolation: {type: string, enum: [pooled, dedicated], default: pooled}
         namespaces: {$ref: '#/components/schemas/Namespaces'}
         storageClassMappings: {$ref: '#/components/schemas/Mappings'}
@@ -291,6 +292,7 @@ components:
         automaticDelaySeconds: {type: integer, minimum: 60, maximum: 86400}
         taintPolicy: {type: string, enum: [Remove, Tolerate]}
         drbdActions: {type: string, enum: [Agent, Manual]}
+        historyLimit: {type: integer, minimum: 1, maximum: 100000}
         namespaces: {$ref: '#/components/schemas/Namespaces'}
         storageClassMappings: {$ref: '#/components/schemas/Mappings'}
         timeouts: {$ref: '#/components/schemas/Timeouts'}
@@ -344,6 +346,7 @@ components:
         failureResponse: {type: string}
         taintPolicy: {type: string}
         drbdActions: {type: string, description: Absent means Manual.}
+        historyLimit: {type: integer, description: Absent means that all finished Failovers are kept.}
         isolation: {type: string}
         namespaces: {type: array, items: {type: string}}
         allowedCidrs: {type: array, items: {type: string}}

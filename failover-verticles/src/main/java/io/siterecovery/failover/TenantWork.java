@@ -20,6 +20,7 @@ import io.siterecovery.failover.failovers.Failovers;
 import io.siterecovery.failover.groups.Departures;
 import io.siterecovery.failover.groups.InvalidGroupReports;
 import io.siterecovery.failover.groups.ProtectionGroups;
+import io.siterecovery.failover.history.History;
 import io.siterecovery.failover.protection.ProtectionRequests;
 import io.siterecovery.failover.requests.Requests;
 import io.siterecovery.failover.restores.RestoredClusters;
@@ -157,6 +158,7 @@ public final class TenantWork {
                         new ProtectionRequests(services),
                         new ScheduledTests(services),
                         new InvalidGroupReports(services),
+                        new History(services),
                         new RestoredClusters(services));
         policyQueue = runtime.queue(_ -> Urgency.NORMAL, this::installPolicies);
         beginning = runtime.loop("beginning", this::readOwnerships);

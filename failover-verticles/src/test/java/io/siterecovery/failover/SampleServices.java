@@ -31,7 +31,15 @@ public final class SampleServices {
 
     public static DeploymentServices of(
             TenantView view, KubernetesApi cluster, Decisions decisions, ManualTime time) {
-        Tenant tenant = SampleTenant.between("east", "west");
+        return of(SampleTenant.between("east", "west"), view, cluster, decisions, time);
+    }
+
+    public static DeploymentServices of(
+            Tenant tenant,
+            TenantView view,
+            KubernetesApi cluster,
+            Decisions decisions,
+            ManualTime time) {
         Ports ports =
                 new Ports(
                         tenant,

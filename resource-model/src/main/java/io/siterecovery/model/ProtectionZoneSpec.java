@@ -99,7 +99,13 @@ public record ProtectionZoneSpec(
                         words = {"Agent", "Manual"})
                 @Nullable String drbdActions,
         @Schema("The check of network isolation that runs before a test failover starts VMs.")
-                @Nullable TestIsolation testIsolation) {
+                @Nullable TestIsolation testIsolation,
+        @Schema(
+                        value =
+                                "How many finished Failovers are kept. Dry runs with refused Failovers, and TestFailovers, are each counted separately. Objects that were applied, as by a GitOps tool, are never deleted. Absent: all are kept.",
+                        min = 1,
+                        max = 100000)
+                @Nullable Integer historyLimit) {
 
     /** The {@code drbdActions} with which node agents run DRBD commands. */
     public static final String AGENT = "Agent";
@@ -133,6 +139,7 @@ public record ProtectionZoneSpec(
                 timeouts,
                 linstor,
                 drbdActions,
+                null,
                 null);
     }
 
@@ -203,7 +210,8 @@ public record ProtectionZoneSpec(
                 timeouts,
                 linstor,
                 drbdActions,
-                testIsolation);
+                testIsolation,
+                historyLimit);
     }
 
     public ProtectionZoneSpec withDrbdActions(@Nullable String mode) {
@@ -220,7 +228,26 @@ public record ProtectionZoneSpec(
                 timeouts,
                 linstor,
                 mode,
-                testIsolation);
+                testIsolation,
+                historyLimit);
+    }
+
+    public ProtectionZoneSpec withHistoryLimit(@Nullable Integer limit) {
+        return new ProtectionZoneSpec(
+                primary,
+                dr,
+                storageModel,
+                namespaces,
+                failureResponse,
+                automaticDelaySeconds,
+                taintPolicy,
+                drbdTaints,
+                storageClassMappings,
+                timeouts,
+                linstor,
+                drbdActions,
+                testIsolation,
+                limit);
     }
 
     /** Whether the control plane may ask node agents to run DRBD commands. */

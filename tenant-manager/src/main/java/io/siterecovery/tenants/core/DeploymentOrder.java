@@ -32,7 +32,11 @@ public record DeploymentOrder(
         @Nullable List<String> allowedCidrs,
         @Nullable Limits limits,
         @Nullable Boolean platformSite,
-        @Nullable String drbdActions) {
+        @Nullable String drbdActions,
+        @Nullable Integer historyLimit) {
+
+    /** Only new deployments get a limit. One that exists keeps all records until it sets one. */
+    static final int DEFAULT_HISTORY_LIMIT = 500;
 
     public record Clusters(Cluster primary, Cluster dr) {
 
@@ -73,7 +77,8 @@ public record DeploymentOrder(
                 allowedCidrs,
                 limits,
                 platformSite,
-                drbdActions);
+                drbdActions,
+                historyLimit);
     }
 
     /** The order as JSON with its kubeconfigs, for the Secret that stores it. */
@@ -88,18 +93,19 @@ public record DeploymentOrder(
 
     public ProtectionZoneSpec zone(Map<Role, String> clusterIds) {
         return new ProtectionZoneSpec(
-                site(Role.PRIMARY, clusterIds),
-                site(Role.DR, clusterIds),
-                storageModel == null ? "linstor" : storageModel,
-                namespaces,
-                failureResponse == null ? "Manual" : failureResponse,
-                automaticDelaySeconds,
-                taintPolicy == null ? "Remove" : taintPolicy,
-                null,
-                storageClassMappings,
-                timeouts,
-                null,
-                drbdActions);
+                        site(Role.PRIMARY, clusterIds),
+                        site(Role.DR, clusterIds),
+                        storageModel == null ? "linstor" : storageModel,
+                        namespaces,
+                        failureResponse == null ? "Manual" : failureResponse,
+                        automaticDelaySeconds,
+                        taintPolicy == null ? "Remove" : taintPolicy,
+                        null,
+                        storageClassMappings,
+                        timeouts,
+                        null,
+                        drbdActions)
+                .withHistoryLimit(historyLimit == null ? DEFAULT_HISTORY_LIMIT : historyLimit);
     }
 
     private ProtectionZoneSpec.Site site(Role role, Map<Role, String> clusterIds) {

@@ -78,6 +78,7 @@ public final class DeploymentView {
                     "automaticDelaySeconds",
                     "taintPolicy",
                     "drbdActions",
+                    "historyLimit",
                     "namespaces",
                     "storageClassMappings",
                     "timeouts"

@@ -285,6 +285,7 @@ class InterruptedOnboardingIT {
                 List.of("127.0.0.0/8"),
                 null,
                 null,
+                null,
                 null);
     }
 

@@ -297,6 +297,13 @@ public final class RequestPolicy {
         return failover.status().hasNonNull("state");
     }
 
+    /** Whether an operation that has ended did more than a dry run or a refusal. */
+    static boolean wasCarriedOut(CustomResourceFact operation) {
+        return operation.status().path("operation").hasNonNull("closedEpoch")
+                || (operation.status().path("state").asText().equals("Completed")
+                        && !operation.spec().path("dryRun").asBoolean());
+    }
+
     private static boolean haveOneEnd(CustomResourceFact request, CustomResourceFact operation) {
         return hasEnded(operation)
                 && request.status().path(FINISHED_AT).equals(operation.status().path(FINISHED_AT));
@@ -319,11 +326,7 @@ public final class RequestPolicy {
             CustomResourceFact request,
             Place operationPlace,
             CustomResourceFact earlier) {
-        boolean carriedOut =
-                earlier.status().path("operation").hasNonNull("closedEpoch")
-                        || (earlier.status().path("state").asText().equals("Completed")
-                                && !earlier.spec().path("dryRun").asBoolean());
-        return carriedOut
+        return wasCarriedOut(earlier)
                 ? refuse(
                         requestPlace,
                         request,

@@ -1,0 +1,220 @@
+package io.siterecovery.failover.history;
+
+import static io.vertx.core.Future.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.events.cluster.CustomResourceFact;
+import io.siterecovery.events.cluster.FactKey;
+import io.siterecovery.failover.adapter.Deletions;
+import io.siterecovery.failover.adapter.Events;
+import io.siterecovery.failover.adapter.ResponseFacts;
+import io.siterecovery.failover.capability.Capability;
+import io.siterecovery.failover.capability.ChangeBatch;
+import io.siterecovery.failover.capability.DeploymentServices;
+import io.siterecovery.failover.core.deletion.DeletionReason;
+import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.failover.core.request.HistoryPolicy;
+import io.siterecovery.failover.core.request.HistoryPolicy.Entry;
+import io.siterecovery.failover.core.request.HistoryPolicy.Stored;
+import io.siterecovery.failover.core.request.RequestPolicy.Place;
+import io.siterecovery.failover.runtime.ReconcileQueue;
+import io.siterecovery.failover.runtime.TenantExecutor;
+import io.siterecovery.failover.view.facts.Change;
+import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.model.ResourceKind;
+import io.siterecovery.platform.KubernetesApi;
+import io.siterecovery.platform.KubernetesFailure;
+import io.siterecovery.platform.KubernetesJson;
+import io.siterecovery.platform.Urgency;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes what {@link HistoryPolicy} finds beyond the zone's {@code historyLimit}, if it has one.
+ */
+public final class History implements Capability {
+
+    private static final Logger LOG = LoggerFactory.getLogger(History.class);
+
+    /** A failover writes its status many times, and one pass after these writes is enough. */
+    private static final Duration DELAY = Duration.ofSeconds(10);
+
+    private static final int MAX_ENTRIES_PER_PASS = 50;
+
+    private final DeploymentServices services;
+    private final TenantView view;
+    private final Deletions deletions;
+    private final ReconcileQueue<Integer> queue;
+
+    /** Uids of entries that have to stay, so that each is read only once. */
+    private final Set<String> kept = new HashSet<>();
+
+    private TenantExecutor.@Nullable Timer timer;
+
+    public History(DeploymentServices services) {
+        this.services = services;
+        this.view = services.view();
+        this.deletions = new Deletions(services.ports());
+        this.queue = services.runtime().queue(_ -> Urgency.TELLS, this::reconcile);
+    }
+
+    @Override
+    public void changed(ChangeBatch batch) {
+        Integer limit = services.tenant().zone().historyLimit();
+        if (limit != null
+                && timer == null
+                && (batch.everything()
+                        || batch.changes().stream().anyMatch(History::addsHistory))) {
+            timer =
+                    services.runtime()
+                            .executor()
+                            .after(
+                                    DELAY,
+                                    () -> {
+                                        timer = null;
+                                        queue.wake(limit);
+                                    });
+        }
+    }
+
+    private static boolean addsHistory(Change change) {
+        return change instanceof Change.Operation
+                || change instanceof Change.Test
+                || change instanceof Change.Edge;
+    }
+
+    @Override
+    public void close() {
+        if (timer != null) {
+            timer.cancel();
+        }
+        queue.close();
+    }
+
+    private Optional<Instant> reconcile(int limit) {
+        if (!isListed(FactKey.QUORUM)) {
+            return Optional.empty();
+        }
+        List<Entry> surplus = HistoryPolicy.surplus(stored(), limit, locks());
+        kept.retainAll(surplus.stream().map(Entry::originalUid).collect(Collectors.toSet()));
+        int handled = 0;
+        for (Entry entry : surplus) {
+            Instant now = services.runtime().now();
+            if (entry.deletableAt().isAfter(now)) {
+                return Optional.of(entry.deletableAt());
+            }
+            if (isListed(entry.cluster()) && !kept.contains(entry.originalUid())) {
+                if (++handled > MAX_ENTRIES_PER_PASS) {
+                    return Optional.of(now.plus(DELAY));
+                }
+                prune(entry);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private void prune(Entry entry) {
+        try {
+            if (!deleteIfDisposable(entry)) {
+                kept.add(entry.originalUid());
+            }
+        } catch (KubernetesFailure failure) {
+            if (failure.reason() != KubernetesFailure.Reason.FORBIDDEN) {
+                throw failure;
+            }
+            kept.add(entry.originalUid());
+            LOG.atWarn()
+                    .addKeyValue("tenant", services.tenant().name())
+                    .addKeyValue("cluster", entry.original().cluster())
+                    .addKeyValue("reason", failure.message())
+                    .log("history limit not applied; apply the current roles");
+        }
+    }
+
+    /** Facts lack the labels and field managers that show who manages an object, so it is read. */
+    private boolean deleteIfDisposable(Entry entry) {
+        Place at = entry.original();
+        KubernetesApi cluster = services.ports().cluster(at.cluster());
+        JsonNode metadata =
+                await(cluster.get(at.kind(), at.namespace(), at.name()))
+                        .map(object -> KubernetesJson.tree(object).path("metadata"))
+                        .filter(found -> found.path("uid").asText().equals(entry.originalUid()))
+                        .orElse(null);
+        if (metadata == null || !HistoryPolicy.isDisposable(entry, metadata)) {
+            return false;
+        }
+        // The copy is first: without its request, nobody could tell that it may be deleted.
+        entry.copy()
+                .ifPresent(
+                        copy ->
+                                delete(
+                                        copy.place(),
+                                        copy.uid(),
+                                        copy.fact().meta().resourceVersion()));
+        delete(at, entry.originalUid(), metadata.path("resourceVersion").asText());
+        return true;
+    }
+
+    private void delete(Place at, String uid, String version) {
+        FactKey key = new FactKey(at.cluster(), at.kind().qualified(), at.namespace(), at.name());
+        await(
+                deletions
+                        .deleteUnchanged(
+                                services.ports().cluster(at.cluster()),
+                                new Events.About(at.kind(), at.namespace(), at.name(), uid),
+                                version,
+                                DeletionReason.HISTORY_LIMIT)
+                        .recover(
+                                e ->
+                                        ResponseFacts.isNotFound(e)
+                                                ? Future.succeededFuture()
+                                                : Future.failedFuture(e)));
+        view.deleted(key);
+    }
+
+    private List<Stored> stored() {
+        List<String> clusters = new ArrayList<>(List.of(FactKey.QUORUM));
+        services.views().sites().forEach(site -> clusters.add(site.name()));
+        List<Stored> all = new ArrayList<>();
+        for (String cluster : clusters) {
+            for (ResourceKind kind : List.of(ResourceKind.FAILOVER, ResourceKind.TEST_FAILOVER)) {
+                for (String namespace : view.namespaces(cluster, kind)) {
+                    view.shelf(cluster, kind, namespace)
+                            .forEach(
+                                    (name, fact) -> {
+                                        if (fact instanceof CustomResourceFact object) {
+                                            all.add(
+                                                    new Stored(
+                                                            new Place(
+                                                                    cluster, kind, namespace, name),
+                                                            object));
+                                        }
+                                    });
+                }
+            }
+        }
+        return all;
+    }
+
+    private Set<String> locks() {
+        return services.views().groups().stream()
+                .flatMap(group -> services.views().ownership(group).stream())
+                .flatMap(seen -> seen.ownership().lock().stream())
+                .map(Ownership.Lock::uid)
+                .collect(Collectors.toSet());
+    }
+
+    private boolean isListed(String cluster) {
+        return view.reachability(cluster).filter(r -> r.complete() && r.reachable()).isPresent();
+    }
+}
