@@ -65,12 +65,16 @@ public final class OwnershipStore {
                 .recover(e -> readAgain(group, e));
     }
 
-    /** Deletes the ownership of a group that has no definition and no claimed VM. */
+    /**
+     * Deletes the ownership of a group that has no definition and no claimed VM. Fails if it has
+     * changed since it was read: a group that was created again uses the same object.
+     */
     public Future<Void> delete(GroupId group, OwnershipSeen seen) {
         return ResponseFacts.forgetMissing(
                 view,
                 key(group.ownershipName()),
-                quorum.delete(KIND, namespace, group.ownershipName(), seen.uid()));
+                quorum.deleteUnchanged(
+                        KIND, namespace, group.ownershipName(), seen.resourceVersion()));
     }
 
     /** Reads the stored ownership from the API server. */
