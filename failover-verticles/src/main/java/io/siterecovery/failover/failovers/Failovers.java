@@ -34,15 +34,14 @@ import io.siterecovery.failover.failovers.store.Progress;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.GroupViews;
+import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.platform.Urgency;
 import io.vertx.core.Future;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -74,7 +73,7 @@ public final class Failovers implements Capability {
     private final OpenFailovers open;
     private final OrderBacklog backlog;
     private final Decisions decisions;
-    private final Map<String, FailoverMemory> memories = new HashMap<>();
+    private final FailoverMemories memories = new FailoverMemories();
     private final Set<String> waitingForLimit = new LinkedHashSet<>();
 
     private final ReconcileQueue<String> queue;
@@ -106,6 +105,11 @@ public final class Failovers implements Capability {
                 new OrphanedLocks(runtime, views, observer, adapters, decisions, executor);
     }
 
+    /** The number of Failovers that have state in memory. */
+    int remembered() {
+        return memories.size();
+    }
+
     public boolean isAnyOpen() {
         return open.isAny();
     }
@@ -117,6 +121,11 @@ public final class Failovers implements Capability {
         } else {
             batch.groups().forEach(orphanedLocks::wake);
             open.concernedBy(batch.groups(), batch.changes()).forEach(queue::wake);
+            for (Change change : batch.changes()) {
+                if (change instanceof Change.Operation(var name, _) && store.seen(name).isEmpty()) {
+                    memories.forget(name);
+                }
+            }
         }
     }
 
@@ -127,6 +136,7 @@ public final class Failovers implements Capability {
         Set<String> all = open.all();
         all.forEach(queue::wake);
         queue.keepOnly(all);
+        memories.retain(name -> store.seen(name).isPresent());
     }
 
     @Override
@@ -158,8 +168,7 @@ public final class Failovers implements Capability {
                 open.suspend(name);
                 return Optional.empty();
             }
-            FailoverMemory memory =
-                    memories.computeIfAbsent(fact.get().meta().uid(), _ -> new FailoverMemory());
+            FailoverMemory memory = memories.of(name, fact.get().meta().uid());
             Stored stored = memory.read(fact.get(), seen -> records.read(name, seen));
             memory.enter(FailoverStore.step(stored.state()));
             Instant begun = runtime.now();
@@ -178,7 +187,7 @@ public final class Failovers implements Capability {
 
     /** Only an order that no instance has looked at may wait. */
     private boolean isHeldBack(String name, CustomResourceFact order) {
-        return !memories.containsKey(order.meta().uid())
+        return !memories.has(name, order.meta().uid())
                 && order.status().isEmpty()
                 && backlog.holdsBack(name, () -> observer.kindOf(order.spec()));
     }
@@ -439,14 +448,14 @@ public final class Failovers implements Capability {
             return true;
         }
         if (!FailoverStore.isHeld(stored.fact())) {
-            memories.remove(uid);
+            memories.forget(stored.order().name());
             return false;
         }
         // While our finalizer is there, a later pass deletes the leases.
         if (group.isPresent() && memory.triesToHide++ < TRIES_TO_HIDE) {
             await(leases.hide(group.get(), uid));
         }
-        memories.remove(uid);
+        memories.forget(stored.order().name());
         await(store.removeFinalizer(stored.order().name(), stored.fact()));
         return true;
     }

@@ -27,6 +27,7 @@ import io.siterecovery.failover.failovers.store.FailoverRecords;
 import io.siterecovery.failover.failovers.store.FailoverStore;
 import io.siterecovery.failover.failovers.store.Progress;
 import io.siterecovery.failover.view.Ownerships;
+import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceJson;
@@ -68,7 +69,8 @@ class FailoversTest {
     private static final Decision FENCED =
             new Decision(new StoppingVms(PLAN, NOW.plusSeconds(60)), List.of());
 
-    private final TenantView view = new TenantView(_ -> {});
+    private final Set<Change> changes = new HashSet<>();
+    private final TenantView view = new TenantView(changes::add);
     private final ManualTime time = new ManualTime(NOW);
     private final KubernetesApi cluster =
             SampleServices.answering(KubernetesApi.class, this::answer);
@@ -150,6 +152,27 @@ class FailoversTest {
         time.letOthersFailOver(false);
         time.pass(Duration.ofSeconds(1));
         assertThat(patched).hasSize(100);
+    }
+
+    @Test
+    void a_failover_that_is_deleted_before_it_ends_leaves_nothing_in_memory() {
+        resource(
+                ResourceKind.FAILOVER,
+                "move",
+                ResourceJson.mapper()
+                        .valueToTree(Map.of("protectionGroup", "web", "targetCluster", "west")));
+        stores = false;
+        Failovers failovers =
+                new Failovers(SampleServices.of(view, cluster, new Decisions.Core(), time));
+        failovers.changed(ChangeBatch.EVERYTHING);
+        time.pass(Duration.ofMillis(1));
+        assertThat(failovers.remembered()).isOne();
+
+        changes.clear();
+        view.deleted(
+                new FactKey(FactKey.QUORUM, ResourceKind.FAILOVER.qualified(), "dr-prod", "move"));
+        failovers.changed(new ChangeBatch(false, List.copyOf(changes), List.of(), List.of()));
+        assertThat(failovers.remembered()).isZero();
     }
 
     private Optional<String> step() {
