@@ -54,14 +54,14 @@ final class FailoverVerticle extends VerticleBase {
     @Override
     public Future<?> start() {
         Tenant is = tenant.tenant();
+        Meters meters = Meters.of(tenant);
         TenantWork starting =
                 new TenantWork(
-                        Ports.of(tenant),
+                        Ports.of(tenant, meters::count),
                         new VertxTenantExecutor(vertx, context, limiter, failovers),
                         new Decisions.Core(),
                         RandomGenerator.getDefault());
-        TenantMetrics counts =
-                new TenantMetrics(is, tenant.clock(), Meters.of(tenant), instanceMetrics);
+        TenantMetrics counts = new TenantMetrics(is, tenant.clock(), meters, instanceMetrics);
         Subscription facts =
                 tenant.reader()
                         .subscribeAhead(

@@ -71,6 +71,18 @@ public enum Metric {
             Label.TENANT,
             Label.TYPE,
             Label.RESULT),
+    FALLBACKS(
+            "site_recovery_fallbacks",
+            Kind.COUNTER,
+            "VMs that could not be started or stopped in the intended way; each has a Warning Event",
+            Label.TENANT,
+            Label.FALLBACK),
+    RECONCILE_ERRORS(
+            "site_recovery_reconcile_errors",
+            Kind.COUNTER,
+            "reconciliations that failed and are retried; write conflicts are not counted",
+            Label.TENANT,
+            Label.CAUSE),
     STEP_SECONDS(
             "site_recovery_failover_step_seconds",
             Kind.SUMMARY,
@@ -209,6 +221,17 @@ public enum Metric {
                 "none"),
         TYPE("the failover's type; dry-run if it only checks", "planned", "emergency", "dry-run"),
         RESULT("how it ended", "Completed", "Failed"),
+        FALLBACK(
+                "reason of the Event",
+                "QuiesceFailed",
+                "UnfreezeFailed",
+                "StartRequestFailed",
+                "StartRequestNotCancelled",
+                "MigrationCheckSkipped"),
+        CAUSE(
+                "api: a call to an API server failed; internal: anything else, logged with its stack trace",
+                "api",
+                "internal"),
         STEP(
                 "`status.step`",
                 "CheckingSafety",

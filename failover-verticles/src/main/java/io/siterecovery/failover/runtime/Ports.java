@@ -21,8 +21,10 @@ public record Ports(
         KubernetesApi dr,
         EventWriter writer,
         Clock clock,
-        ServiceClient.Factory services) {
+        ServiceClient.Factory services,
+        Counters counters) {
 
+    /** Ports without services and metrics. */
     public Ports(
             Tenant tenant,
             String instanceId,
@@ -31,10 +33,19 @@ public record Ports(
             KubernetesApi dr,
             EventWriter writer,
             Clock clock) {
-        this(tenant, instanceId, quorum, primary, dr, writer, clock, ServiceClient.Factory.NONE);
+        this(
+                tenant,
+                instanceId,
+                quorum,
+                primary,
+                dr,
+                writer,
+                clock,
+                ServiceClient.Factory.NONE,
+                Counters.NONE);
     }
 
-    public static Ports of(TenantContext context) {
+    public static Ports of(TenantContext context, Counters counters) {
         return new Ports(
                 context.tenant(),
                 context.instanceId(),
@@ -43,7 +54,8 @@ public record Ports(
                 context.dr(),
                 context.writer(),
                 context.clock(),
-                context.services());
+                context.services(),
+                counters);
     }
 
     /**

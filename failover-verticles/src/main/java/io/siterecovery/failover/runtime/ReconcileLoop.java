@@ -6,8 +6,6 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reconciles one subject. Only one step runs at a time, and another one follows if the loop was
@@ -23,14 +21,13 @@ public final class ReconcileLoop {
         Optional<Instant> run() throws Exception;
     }
 
-    private static final Logger LOG = LoggerFactory.getLogger(ReconcileLoop.class);
     private static final Duration FIRST_RETRY = Duration.ofMillis(20);
     private static final Duration LAST_RETRY = Duration.ofSeconds(5);
     private static final int ROUNDS_BEFORE_YIELD = 64;
 
     private final TenantExecutor executor;
     private final Clock clock;
-    private final String tenant;
+    private final ReconcileErrors errors;
     private final String subject;
     private final RandomGenerator jitter;
     private final Step step;
@@ -38,20 +35,19 @@ public final class ReconcileLoop {
     private boolean woken;
     private boolean closed;
     private TenantExecutor.@Nullable Timer timer;
-    private int failures;
-    private String lastFailure = "";
+    private ReconcileErrors.@Nullable Streak streak;
 
     ReconcileLoop(
             TenantExecutor executor,
             Clock clock,
             RandomGenerator jitter,
-            String tenant,
+            ReconcileErrors errors,
             String subject,
             Step step) {
         this.executor = executor;
         this.clock = clock;
         this.jitter = jitter;
-        this.tenant = tenant;
+        this.errors = errors;
         this.subject = subject;
         this.step = step;
     }
@@ -81,8 +77,7 @@ public final class ReconcileLoop {
                 woken = false;
                 cancelTimer();
                 Optional<Instant> next = step.run();
-                failures = 0;
-                lastFailure = "";
+                streak = null;
                 next.ifPresent(at -> wakeIn(Duration.between(clock.instant(), at)));
             }
         } catch (Exception e) {
@@ -90,7 +85,7 @@ public final class ReconcileLoop {
         } finally {
             running = false;
         }
-        if (woken && failures == 0 && !closed) {
+        if (woken && streak == null && !closed) {
             wake();
         }
     }
@@ -99,17 +94,8 @@ public final class ReconcileLoop {
         if (closed) {
             return;
         }
-        failures++;
-        String failure = String.valueOf(e.getMessage());
-        if (!failure.equals(lastFailure)) {
-            lastFailure = failure;
-            LOG.atWarn()
-                    .addKeyValue("tenant", tenant)
-                    .addKeyValue("subject", subject)
-                    .addKeyValue("reason", failure)
-                    .setCause(e instanceof NullPointerException ? e : null)
-                    .log("reconciliation failed; retrying later");
-        }
+        streak = errors.report(subject, e, streak, clock.instant());
+        int failures = streak.failures();
         long most =
                 Math.min(
                         LAST_RETRY.toMillis(),

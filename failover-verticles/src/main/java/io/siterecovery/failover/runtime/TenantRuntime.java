@@ -26,6 +26,7 @@ public final class TenantRuntime {
     private final Ports ports;
     private final TenantExecutor executor;
     private final RandomGenerator jitter;
+    private final ReconcileErrors errors;
     private final Map<GroupId, Long> terms = new HashMap<>();
     private boolean begun;
     private boolean closed;
@@ -34,6 +35,7 @@ public final class TenantRuntime {
         this.ports = ports;
         this.executor = executor;
         this.jitter = jitter;
+        this.errors = new ReconcileErrors(ports.tenant().name(), ports.counters());
     }
 
     public String tenant() {
@@ -60,7 +62,7 @@ public final class TenantRuntime {
     }
 
     public ReconcileLoop loop(String subject, ReconcileLoop.Step step) {
-        return new ReconcileLoop(executor, ports.clock(), jitter, tenant(), subject, step);
+        return new ReconcileLoop(executor, ports.clock(), jitter, errors, subject, step);
     }
 
     /**

@@ -107,7 +107,7 @@ class ReconcileLoopTest {
                                                 new FailoverActivity(System::nanoTime)),
                                         Clock.systemUTC(),
                                         RandomGenerator.getDefault(),
-                                        "prod",
+                                        new ReconcileErrors("prod", Counters.NONE),
                                         "test",
                                         step));
                         return Future.succeededFuture();

@@ -82,6 +82,12 @@ class ReconcileQueueTest {
                         return () -> timers.remove(work);
                     }
                 };
-        return new ReconcileLoop(executor, Clock.systemUTC(), new Random(1), "prod", subject, step);
+        return new ReconcileLoop(
+                executor,
+                Clock.systemUTC(),
+                new Random(1),
+                new ReconcileErrors("prod", Counters.NONE),
+                subject,
+                step);
     }
 }

@@ -1,0 +1,13 @@
+package io.siterecovery.failover.runtime;
+
+import io.siterecovery.platform.Metric;
+import io.siterecovery.platform.Metric.Label;
+import java.util.Map;
+
+/** Increments the counter metrics of one deployment. */
+public interface Counters {
+
+    Counters NONE = (_, _) -> {};
+
+    void count(Metric metric, Map<Label, String> labels);
+}
