@@ -74,6 +74,10 @@ rules:
   - apiGroups: [subresources.kubevirt.io]
     resources: [virtualmachines/start]
     verbs: [update]
+  # Cancels a pending start request before a VM is halted. Without it KubeVirt starts that VM again.
+  - apiGroups: [kubevirt.io]
+    resources: [virtualmachines/status]
+    verbs: [patch]
   - apiGroups: [storage.k8s.io]
     resources: [storageclasses, volumeattachments]
     verbs: [list, watch]

@@ -865,6 +865,31 @@ components:
         lockedBy:
           type: "string"
           description: "A snapshot, restore or migration of volumes that runs: until it ends, KubeVirt does not stop the VM, or would not start it again"
+        startRequested:
+          type: "boolean"
+          description: "True while status.stateChangeRequests has a start request"
+        pins:
+          type: "array"
+          description: "Revisions of the instance type and the preference that the spec names; absent if it names none"
+          items:
+            $ref: "#/components/schemas/RevisionPin"
+    RevisionPin:
+      type: "object"
+      description: "A revisionName in the spec of a VM."
+      required:
+        - "field"
+        - "revision"
+        - "inStatus"
+      properties:
+        field:
+          type: "string"
+          description: "instancetype or preference"
+        revision:
+          type: "string"
+          description: "Name of the ControllerRevision"
+        inStatus:
+          type: "boolean"
+          description: "Whether the status names the same revision, so that the VM keeps it without the pin"
     ObjectMeta:
       type: "object"
       description: "Identity and version of the observed object."

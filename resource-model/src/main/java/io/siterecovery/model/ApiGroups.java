@@ -129,6 +129,12 @@ public final class ApiGroups {
     public static final String MIGRATED_BY = PREFIX + "migrated-by";
 
     /**
+     * On an original VM: the revisions of its instance type and preference that were pinned when it
+     * was updated from its copy, separated by commas.
+     */
+    public static final String PINNED_REVISIONS = PREFIX + "pinned-revisions";
+
+    /**
      * On a Failover: the uid that it had when it was taken on. A backup restores the object with
      * this mark, but with another uid and without its status.
      */

@@ -234,7 +234,9 @@ public final class Projections {
                 vm.at("status", "printableStatus").text(),
                 definition(vm, object),
                 problem(vm),
-                VolumeMigration.isRunning(object) ? "volume migration" : lockedBy(vm.at("status")));
+                VolumeMigration.isRunning(object) ? "volume migration" : lockedBy(vm.at("status")),
+                VmRequests.hasStart(vm) ? true : null,
+                VmRequests.pins(vm));
     }
 
     private static @Nullable String lockedBy(Tree status) {

@@ -74,6 +74,26 @@ class ProjectionsTest {
                             """),
                     new Row(
                             WatchedKind.VIRTUAL_MACHINE,
+                            """
+                            spec:
+                              instancetype: {name: small, revisionName: r1}
+                              preference: {name: linux, revisionName: p2}
+                            status:
+                              stateChangeRequests: [{action: Stop, uid: u}, {action: Start}]
+                              instancetypeRef: {controllerRevisionRef: {name: r1}}
+                              preferenceRef: {controllerRevisionRef: {name: p1}}
+                            """,
+                            """
+                            {claims: [], unprotectable: [], startRequested: true,
+                             pins: [{field: instancetype, revision: r1, inStatus: true},
+                                    {field: preference, revision: p2, inStatus: false}]}
+                            """),
+                    new Row(
+                            WatchedKind.VIRTUAL_MACHINE,
+                            "status: {stateChangeRequests: [{action: Stop, uid: u}]}",
+                            "{claims: [], unprotectable: []}"),
+                    new Row(
+                            WatchedKind.VIRTUAL_MACHINE,
                             "spec: {running: false}",
                             "{running: false, claims: [], unprotectable: []}"),
                     new Row(

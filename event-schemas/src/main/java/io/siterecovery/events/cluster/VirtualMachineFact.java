@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param problem in KubeVirt's words, why the VM does not start; absent if it does
  * @param lockedBy a snapshot, restore or migration of volumes that runs: until it ends, KubeVirt
  *     does not stop the VM, or would not start it again
+ * @param startRequested true while {@code status.stateChangeRequests} has a start request
+ * @param pins revisions of the instance type and the preference that the spec names; absent if it
+ *     names none
  */
 public record VirtualMachineFact(
         ObjectMeta meta,
@@ -25,12 +28,48 @@ public record VirtualMachineFact(
         @Nullable String printableStatus,
         @Nullable VirtualMachineDefinition definition,
         @Nullable String problem,
-        @Nullable String lockedBy)
+        @Nullable String lockedBy,
+        @Nullable Boolean startRequested,
+        @Nullable List<RevisionPin> pins)
         implements ClusterFact {
+
+    /**
+     * A {@code revisionName} in the spec of a VM.
+     *
+     * @param field {@code instancetype} or {@code preference}
+     * @param inStatus whether the status names the same revision, so that the VM keeps it without
+     *     the pin
+     */
+    public record RevisionPin(String field, String revision, boolean inStatus) {}
 
     public VirtualMachineFact {
         claims = List.copyOf(claims);
         unprotectable = List.copyOf(unprotectable);
+        pins = pins == null || pins.isEmpty() ? null : List.copyOf(pins);
+    }
+
+    public VirtualMachineFact(
+            ObjectMeta meta,
+            @Nullable Boolean running,
+            @Nullable String runStrategy,
+            List<String> claims,
+            List<String> unprotectable,
+            @Nullable String printableStatus,
+            @Nullable VirtualMachineDefinition definition,
+            @Nullable String problem,
+            @Nullable String lockedBy) {
+        this(
+                meta,
+                running,
+                runStrategy,
+                claims,
+                unprotectable,
+                printableStatus,
+                definition,
+                problem,
+                lockedBy,
+                null,
+                null);
     }
 
     public VirtualMachineFact(
@@ -54,8 +93,19 @@ public record VirtualMachineFact(
     }
 
     /**
-     * Whether the spec keeps the VM powered off. KubeVirt does not start it until the spec changes.
+     * Whether KubeVirt has yet to carry out a start request. A pending request outranks the spec:
+     * KubeVirt rewrites {@code Halted} to {@code Always} to carry it out.
      */
+    public boolean hasPendingStart() {
+        return Boolean.TRUE.equals(startRequested);
+    }
+
+    /** The revisions that the spec names; empty if it names none. */
+    public List<RevisionPin> revisionPins() {
+        return pins == null ? List.of() : pins;
+    }
+
+    /** Whether the spec says that the VM is powered off. See also {@link #hasPendingStart}. */
     public boolean halted() {
         return running != null ? !running : "Halted".equals(runStrategy);
     }

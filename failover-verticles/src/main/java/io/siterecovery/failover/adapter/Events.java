@@ -36,6 +36,16 @@ public final class Events {
         this.tenant = tenant;
     }
 
+    /**
+     * A second writer for the same objects. It numbers its Events apart, so that the names of two
+     * Events in the same millisecond differ.
+     */
+    static Events besideOthers(Ports tenant) {
+        Events events = new Events(tenant);
+        events.written = 0x8000;
+        return events;
+    }
+
     public void write(
             KubernetesApi cluster,
             About about,

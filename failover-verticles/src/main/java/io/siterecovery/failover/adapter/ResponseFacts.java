@@ -62,7 +62,15 @@ public final class ResponseFacts {
                 seen.claims(),
                 seen.unprotectable(),
                 seen.printableStatus(),
-                seen.definition());
+                seen.definition(),
+                null,
+                null,
+                part(answer, "status").path("stateChangeRequests").isEmpty()
+                        ? null
+                        : seen.startRequested(),
+                seen.revisionPins().stream()
+                        .filter(pin -> spec.path(pin.field()).has("revisionName"))
+                        .toList());
     }
 
     /** The power state of a VM. */

@@ -314,9 +314,7 @@ public final class DefinitionPairs {
 
     private static String stamp(ClusterFact fact) {
         return switch (fact) {
-            case VirtualMachineFact(_, _, _, _, _, _, var definition, _, _)
-                    when definition != null ->
-                    definition.digest();
+            case VirtualMachineFact vm when vm.definition() != null -> vm.definition().digest();
             case PersistentVolumeClaimFact pvc when pvc.digest() != null -> pvc.digest();
             case PersistentVolumeFact pv when pv.digest() != null -> pv.digest();
             case ConfigurationFact configuration ->

@@ -2,15 +2,20 @@ package io.siterecovery.failover.groups;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.failover.adapter.Fallbacks;
+import io.siterecovery.failover.adapter.ResponseFacts;
+import io.siterecovery.failover.core.group.Fallback;
+import io.siterecovery.failover.core.group.Fallback.Kind;
 import io.siterecovery.platform.KubernetesApi;
 import io.vertx.core.Future;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
  * Stops a VM without waiting for its guest's shutdown. The guest agent writes all data to the disks
  * and freezes the file systems. Then the VM is halted, and its launcher is ended. If one of these
- * steps fails, the guest shuts down normally.
+ * steps fails, the guest shuts down normally, and the fallback is reported.
  *
  * <p>Safety: a launcher is ended by its uid, so an instance that was paused in between cannot end a
  * later one.
@@ -29,35 +34,55 @@ final class QuiescedGuests {
             String namespace,
             String vm,
             Map<String, String> launchers,
-            Supplier<Future<Void>> halt) {
+            Supplier<Future<Void>> halt,
+            Consumer<Fallback> report) {
         String guest =
                 "/apis/subresources.kubevirt.io/v1/namespaces/%s/virtualmachineinstances/%s/"
                         .formatted(namespace, vm);
         ObjectNode limit = JsonNodeFactory.instance.objectNode().put("unfreezeTimeout", FROZEN_FOR);
         return cluster.put(guest + "freeze", limit)
-                .map(true)
-                .otherwise(false)
                 .compose(
-                        frozen ->
-                                frozen
-                                        ? halt.get()
-                                                .onFailure(_ -> goOn(cluster, guest))
-                                                .compose(_ -> end(cluster, namespace, launchers))
-                                        : halt.get());
+                        _ ->
+                                halt.get()
+                                        .onFailure(_ -> unfreeze(cluster, guest, report))
+                                        .compose(_ -> end(cluster, namespace, launchers, report)),
+                        failure -> {
+                            Fallback shutdown =
+                                    Fallbacks.after(failure, Kind.SHUTDOWN, Fallback.CHECK_AGENT);
+                            return halt.get().onSuccess(_ -> report.accept(shutdown));
+                        });
     }
 
     private static Future<Void> end(
-            KubernetesApi cluster, String namespace, Map<String, String> launchers) {
+            KubernetesApi cluster,
+            String namespace,
+            Map<String, String> launchers,
+            Consumer<Fallback> report) {
         return Future.join(
                         launchers.entrySet().stream()
                                 .map(pod -> cluster.endPod(namespace, pod.getKey(), pod.getValue()))
                                 .toList())
                 .<Void>mapEmpty()
+                .onFailure(
+                        failure -> {
+                            if (!ResponseFacts.isNotFound(failure)) {
+                                report.accept(
+                                        Fallbacks.after(
+                                                failure,
+                                                Kind.FROZEN_SHUTDOWN,
+                                                "Check what prevents the deletion of its virt-launcher pod"));
+                            }
+                        })
                 .otherwiseEmpty();
     }
 
-    private static void goOn(KubernetesApi cluster, String guest) {
-        var _ = cluster.put(guest + "unfreeze", JsonNodeFactory.instance.objectNode());
+    private static void unfreeze(KubernetesApi cluster, String guest, Consumer<Fallback> report) {
+        cluster.put(guest + "unfreeze", JsonNodeFactory.instance.objectNode())
+                .onFailure(
+                        failure ->
+                                report.accept(
+                                        Fallbacks.after(
+                                                failure, Kind.STAYS_FROZEN, Fallback.CHECK_AGENT)));
     }
 
     private QuiescedGuests() {}

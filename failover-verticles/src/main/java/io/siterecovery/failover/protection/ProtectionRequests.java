@@ -4,8 +4,11 @@ import static io.vertx.core.Future.await;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.events.cluster.FactKey;
+import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.adapter.Events;
+import io.siterecovery.failover.adapter.Fallbacks;
 import io.siterecovery.failover.adapter.OrderStatusWriter;
+import io.siterecovery.failover.adapter.StartRequests;
 import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
@@ -52,6 +55,7 @@ public final class ProtectionRequests implements Capability {
                     + " ProtectionGroup, and delete this request";
 
     private final Ports ports;
+    private final Fallbacks fallbacks;
     private final TenantRuntime runtime;
     private final OrderStatusWriter objects;
     private final RequestList requests;
@@ -70,6 +74,7 @@ public final class ProtectionRequests implements Capability {
 
     public ProtectionRequests(DeploymentServices services) {
         this.ports = services.ports();
+        this.fallbacks = new Fallbacks(ports);
         this.runtime = services.runtime();
         TenantView view = services.view();
         this.objects = new OrderStatusWriter(ports, view, ResourceKind.PROTECTION_REQUEST);
@@ -267,7 +272,7 @@ public final class ProtectionRequests implements Capability {
                 volumes.adopt(request);
                 yield again(request);
             }
-            case ProtectionStep.StopVm() -> patch(request, vm.orElseThrow().stopped());
+            case ProtectionStep.StopVm() -> stop(request, vm.orElseThrow());
             case ProtectionStep.StartAsBefore() ->
                     patch(request, vm.orElseThrow().startedAsBefore());
             case ProtectionStep.StartOn(Disks disks) ->
@@ -305,6 +310,30 @@ public final class ProtectionRequests implements Capability {
     private Optional<Instant> again(Request request) {
         queue.wake(request.name());
         return Optional.empty();
+    }
+
+    /** A pending start request is cancelled first, because KubeVirt would undo the halt. */
+    private Optional<Instant> stop(Request request, ProtectedVm vm) {
+        ObjectNode halt = vm.stopped();
+        if (vm.fact().hasPendingStart()) {
+            var subject =
+                    new Fallbacks.Subject(
+                            observer.here(request),
+                            request.spec().vmNamespace(),
+                            request.spec().vmName(),
+                            vm.fact().meta().uid(),
+                            request.name());
+            VirtualMachineFact cancelled =
+                    await(
+                            StartRequests.cancel(
+                                    ports.cluster(subject.cluster()),
+                                    subject.namespace(),
+                                    subject.name(),
+                                    vm.fact(),
+                                    fallback -> fallbacks.report(subject, fallback)));
+            halt.withObject("/metadata").put("resourceVersion", cancelled.meta().resourceVersion());
+        }
+        return patch(request, halt);
     }
 
     private Optional<Instant> patch(Request request, ObjectNode patch) {

@@ -23,7 +23,11 @@ class QuiescedGuestsTest {
     void a_guest_whose_agent_does_not_freeze_shuts_down_by_itself() {
         cluster.refuseOrders();
         assertThat(stop(Future.succeededFuture()).succeeded()).isTrue();
-        assertThat(cluster.orders()).containsExactly("db/freeze", "halt");
+        assertThat(cluster.orders())
+                .containsExactly(
+                        "db/freeze",
+                        "halt",
+                        "The guest is shut down instead of quiesced: no agent. Check that the QEMU guest agent runs in the guest");
     }
 
     @Test
@@ -43,6 +47,7 @@ class QuiescedGuestsTest {
                 () -> {
                     cluster.orders().add("halt");
                     return halted;
-                });
+                },
+                fallback -> cluster.orders().add(fallback.message()));
     }
 }

@@ -67,9 +67,16 @@ public final class References {
     static String revision(JsonNode vm, String field) {
         JsonNode matcher = vm.path("spec").path(field);
         String wished = matcher.path("revisionName").asText();
-        return wished.isEmpty() && matcher.isObject()
-                ? vm.at("/status/" + field + "Ref/controllerRevisionRef/name").asText()
-                : wished;
+        if (!wished.isEmpty() || !matcher.isObject()) {
+            return wished;
+        }
+        // Just after a resize, the status still has the revision of the previous instance type.
+        JsonNode recorded = vm.at("/status/" + field + "Ref");
+        boolean outdated =
+                matcher.has("name")
+                        && recorded.has("name")
+                        && !matcher.get("name").equals(recorded.get("name"));
+        return outdated ? "" : recorded.at("/controllerRevisionRef/name").asText();
     }
 
     /** KubeVirt treats a matcher without a kind as cluster-scoped. */

@@ -263,6 +263,7 @@ final class GroupMutants {
             case GroupEffect.SealCopy c -> "seal" + c.cluster() + c.uid();
             case GroupEffect.DeleteCopy c -> "delete" + c.cluster() + c.uid();
             case GroupEffect.WriteStatus s -> s.toString();
+            case GroupEffect.UnpinRevisions u -> u.toString();
         };
     }
 

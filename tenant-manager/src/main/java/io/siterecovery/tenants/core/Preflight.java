@@ -228,6 +228,9 @@ public final class Preflight {
             return "a VM that is migrated live to another cluster is not recognized, and would be"
                     + " started here again";
         }
+        if (denied.stream().anyMatch(Preflight::isForCancellingStarts)) {
+            return "pending start requests cannot be cancelled, so KubeVirt may start a halted VM";
+        }
         if (denied.stream().allMatch(Preflight::isForStartRequests)) {
             return "VMs with runStrategy: Manual have Always while they start";
         }
@@ -279,8 +282,13 @@ public final class Preflight {
         return right.resource().equals("virtualmachines/start");
     }
 
+    private static boolean isForCancellingStarts(NeededRight right) {
+        return right.resource().equals("virtualmachines/status");
+    }
+
     private static boolean isOfLaterReleases(NeededRight right) {
         return isForStartRequests(right)
+                || isForCancellingStarts(right)
                 || isForRemoval(right)
                 || isForMigrations(right)
                 || isForLimits(right);

@@ -124,6 +124,14 @@ class PreflightTest {
     }
 
     @Test
+    void without_the_right_to_cancel_starts_a_deployment_works() {
+        NeededRight cancel = new NeededRight("kubevirt.io", "virtualmachines/status", "patch", "");
+        Finding rights = finding(judge(denied(List.of(cancel))), Check.RIGHTS);
+        assertThat(rights.outcome()).isEqualTo(Outcome.WARNING);
+        assertThat(rights.message()).contains("pending start requests");
+    }
+
+    @Test
     void without_the_rights_to_read_quotas_a_deployment_works() {
         NeededRight quotas = new NeededRight("", "resourcequotas", "list", "");
         NeededRight secrets = new NeededRight("", "secrets", "get", "");

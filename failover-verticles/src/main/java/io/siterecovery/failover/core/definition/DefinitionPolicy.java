@@ -279,7 +279,9 @@ public final class DefinitionPolicy {
         ObjectNode metadata = patch.withObject("/metadata");
         metadata.set("resourceVersion", found.at("/metadata/resourceVersion"));
         if (isVm) {
-            new ReversedCopy(source, found).note(metadata.withObject("/annotations"));
+            ReversedCopy home = new ReversedCopy(source, found);
+            home.note(metadata.withObject("/annotations"));
+            home.notePins(patch);
             DataVolumeTemplates.removeUnused(patch, found);
         }
         overwrite.annotate(metadata, wanted);

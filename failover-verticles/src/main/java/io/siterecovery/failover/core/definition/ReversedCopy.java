@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.definition.DefinitionCopy;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A VM that runs at the site of its copy, so that the original now follows the copy. The original
@@ -46,6 +48,22 @@ record ReversedCopy(JsonNode source, JsonNode found) {
         String copied = note(source, ApiGroups.COPIED_SPEC);
         if (!copied.isEmpty()) {
             annotations.put(ApiGroups.CARRIED_SPEC, copied);
+        }
+    }
+
+    /**
+     * Records the revisions that a patch pins on the original although the user has not pinned
+     * them, so that they are unpinned again.
+     */
+    void notePins(ObjectNode patch) {
+        List<String> ours =
+                Stream.of("/spec/instancetype/revisionName", "/spec/preference/revisionName")
+                        .filter(pin -> patch.at(pin).isTextual() && !source.at(pin).isTextual())
+                        .map(pin -> patch.at(pin).asText())
+                        .toList();
+        if (!ours.isEmpty() && note(found, ApiGroups.COPY_OF).isEmpty()) {
+            patch.withObject("/metadata/annotations")
+                    .put(ApiGroups.PINNED_REVISIONS, String.join(",", ours));
         }
     }
 

@@ -9,6 +9,7 @@ import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.ownership.OwnershipSeen;
 import io.siterecovery.model.ProtectionGroupSpec;
 import io.siterecovery.model.ProtectionGroupStatus;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -24,6 +25,7 @@ public sealed interface GroupEffect {
         return switch (this) {
             case CreateOwnership _, WriteOwnership _ -> Optional.empty();
             case PatchVm e -> Optional.of(e.cluster());
+            case UnpinRevisions e -> Optional.of(e.cluster());
             case Fence e -> Optional.of(e.cluster());
             case Unfence e -> Optional.of(e.cluster());
             case MakeCopy e -> Optional.of(e.cluster());
@@ -86,6 +88,14 @@ public sealed interface GroupEffect {
             this(cluster, name, seen, claim, power, tolerates, "");
         }
 
+        /** Whether the write halts the VM. */
+        public boolean halts() {
+            return switch (power) {
+                case STOP, LOCK_OFF, LOCK_FINISHED -> true;
+                case AS_IT_IS, START, AS_BEFORE, KEPT_OFF, KEPT_FINISHED, KEPT_ON -> false;
+            };
+        }
+
         PatchVm by(Means other) {
             return new PatchVm(cluster, name, seen, claim, power, tolerates, switchedBack, other);
         }
@@ -97,6 +107,8 @@ public sealed interface GroupEffect {
         SPEC,
         /** The guest's file systems are frozen and the VM is powered off, instead of shut down. */
         QUIESCE,
+        /** The guest should be quiesced, but shuts down because its agent is not connected. */
+        SHUTDOWN_WITHOUT_AGENT,
         /** The VM gets the run strategy {@code Manual}, and KubeVirt is asked to start it. */
         START_REQUEST
     }
@@ -127,6 +139,15 @@ public sealed interface GroupEffect {
         /** The VM is off: write on it that a failover starts it. */
         KEPT_ON
     }
+
+    /**
+     * Removes {@code revisionName} from the instance type or the preference of a VM.
+     *
+     * @param fields {@code instancetype}, {@code preference} or both
+     */
+    record UnpinRevisions(
+            ClusterId cluster, String name, VirtualMachineFact seen, List<String> fields)
+            implements GroupEffect {}
 
     /** Adds VMs to the fence of a cluster, so that they cannot be started there. */
     record Fence(ClusterId cluster, Optional<FenceFact> seen, Set<String> vms, Claim claim)

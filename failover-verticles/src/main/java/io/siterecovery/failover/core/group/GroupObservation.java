@@ -307,7 +307,7 @@ public record GroupObservation(
                                                 m.vm().isPresent(),
                                                 misplaced.includes(site, m)
                                                         ? Power.DOWN
-                                                        : m.powerMeant(),
+                                                        : m.powerMeant(site),
                                                 m.claim(),
                                                 site.fencedBy(m.name()),
                                                 waiting.shown(m.name()),

@@ -94,6 +94,10 @@ public record Member(
         return vm.filter(VirtualMachineFact::halted).isPresent();
     }
 
+    boolean hasPendingStart() {
+        return vm.filter(VirtualMachineFact::hasPendingStart).isPresent();
+    }
+
     /** Nodes on which something is left of the VM that could write. */
     Set<String> hosts() {
         Set<String> hosts = guestHosts();
@@ -107,10 +111,14 @@ public record Member(
 
     /**
      * The power state, in which a VM that was told to stop no longer counts as running, even if its
-     * VMI still exists.
+     * VMI still exists. A VM that a pending request can start does not count as stopped.
      */
-    Power powerMeant() {
-        return halted() && power() == Power.UP ? Power.BETWEEN : power();
+    Power powerMeant(GroupObservation.Site site) {
+        return switch (power()) {
+            case UP -> halted() ? Power.BETWEEN : Power.UP;
+            case DOWN -> PowerSwitch.mayStartByRequest(site, this) ? Power.BETWEEN : Power.DOWN;
+            case BETWEEN -> Power.BETWEEN;
+        };
     }
 
     /**

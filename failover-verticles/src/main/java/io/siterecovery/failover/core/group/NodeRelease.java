@@ -64,6 +64,7 @@ public final class NodeRelease {
                         member ->
                                 member.takenBy().isEmpty()
                                         && (member.vm().isEmpty() || member.halted())
+                                        && !PowerSwitch.mayStartByRequest(site, member)
                                         && site.fencedBy(vm).isPresent()
                                         && member.launchers().isEmpty()
                                         && member.instance()

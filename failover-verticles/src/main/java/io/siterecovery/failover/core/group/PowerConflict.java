@@ -75,8 +75,13 @@ record PowerConflict(int count, Instant last) {
     }
 
     private static boolean isOtherwise(GroupObservation seen, Member member) {
+        // The object at the standby site always says stopped, even if it is the original.
         boolean stopped =
-                seen.definition().filter(GroupObservation.Definition::wishesStopped).isPresent();
+                seen.holder()
+                        .flatMap(seen::site)
+                        .flatMap(seen::specAt)
+                        .filter(spec -> "stopped".equals(spec.desiredState()))
+                        .isPresent();
         return PowerSwitch.isOff(member) != stopped;
     }
 }

@@ -20,7 +20,7 @@ public record PowerNotice(String reason, String message) {
 
     public static boolean isDue(PatchVm patch) {
         return (patch.power() == Power.START && !PowerSwitch.isRequested(patch.seen()))
-                || patch.power() == Power.STOP;
+                || (patch.power() == Power.STOP && !patch.seen().halted());
     }
 
     public static PowerNotice of(GroupObservation seen, PatchVm patch) {

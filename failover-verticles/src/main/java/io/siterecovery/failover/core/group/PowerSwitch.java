@@ -38,8 +38,37 @@ public final class PowerSwitch {
      */
     public static boolean isLeftOff(VirtualMachineFact vm) {
         return RunStrategy.leavesOff(vm.runStrategy())
+                && !vm.hasPendingStart()
                 && (RunStrategy.MANUAL.equals(vm.runStrategy())
                         || STOPPED.equals(vm.printableStatus()));
+    }
+
+    /** Whether the guest failed, for example with its node, and nobody has switched the VM off. */
+    static boolean hasCrashed(Member member) {
+        return !member.halted()
+                && member.instance()
+                        .filter(i -> i.phase().equals("Failed") && !i.meta().deleting())
+                        .isPresent();
+    }
+
+    /**
+     * Whether KubeVirt can start the VM even if it is halted: a start request is pending, and no
+     * admission policy enforces the fence.
+     */
+    static boolean mayStartByRequest(Site site, Member member) {
+        return member.hasPendingStart() && !site.fenceHolds().orElse(false);
+    }
+
+    /**
+     * Whether only its pending start request shows that the VM should run. Without the request it
+     * would look as if its owner had switched it off.
+     */
+    public static boolean runsByRequestOnly(VirtualMachineFact vm) {
+        return RunStrategy.leavesOff(vm.runStrategy()) && !isNotedOn(vm);
+    }
+
+    static boolean isNotedOn(VirtualMachineFact vm) {
+        return "on".equals(vm.meta().annotations().get(ApiGroups.POWER));
     }
 
     /**
@@ -70,9 +99,11 @@ public final class PowerSwitch {
     }
 
     static Means toStart(VirtualMachineFact vm, Site site) {
-        return RunStrategy.MANUAL.equals(own(vm)) && site.fenceHolds().orElse(false)
-                ? Means.START_REQUEST
-                : Means.SPEC;
+        return isManual(vm) && site.fenceHolds().orElse(false) ? Means.START_REQUEST : Means.SPEC;
+    }
+
+    static boolean isManual(VirtualMachineFact vm) {
+        return RunStrategy.MANUAL.equals(own(vm));
     }
 
     /**
@@ -81,8 +112,7 @@ public final class PowerSwitch {
      * that fails.
      */
     static boolean isRequested(VirtualMachineFact vm) {
-        return RunStrategy.MANUAL.equals(vm.runStrategy())
-                && "on".equals(vm.meta().annotations().get(ApiGroups.POWER));
+        return RunStrategy.MANUAL.equals(vm.runStrategy()) && isNotedOn(vm);
     }
 
     static boolean awaitsStart(Member member) {

@@ -94,7 +94,7 @@ record RestingVms(GroupObservation seen) {
         if (PowerSwitch.isFinished(member)) {
             return Power.LOCK_FINISHED;
         }
-        return areOwned() && PowerSwitch.isOff(member) && !PowerSwitch.awaitsStart(member)
+        return areOwned() && PowerSwitch.isOff(member) && !note(member, ApiGroups.POWER).equals(ON)
                 ? Power.LOCK_OFF
                 : Power.STOP;
     }
@@ -146,6 +146,7 @@ record RestingVms(GroupObservation seen) {
         boolean stoppedByUs = note(member, ApiGroups.POWER).equals(ON);
         return ownership().lock().isEmpty()
                 && epoch(member) == ownership().epoch()
+                && !PowerSwitch.hasCrashed(member)
                 && PowerSwitch.isOff(member) != stoppedByUs;
     }
 

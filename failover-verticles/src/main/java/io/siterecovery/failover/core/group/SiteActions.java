@@ -56,14 +56,19 @@ final class SiteActions {
 
     List<GroupEffect> of(Site site, Wish wish, Ownership ownership) {
         Claim claim = ownership.claim(seen.deployment(), seen.group());
-        return switch (wish) {
-            case RUN -> run(site, claim);
-            case STOP -> stop(site, claim, ownership.holder() instanceof Holder.Moving);
-            case HOLD -> hold(site, claim);
-            case CLOSE -> close(site, claim);
-            case YIELD -> stop(site, claim, true);
-            case LEAVE -> List.of();
-        };
+        List<GroupEffect> power =
+                switch (wish) {
+                    case RUN -> run(site, claim);
+                    case STOP -> stop(site, claim, ownership.holder() instanceof Holder.Moving);
+                    case HOLD -> hold(site, claim);
+                    case CLOSE -> close(site, claim);
+                    case YIELD -> stop(site, claim, true);
+                    case LEAVE -> List.of();
+                };
+        // A second write to a VM would conflict with the one that starts or stops it.
+        return power.isEmpty() && wish != Wish.LEAVE && ownership.lock().isEmpty()
+                ? RevisionPins.toRemove(seen, site, ours(site))
+                : power;
     }
 
     /**
@@ -120,7 +125,7 @@ final class SiteActions {
         }
         List<GroupEffect> stops =
                 halt(site, claim, waiting).stream()
-                        .filter(SiteActions::stops)
+                        .filter(effect -> effect instanceof PatchVm p && p.halts())
                         .map(stop -> quiesced(site, (PatchVm) stop))
                         .toList();
         Set<String> stopped = stops.stream().map(e -> ((PatchVm) e).name()).collect(toSet());
@@ -130,29 +135,27 @@ final class SiteActions {
         return effects;
     }
 
-    private static boolean stops(GroupEffect effect) {
-        return effect instanceof PatchVm p
-                && switch (p.power()) {
-                    case STOP, LOCK_OFF, LOCK_FINISHED -> true;
-                    case AS_IT_IS, START, AS_BEFORE, KEPT_OFF, KEPT_FINISHED, KEPT_ON -> false;
-                };
-    }
-
     /**
      * Quiesces the guest if the group's spec demands it. In an emergency a VM is stopped without
      * waiting for its guest agent.
      */
     private GroupEffect quiesced(Site site, PatchVm stop) {
-        boolean wished =
-                seen.definition().filter(d -> d.spec().quiesces()).isPresent()
-                        && seen.operation().filter(Operation::emergency).isEmpty();
-        return wished
-                        && site.members().stream()
-                                .filter(member -> member.name().equals(stop.name()))
-                                .flatMap(member -> member.instance().stream())
-                                .anyMatch(VirtualMachineInstanceFact::agentAnswers)
-                ? stop.by(Means.QUIESCE)
-                : stop;
+        if (seen.definition().filter(d -> d.spec().quiesces()).isEmpty()
+                || seen.operation().filter(Operation::emergency).isPresent()) {
+            return stop;
+        }
+        return site.members().stream()
+                .filter(member -> member.name().equals(stop.name()))
+                .flatMap(member -> member.instance().stream())
+                .filter(VirtualMachineInstanceFact::isRunning)
+                .findFirst()
+                .map(
+                        guest ->
+                                stop.by(
+                                        guest.agentAnswers()
+                                                ? Means.QUIESCE
+                                                : Means.SHUTDOWN_WITHOUT_AGENT))
+                .orElse(stop);
     }
 
     private List<GroupEffect> hold(Site site, Claim claim) {
@@ -201,7 +204,7 @@ final class SiteActions {
         List<GroupEffect> effects = new ArrayList<>();
         for (Member member : ours(site)) {
             VirtualMachineFact vm = member.vm().orElseThrow();
-            if (!vm.halted() && !waiting.has(member)) {
+            if ((!vm.halted() || vm.hasPendingStart()) && !waiting.has(member)) {
                 effects.add(patch(site, member, claim, resting.toStop(member)));
             } else if (!marked(member, claim)
                     || member.claim().filter(c -> missedClose(c, claim)).isPresent()) {

@@ -165,7 +165,9 @@ final class ChangeDetector {
                                 null,
                                 definition.discs()),
                 vm.problem(),
-                vm.lockedBy());
+                vm.lockedBy(),
+                vm.startRequested(),
+                vm.pins());
     }
 
     /** The annotations without the notes about copies, which change with each copy. */

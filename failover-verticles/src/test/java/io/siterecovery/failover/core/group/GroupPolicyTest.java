@@ -182,8 +182,12 @@ class GroupPolicyTest extends GroupScene {
         shutdown = "Quiesce";
         assertThat(only(PatchVm.class))
                 .matches(p -> p.means() == Means.QUIESCE && p.power() == Power.STOP);
+        assertThat(Fallback.of(only(PatchVm.class))).isEmpty();
         source.agentAnswers = false;
-        assertThat(only(PatchVm.class).means()).isEqualTo(Means.SPEC);
+        assertThat(only(PatchVm.class).means()).isEqualTo(Means.SHUTDOWN_WITHOUT_AGENT);
+        assertThat(Fallback.of(only(PatchVm.class)).orElseThrow().message())
+                .startsWith(
+                        "The guest is shut down instead of quiesced: its agent is not connected.");
         source.agentAnswers = true;
         operation = Optional.of(new Operation("uid-1", "StoppingVMs", true));
         assertThat(only(PatchVm.class).means())

@@ -200,6 +200,7 @@ abstract class GroupScene {
         boolean agentAnswers;
         boolean instanceRuns;
         String attachedTo = "n1";
+        boolean detached;
         Set<String> unreleasedNodes = Set.of();
         String copyDesires = "stopped";
         String claimPhase = "Bound";
@@ -214,6 +215,9 @@ abstract class GroupScene {
         String notedPower = "";
         Optional<String> noNode = Optional.empty();
         String switchedBack = "";
+        boolean startRequested;
+        List<VirtualMachineFact.RevisionPin> pins = List.of();
+        final Map<String, String> vmAnnotations = new HashMap<>();
 
         /** The live migration that took the VM to another cluster. */
         String migratedBy = "";
@@ -321,7 +325,7 @@ abstract class GroupScene {
         }
 
         private Member member() {
-            Map<String, String> annotations = new HashMap<>();
+            Map<String, String> annotations = new HashMap<>(vmAnnotations);
             claim.ifPresent(c -> annotations.put(ApiGroups.CLAIM, c.toString()));
             if (!notedStrategy.isEmpty()) {
                 annotations.put(ApiGroups.RUN_STRATEGY, notedStrategy);
@@ -345,7 +349,9 @@ abstract class GroupScene {
                             printableStatus,
                             null,
                             null,
-                            lockedBy);
+                            lockedBy,
+                            startRequested,
+                            pins);
             return new Member(
                     "vm",
                     exists ? Optional.of(vm) : Optional.empty(),
@@ -401,7 +407,7 @@ abstract class GroupScene {
                                                     : placementCount,
                                             "replicasOnDifferent",
                                             "site"))),
-                    instanceRuns
+                    instanceRuns && !detached
                             ? Map.of(
                                     "attachment",
                                     new VolumeAttachmentFact(

@@ -20,6 +20,8 @@ class ManualVmsTest extends GroupScene {
         assertThat(only(PatchVm.class).means()).isEqualTo(Means.START_REQUEST);
         source.fenceHolds = Optional.of(false);
         assertThat(only(PatchVm.class).means()).isEqualTo(Means.SPEC);
+        assertThat(Fallback.of(only(PatchVm.class)).map(Fallback::kind))
+                .contains(Fallback.Kind.START_BY_SPEC);
         source.fenceHolds = Optional.empty();
         assertThat(only(PatchVm.class).means()).isEqualTo(Means.SPEC);
         source.fenceHolds = Optional.of(true);

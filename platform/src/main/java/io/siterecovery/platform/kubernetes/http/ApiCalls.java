@@ -79,7 +79,9 @@ public final class ApiCalls {
 
     /** A call whose answer may be empty. */
     public CompletableFuture<Void> order(ApiPath path, Body body) {
-        return answer(Urgency.current(), path, body).thenAccept(_ -> {});
+        // KubeVirt's subresources have no response body, and answer 406 if only JSON is accepted.
+        ApiPath anyAnswer = path.accepting("application/json, */*");
+        return answer(Urgency.current(), anyAnswer, body).thenAccept(_ -> {});
     }
 
     private CompletableFuture<String> answer(Urgency urgency, ApiPath path, @Nullable Body body) {

@@ -1,8 +1,9 @@
-package io.siterecovery.failover.groups;
+package io.siterecovery.failover.adapter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.failover.SampleServices;
+import io.siterecovery.failover.core.group.Fallback;
 import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesFailure.Reason;
@@ -26,12 +27,17 @@ class StartRequestsTest {
     @Test
     void a_start_that_is_under_way_is_enough() {
         assertThat(calls(refused(Reason.CONFLICT))).containsExactly(START);
+        String recorded =
+                "Internal error occurred: unable to complete request: stop/start already underway";
+        assertThat(calls(Future.failedFuture(new KubernetesFailure(Reason.OTHER, 500, recorded))))
+                .containsExactly(START);
     }
 
     @ParameterizedTest
     @EnumSource(names = {"FORBIDDEN", "NOT_FOUND", "UNREACHABLE", "OTHER"})
     void without_the_subresource_the_vm_is_started_by_its_spec(Reason reason) {
-        assertThat(calls(refused(reason))).containsExactly(START, "spec");
+        assertThat(calls(refused(reason)))
+                .containsExactly(START, "spec", Fallback.Kind.START_BY_SPEC);
     }
 
     private static Future<Void> refused(Reason reason) {
@@ -55,7 +61,8 @@ class StartRequestsTest {
                         () -> {
                             calls.add("spec");
                             return Future.succeededFuture();
-                        });
+                        },
+                        fallback -> calls.add(fallback.kind()));
         assertThat(started.succeeded()).isTrue();
         return calls;
     }

@@ -1,0 +1,89 @@
+package io.siterecovery.failover.adapter;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.siterecovery.events.cluster.VirtualMachineFact;
+import io.siterecovery.failover.core.group.Fallback;
+import io.siterecovery.model.ResourceKind;
+import io.siterecovery.platform.JsonPatch;
+import io.siterecovery.platform.KubernetesApi;
+import io.siterecovery.platform.KubernetesFailure;
+import io.siterecovery.platform.KubernetesFailure.Reason;
+import io.vertx.core.Future;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Sends and cancels the start requests that KubeVirt keeps in the status of a VM. */
+public final class StartRequests {
+
+    /** KubeVirt answers a second request with status 500, so only the text tells it apart. */
+    private static final String UNDER_WAY = "stop/start already underway";
+
+    /**
+     * Starts a VM with the run strategy {@code Manual}, as virtctl does.
+     *
+     * @param otherwise starts the VM by its spec. Roles of earlier releases lack the right to the
+     *     subresource, and KubeVirt may start VMs while its API is away
+     */
+    public static Future<Void> send(
+            KubernetesApi cluster,
+            String namespace,
+            String vm,
+            Supplier<Future<Void>> otherwise,
+            Consumer<Fallback> report) {
+        String path =
+                "/apis/subresources.kubevirt.io/v1/namespaces/%s/virtualmachines/%s/start"
+                        .formatted(namespace, vm);
+        return cluster.put(path, JsonNodeFactory.instance.objectNode())
+                .recover(
+                        failure -> {
+                            if (isUnderWay(failure)) {
+                                return Future.succeededFuture();
+                            }
+                            Fallback bySpec =
+                                    Fallbacks.after(
+                                            failure,
+                                            Fallback.Kind.START_BY_SPEC,
+                                            "Check the pods of virt-api");
+                            return otherwise.get().onSuccess(_ -> report.accept(bySpec));
+                        });
+    }
+
+    /**
+     * Cancels the pending start request of a VM, unless the VM has changed since it was read.
+     * KubeVirt has no subresource for this: {@code stop} is refused while no VMI exists.
+     *
+     * @return the VM without the request, or as it was seen if the account may not write its status
+     */
+    public static Future<VirtualMachineFact> cancel(
+            KubernetesApi cluster,
+            String namespace,
+            String vm,
+            VirtualMachineFact seen,
+            Consumer<Fallback> report) {
+        JsonPatch patch =
+                JsonPatch.create()
+                        .testVersion(seen.meta().resourceVersion())
+                        .remove("/status/stateChangeRequests");
+        return cluster.patchStatus(ResourceKind.VIRTUAL_MACHINE, namespace, vm, patch)
+                .map(answer -> ResponseFacts.patched(seen, answer))
+                .recover(
+                        failure -> {
+                            if (!Fallbacks.isForbidden(failure)) {
+                                return Future.failedFuture(failure);
+                            }
+                            report.accept(
+                                    Fallbacks.after(
+                                            failure,
+                                            Fallback.Kind.REQUEST_STAYS,
+                                            Fallback.APPLY_ROLES));
+                            return Future.succeededFuture(seen);
+                        });
+    }
+
+    private static boolean isUnderWay(Throwable failure) {
+        return failure instanceof KubernetesFailure f
+                && (f.reason() == Reason.CONFLICT || f.message().contains(UNDER_WAY));
+    }
+
+    private StartRequests() {}
+}
