@@ -1,6 +1,7 @@
 package io.siterecovery.sandbox.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.sandbox.kubernetes.admission.AdmissionWebhook;
 import io.siterecovery.sandbox.kubernetes.api.ApiResource;
 import io.siterecovery.sandbox.kubernetes.api.ProxiedService;
 import io.siterecovery.sandbox.kubernetes.auth.CertificateAuthority;
@@ -159,6 +160,11 @@ public final class KubernetesApiServer implements AutoCloseable {
      */
     public void serve(String path, ProxiedService service) {
         cluster.serve(List.of(path.split("/")), service);
+    }
+
+    /** Lets a webhook review all creates and updates, in place of the previous one. */
+    public void admitBy(AdmissionWebhook webhook) {
+        cluster.admitBy(webhook);
     }
 
     public String kubeSystemUid() {

@@ -17,7 +17,7 @@ final class GuestAgents {
     /** The answer to {@code …/virtualmachineinstances/<vm>/filesystemlist}, or to an order. */
     static Answer answer(Request request) {
         if (request.method().equals("PUT") && ORDERS.contains(request.path().getLast())) {
-            return new Answer(202, JsonNodeFactory.instance.objectNode());
+            return new Answer(200, VirtApi.NO_BODY);
         }
         ObjectNode list = JsonNodeFactory.instance.objectNode();
         list.put("apiVersion", "subresources.kubevirt.io/v1");

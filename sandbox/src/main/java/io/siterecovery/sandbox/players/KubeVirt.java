@@ -18,13 +18,13 @@ final class KubeVirt {
     static final String LAUNCHER = "virt-launcher";
     static final String VM_LABEL = "vm.kubevirt.io/name";
 
-    /** Keeps a deleted VMI until its guest is off. */
-    static final String FINALIZER = "foregroundDeleteVirtualMachine";
+    /** Keeps a deleted VM until its VMI is gone, and a deleted VMI until its guest is off. */
+    static final String CONTROLLER_FINALIZER = "kubevirt.io/virtualMachineControllerFinalize";
+
+    /** Keeps a deleted VMI until its pod is gone. */
+    static final String POD_FINALIZER = "kubevirt.io/foregroundDeleteVirtualMachine";
 
     static final String RERUN = "RerunOnFailure";
-
-    /** The field of a VM's status in which requests wait until KubeVirt has carried them out. */
-    static final String REQUESTS = "stateChangeRequests";
 
     static final ResourceDefinitionContext VM = kind("VirtualMachine", "virtualmachines");
     static final ResourceDefinitionContext VMI =
@@ -72,14 +72,28 @@ final class KubeVirt {
     }
 
     static boolean hasStartRequest(GenericKubernetesResource vm) {
-        List<Map<String, String>> requests = vm.get("status", REQUESTS);
-        return requests != null && requests.stream().anyMatch(r -> "Start".equals(r.get("action")));
+        return StateChangeRequests.of(vm).startsNext();
+    }
+
+    /** The part of a merge patch of the spec that sets the field which the VM uses. */
+    static Map<String, ?> switched(GenericKubernetesResource vm, boolean on) {
+        return vm.get("spec", "running") == null
+                ? Map.of("runStrategy", on ? "Always" : "Halted")
+                : Map.of("running", on);
+    }
+
+    /** Whether the guest of a RerunOnFailure VM has failed, and no restart is requested yet. */
+    static boolean needsRerun(GenericKubernetesResource vm, GenericKubernetesResource vmi) {
+        return strategy(vm).equals(RERUN)
+                && phase(vmi).equals("Failed")
+                && !isDeleting(vmi)
+                && StateChangeRequests.of(vm).isEmpty();
     }
 
     /** Whether the VMI of a guest that has ended stays, and nothing follows it. */
     static boolean keepsEnded(GenericKubernetesResource vm) {
         return strategy(vm).equals("Once")
-                || (strategy(vm).equals("Manual") && !hasStartRequest(vm));
+                || (strategy(vm).equals("Manual") && StateChangeRequests.of(vm).isEmpty());
     }
 
     /** Whether the VM was switched off under the strategy that it has, and did not fail. */

@@ -2,6 +2,7 @@ package io.siterecovery.sandbox.players;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.sandbox.players.ClusterApi.Answer;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,31 @@ final class VmInstances {
                         });
     }
 
+    /** Returns true if the VMI has exactly these finalizers afterwards, or is gone. */
+    boolean setFinalizers(VmKey key, GenericKubernetesResource vmi, List<String> finalizers)
+            throws IOException, InterruptedException {
+        Answer answer =
+                ClusterApi.await(
+                        api.merge(
+                                KubeVirt.vmiPath(key.namespace(), key.name()),
+                                Map.of(
+                                        "metadata",
+                                        Map.of(
+                                                "uid",
+                                                vmi.getMetadata().getUid(),
+                                                "finalizers",
+                                                finalizers))));
+        // 409: another VMI has that name by now, so this one is gone.
+        if (answer.missing() || answer.conflict() || (answer.ok() && finalizers.isEmpty())) {
+            view.vmis.deleted(vmi);
+            return true;
+        }
+        if (answer.ok()) {
+            view.vmis.wrote(api.read(answer, GenericKubernetesResource.class));
+        }
+        return answer.ok();
+    }
+
     /** The network interfaces of a running guest, with an address that follows from its name. */
     static List<Map<String, Object>> interfaces(GenericKubernetesResource vmi) {
         int hash = vmi.getMetadata().getName().hashCode() & 0xffff;
@@ -66,7 +92,7 @@ final class VmInstances {
         Map<String, Object> labels = vm.get("spec", "template", "metadata", "labels");
         metadata.put("name", key.name());
         metadata.put("namespace", key.namespace());
-        metadata.put("finalizers", List.of(KubeVirt.FINALIZER));
+        metadata.put("finalizers", List.of(KubeVirt.CONTROLLER_FINALIZER, KubeVirt.POD_FINALIZER));
         metadata.put(
                 "ownerReferences",
                 List.of(

@@ -24,7 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Plays KubeVirt for one VM at a time. Each look takes the VM as far as possible.
  *
  * <p>Order of a start: VMI, pod and attachments, devices open, Running. Order of a stop: guest off,
- * devices closed, VMI gone, pod gone, attachments gone.
+ * devices closed, VMI final, pod gone, VMI gone, attachments gone.
  */
 final class VmPlayer implements WorkQueue.Work {
 
@@ -50,6 +50,7 @@ final class VmPlayer implements WorkQueue.Work {
     private final PodLauncher launcher;
     private final VmProblems problems;
     private final VmInstances instances;
+    private final VmObjects vms;
     private final Later later;
 
     /** When a guest will be up, or off, by uid of its VMI. */
@@ -57,9 +58,6 @@ final class VmPlayer implements WorkQueue.Work {
 
     /** VMs that cannot run because of a claim, a volume or a node. */
     private final Set<VmKey> waiting = ConcurrentHashMap.newKeySet();
-
-    /** VMs whose guest failed and was not started again yet. */
-    private final Set<VmKey> failed = ConcurrentHashMap.newKeySet();
 
     VmPlayer(
             ClusterApi api,
@@ -81,6 +79,7 @@ final class VmPlayer implements WorkQueue.Work {
         this.launcher = new PodLauncher(api, view, hosts);
         this.problems = problems;
         this.instances = new VmInstances(api, view);
+        this.vms = new VmObjects(api, view);
         this.later = later;
     }
 
@@ -103,6 +102,13 @@ final class VmPlayer implements WorkQueue.Work {
                 && wanted.filter(KubeVirt::keepsEnded).isPresent()) {
             return staysFrozen(vm) || clearUp(vm);
         }
+        if (wanted.filter(v -> KubeVirt.needsRerun(v, vmi)).isPresent()
+                && !vms.setStatus(
+                                wanted.get(),
+                                StateChangeRequests.field(List.of(StateChangeRequests.START)))
+                        .ok()) {
+            return false;
+        }
         if (KubeVirt.isDeleting(vmi) || KubeVirt.isFinal(vmi)) {
             return stop(vm, vmi);
         }
@@ -120,7 +126,10 @@ final class VmPlayer implements WorkQueue.Work {
         }
         return vm.filter(v -> v.getMetadata().getUid().equals(owner.get()))
                 .filter(v -> !KubeVirt.isDeleting(v))
-                .filter(v -> KubeVirt.wish(v) != Wish.STOP)
+                .filter(
+                        v ->
+                                KubeVirt.wish(v) != Wish.STOP
+                                        && !StateChangeRequests.of(v).stopsNext(vmi))
                 .isPresent();
     }
 
@@ -130,17 +139,20 @@ final class VmPlayer implements WorkQueue.Work {
             throws IOException, InterruptedException {
         boolean start =
                 wanted.filter(v -> !KubeVirt.isDeleting(v))
-                        .filter(v -> KubeVirt.wish(v) == Wish.RUN)
-                        .filter(v -> !KubeVirt.isLeftOff(v) || failed.contains(key))
+                        .filter(
+                                v ->
+                                        KubeVirt.hasStartRequest(v)
+                                                || (KubeVirt.wish(v) == Wish.RUN
+                                                        && !KubeVirt.isLeftOff(v)))
                         .isPresent();
         if (!start) {
             problems.clear(key);
             return true;
         }
         GenericKubernetesResource vm = wanted.orElseThrow();
-        Answer answer = ClusterApi.await(instances.create(key, vm));
-        if (answer.ok()) {
-            failed.remove(key);
+        boolean halted = KubeVirt.wish(vm) == Wish.STOP;
+        Answer answer = halted ? vms.switchOn(vm) : ClusterApi.await(instances.create(key, vm));
+        if (answer.ok() && !halted) {
             problems.clear(key);
             return bringUp(key, view.vmis.wrote(api.read(answer, GenericKubernetesResource.class)));
         }
@@ -307,9 +319,7 @@ final class VmPlayer implements WorkQueue.Work {
     private boolean stop(VmKey key, GenericKubernetesResource vmi)
             throws IOException, InterruptedException {
         waiting.remove(key);
-        if (KubeVirt.phase(vmi).equals("Failed")) {
-            failed.add(key);
-        }
+
         boolean shutsDown = KubeVirt.isRunning(vmi) && !launcher.isKilled(key);
         if (shutsDown && KubeVirt.hangs(vmi)) {
             return true;
@@ -324,24 +334,15 @@ final class VmPlayer implements WorkQueue.Work {
         if (launcher.isStuck(key)) {
             return launcher.deleteAll(key);
         }
-        Answer answer =
-                ClusterApi.await(
-                        api.merge(
-                                KubeVirt.vmiPath(key.namespace(), key.name()),
-                                Map.of(
-                                        "metadata",
-                                        Map.of(
-                                                "uid",
-                                                vmi.getMetadata().getUid(),
-                                                "finalizers",
-                                                List.of()),
-                                        "status",
-                                        Map.of("phase", "Succeeded"))));
-        // 409: another VMI has that name by now, so this one is gone.
-        if (!answer.ok() && !answer.missing() && !answer.conflict()) {
+        Map<String, String> ended = Map.of("phase", shutsDown ? "Succeeded" : "Failed");
+        boolean gone =
+                (KubeVirt.isFinal(vmi) || ClusterApi.await(instances.setStatus(key, vmi, ended)))
+                        && instances.setFinalizers(key, vmi, List.of(KubeVirt.POD_FINALIZER))
+                        && launcher.deleteAll(key)
+                        && instances.setFinalizers(key, vmi, List.of());
+        if (!gone) {
             return false;
         }
-        view.vmis.deleted(vmi);
         due.keySet().removeIf(step -> step.startsWith(vmi.getMetadata().getUid()));
         later.lookAgain(key, Duration.ZERO);
         return clearUp(key);

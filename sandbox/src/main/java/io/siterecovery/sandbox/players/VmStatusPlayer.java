@@ -2,7 +2,6 @@ package io.siterecovery.sandbox.players;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.sandbox.players.ClusterApi.Answer;
-import io.siterecovery.sandbox.players.KubeVirt.Wish;
 import io.siterecovery.sandbox.players.VmProblems.Problem;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -12,15 +11,17 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Updates the status of each VM. No start or stop waits for it. */
+/** Updates the finalizer and the status of each VM. No start or stop waits for it. */
 final class VmStatusPlayer implements WorkQueue.Work {
 
-    private final ClusterApi api;
+    private final VmObjects vms;
+    private final VmRevisions revisions;
     private final ClusterView view;
     private final VmProblems problems;
 
     VmStatusPlayer(ClusterApi api, ClusterView view, VmProblems problems) {
-        this.api = api;
+        this.vms = new VmObjects(api, view);
+        this.revisions = new VmRevisions(api);
         this.view = view;
         this.problems = problems;
     }
@@ -34,26 +35,24 @@ final class VmStatusPlayer implements WorkQueue.Work {
         }
         GenericKubernetesResource vm = found.get();
         Optional<GenericKubernetesResource> vmi = view.vmis.get(name.namespace(), name.name());
+        boolean finalized =
+                vm.getMetadata().getFinalizers().contains(KubeVirt.CONTROLLER_FINALIZER);
+        if (KubeVirt.isDeleting(vm) ? finalized && vmi.isEmpty() : !finalized) {
+            // The write wakes this player again.
+            return isDone(vms.setFinalizer(vm, !finalized));
+        }
         Map<String, Object> should = new HashMap<>(status(vm, vmi, problems.of(name)));
-        if (KubeVirt.hasStartRequest(vm)
-                && vmi.filter(v -> !KubeVirt.isFinal(v) && !KubeVirt.isDeleting(v)).isPresent()) {
-            should.put(KubeVirt.REQUESTS, List.of());
+        should.putAll(revisions.status(vm));
+        StateChangeRequests requests = StateChangeRequests.of(vm);
+        if (requests.isFirstDone(vmi)) {
+            should.putAll(
+                    StateChangeRequests.field(
+                            requests.entries().subList(1, requests.entries().size())));
         }
-        if (matches(vm, should)) {
-            return true;
-        }
-        Answer answer =
-                ClusterApi.await(
-                        api.merge(
-                                KubeVirt.vmPath(name.namespace(), name.name()) + "/status",
-                                Map.of(
-                                        "metadata",
-                                        Map.of("uid", vm.getMetadata().getUid()),
-                                        "status",
-                                        should)));
-        if (answer.ok()) {
-            view.vms.wrote(api.read(answer, GenericKubernetesResource.class));
-        }
+        return matches(vm, should) || isDone(vms.setStatus(vm, should));
+    }
+
+    private static boolean isDone(Answer answer) {
         return answer.ok() || answer.missing();
     }
 
@@ -110,11 +109,11 @@ final class VmStatusPlayer implements WorkQueue.Work {
         if (vmi.isEmpty()) {
             return "Stopped";
         }
-        boolean unwanted = KubeVirt.wish(vm) == Wish.STOP;
-        if (!unwanted && KubeVirt.isFinal(vmi.get()) && KubeVirt.keepsEnded(vm)) {
-            return "Stopped";
+        if (KubeVirt.isFinal(vmi.get())) {
+            // KubeVirt requests the restart before it shows the VM as stopped.
+            return KubeVirt.needsRerun(vm, vmi.get()) ? "Running" : "Stopped";
         }
-        if (KubeVirt.isDeleting(vmi.get()) || KubeVirt.isFinal(vmi.get()) || unwanted) {
+        if (KubeVirt.isDeleting(vmi.get())) {
             return "Stopping";
         }
         return KubeVirt.isRunning(vmi.get())

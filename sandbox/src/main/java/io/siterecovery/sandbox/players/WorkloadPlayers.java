@@ -7,7 +7,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.storage.VolumeAttachment;
-import io.siterecovery.sandbox.kubernetes.api.ProxiedService;
+import io.siterecovery.sandbox.kubernetes.KubernetesApiServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,6 +64,7 @@ public final class WorkloadPlayers implements AutoCloseable {
                     Thread.ofPlatform().daemon().name("players").factory());
     private boolean answered = true;
     private volatile long actsFrom = System.nanoTime();
+    private volatile long virtApiFrom = System.nanoTime();
 
     private WorkloadPlayers(
             String site, String kubeconfig, DrbdWorld drbd, Delays delays, List<String> machines) {
@@ -108,9 +110,16 @@ public final class WorkloadPlayers implements AutoCloseable {
         }
     }
 
-    /** The service behind {@code subresources.kubevirt.io}. */
-    public ProxiedService virtApi() {
-        return new VirtApi(api);
+    /** Plays virt-api behind an embedded API server: KubeVirt's subresources and webhooks. */
+    public void serveVirtApi(KubernetesApiServer server) {
+        BooleanSupplier isUp = () -> System.nanoTime() - virtApiFrom >= 0;
+        server.serve("apis/subresources.kubevirt.io/v1", new VirtApi(api, isUp));
+        server.admitBy(new VirtWebhooks(isUp));
+    }
+
+    /** Takes virt-api down for a time from now, as after a power cut. Zero ends an outage. */
+    public void interruptVirtApi(Duration outage) {
+        virtApiFrom = System.nanoTime() + outage.toNanos();
     }
 
     /**

@@ -256,6 +256,11 @@ public final class EmbeddedWorld implements AutoCloseable {
         world.hardware().powerOn(role(cluster));
     }
 
+    /** Takes virt-api down for a time, so that writes to VMs fail. Zero ends an outage. */
+    public void interruptVirtApi(String cluster, Duration outage) {
+        world.hardware().interruptVirtApi(role(cluster), outage);
+    }
+
     /** As {@code bin/sandbox site rebuild}; returns what that prints. */
     public String rebuild(String cluster) {
         return world.rebuild().rebuild(cluster).text();

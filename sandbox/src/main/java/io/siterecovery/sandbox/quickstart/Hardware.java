@@ -4,6 +4,8 @@ import io.siterecovery.agent.AgentConfig;
 import io.siterecovery.agent.DrbdAgent;
 import io.siterecovery.sandbox.players.DrbdOperator;
 import io.siterecovery.sandbox.players.DrbdWorld;
+import io.siterecovery.sandbox.players.WorkloadPlayers;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -12,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +24,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class Hardware {
 
+    /**
+     * How long virt-api is down after a power cut, by default. It was about 25 s on real KubeVirt.
+     */
+    static final Duration VIRT_API_START = Duration.ofSeconds(2);
+
     private final Clusters clusters;
+    private final Function<Role, Optional<WorkloadPlayers>> players;
     private final DrbdWorld drbd;
     private final CleanupStack cleanup;
     private final Map<String, AgentConfig> configs = new HashMap<>();
@@ -29,7 +38,12 @@ final class Hardware {
     private final Set<Role> dark = EnumSet.noneOf(Role.class);
     private @Nullable DrbdOperator operator;
 
-    Hardware(Clusters clusters, DrbdWorld drbd, CleanupStack cleanup) {
+    Hardware(
+            Clusters clusters,
+            DrbdWorld drbd,
+            CleanupStack cleanup,
+            Function<Role, Optional<WorkloadPlayers>> players) {
+        this.players = players;
         this.clusters = clusters;
         this.drbd = drbd;
         this.cleanup = cleanup;
@@ -52,9 +66,22 @@ final class Hardware {
 
     /** Switches on the nodes and the API server of a site. The players then start the VMs. */
     synchronized void powerOn(Role site) {
+        powerOn(site, VIRT_API_START);
+    }
+
+    /**
+     * @param virtApiStart how long writes to VMs fail after the API server is back
+     */
+    synchronized void powerOn(Role site, Duration virtApiStart) {
         site.nodes().forEach(this::powerOn);
+        if (dark.remove(site)) {
+            interruptVirtApi(site, virtApiStart);
+        }
         embedded().server(site).resume();
-        dark.remove(site);
+    }
+
+    void interruptVirtApi(Role site, Duration outage) {
+        players.apply(site).ifPresent(kubevirt -> kubevirt.interruptVirtApi(outage));
     }
 
     /**

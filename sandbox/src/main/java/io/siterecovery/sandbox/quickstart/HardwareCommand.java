@@ -36,9 +36,18 @@ public abstract class HardwareCommand implements Callable<Integer> {
                 description = "cluster1 (primary), cluster2 (dr), or a node: cluster1-node1")
         private String name = "";
 
+        @Option(
+                names = "--virt-api-seconds",
+                paramLabel = "S",
+                description =
+                        "with on and a site: how long virt-api stays down, so that writes to VMs fail (default: 2; about 25 on real KubeVirt)")
+        private @Nullable Integer virtApiSeconds;
+
         @Override
         List<String> order() {
-            return order("power", what, List.of("off", "on"), List.of(name));
+            return virtApiSeconds != null && what.equals("on")
+                    ? List.of("power", "on-slowly", virtApiSeconds.toString(), name)
+                    : order("power", what, List.of("off", "on"), List.of(name));
         }
     }
 

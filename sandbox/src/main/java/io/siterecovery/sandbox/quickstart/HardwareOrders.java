@@ -49,7 +49,21 @@ final class HardwareOrders {
         List<String> names = words.stream().skip(2).toList();
         return switch (order) {
             case "power off" -> power(names, this::powerOff, this::powerOff);
-            case "power on" -> power(names, this::powerOn, this::powerOn);
+            case "power on" ->
+                    power(
+                            names,
+                            (site, clusters) -> powerOn(site, clusters, Hardware.VIRT_API_START),
+                            this::powerOn);
+            // The first name is the outage of virt-api in seconds.
+            case "power on-slowly" ->
+                    power(
+                            names.subList(1, names.size()),
+                            (site, clusters) ->
+                                    powerOn(
+                                            site,
+                                            clusters,
+                                            Duration.ofSeconds(Long.parseLong(names.getFirst()))),
+                            this::powerOn);
             case "link cut" -> link(names, true);
             case "link heal" -> link(names, false);
             case "api stop" -> api(names, false);
@@ -108,12 +122,12 @@ final class HardwareOrders {
                 site.cluster(), open);
     }
 
-    private Answer powerOn(Role site, EmbeddedClusters clusters) {
+    private Answer powerOn(Role site, EmbeddedClusters clusters, Duration virtApiStart) {
         boolean all = site.nodes().stream().allMatch(drbd::isPowered);
         if (all && clusters.server(site).isServing()) {
             return Answer.done("%s is on already; nothing was changed", site.cluster());
         }
-        hardware.powerOn(site);
+        hardware.powerOn(site, virtApiStart);
         return Answer.done(
                 "%s is on: its API server answers, and its nodes and agents start", site.cluster());
     }

@@ -36,7 +36,6 @@ final class World {
     private static final Duration SNAPSHOT = Duration.ofMillis(300);
     private static final String LINSTOR =
             "api/v1/namespaces/piraeus-datastore/services/linstor-controller:3370/proxy";
-    private static final String VIRT_API = "apis/subresources.kubevirt.io/v1";
 
     /** Shorter than on real nodes, whose other site needs minutes to boot. */
     private static final Duration NOT_READY_LIMIT = Duration.ofSeconds(15);
@@ -192,7 +191,12 @@ final class World {
                             .collect(Collectors.joining(" and ")));
             DrbdWorld drbd = cleanup.hold(DrbdWorld.start());
             this.drbd = drbd;
-            Hardware hardware = new Hardware(clusters, drbd, cleanup);
+            Hardware hardware =
+                    new Hardware(
+                            clusters,
+                            drbd,
+                            cleanup,
+                            site -> Optional.ofNullable(players.get(site)));
             this.hardware = hardware;
             startMachines(clusters, drbd);
             startLinstor(clusters, drbd);
@@ -279,7 +283,7 @@ final class World {
                                 site.nodes()));
         players.put(site, started);
         if (clusters instanceof EmbeddedClusters embedded) {
-            embedded.server(site).serve(VIRT_API, started.virtApi());
+            started.serveVirtApi(embedded.server(site));
         }
     }
 

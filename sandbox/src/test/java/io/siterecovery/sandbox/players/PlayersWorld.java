@@ -19,6 +19,7 @@ import io.siterecovery.sandbox.kubernetes.KubernetesApiServer;
 import io.vertx.core.Vertx;
 import java.io.ByteArrayInputStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -65,7 +66,13 @@ final class PlayersWorld implements AutoCloseable {
 
     private WorkloadPlayers startPlayers(Delays delays) {
         String kubeconfig = server.kubeconfig("kubevirt-player", "system:masters");
-        return WorkloadPlayers.start(site, kubeconfig, drbd, delays, nodes);
+        WorkloadPlayers started = WorkloadPlayers.start(site, kubeconfig, drbd, delays, nodes);
+        started.serveVirtApi(server);
+        return started;
+    }
+
+    void interruptVirtApi(Duration outage) {
+        players.interruptVirtApi(outage);
     }
 
     @Override
@@ -265,6 +272,11 @@ final class PlayersWorld implements AutoCloseable {
 
     boolean isEmpty() {
         return human.genericKubernetesResources(KubeVirt.VMI)
+                        .inNamespace(NAMESPACE)
+                        .list()
+                        .getItems()
+                        .isEmpty()
+                && human.genericKubernetesResources(KubeVirt.VM)
                         .inNamespace(NAMESPACE)
                         .list()
                         .getItems()

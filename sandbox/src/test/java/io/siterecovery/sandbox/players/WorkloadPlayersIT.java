@@ -102,8 +102,8 @@ class WorkloadPlayersIT {
                         .toList();
         assertThat(deleted)
                 .containsExactly(
-                        "virtualmachineinstances.kubevirt.io",
                         "pods",
+                        "virtualmachineinstances.kubevirt.io",
                         "volumeattachments.storage.k8s.io");
     }
 
@@ -144,6 +144,7 @@ class WorkloadPlayersIT {
             one.vm("vm-2", true, "disk-2");
             soon().until(() -> one.runs("vm-2"));
             one.delete("vm-2");
+            soon().until(() -> one.get("vm-2") == null);
         }
         soon().until(() -> one.isStopped("vm-2", "pv-disk-2"));
 

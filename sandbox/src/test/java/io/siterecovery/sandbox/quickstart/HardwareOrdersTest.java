@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,7 +36,7 @@ class HardwareOrdersTest {
     void there_are_machines() {
         // A world on given API servers, which these tests never call.
         Clusters clusters = new GivenClusters(folder, new ProgressPrinter(System.out), false);
-        orders = new HardwareOrders(new Hardware(clusters, drbd, cleanup));
+        orders = new HardwareOrders(new Hardware(clusters, drbd, cleanup, _ -> Optional.empty()));
         for (Role site : List.of(Role.PRIMARY, Role.DR)) {
             site.nodes().forEach(node -> drbd.addNode(site.cluster(), node));
         }

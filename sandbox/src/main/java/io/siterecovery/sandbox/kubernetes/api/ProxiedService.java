@@ -15,10 +15,21 @@ public interface ProxiedService {
      */
     record Request(String method, List<String> path, List<String> query, JsonNode body) {}
 
+    /**
+     * @param body sent as plain text if it is a text node
+     */
     record Answer(int code, JsonNode body) {}
 
     /** Answers a request. The call may block. */
     Answer answer(Request request);
+
+    /**
+     * Whether the service has a JSON representation of its answer. If not, a client that accepts
+     * only JSON gets 406.
+     */
+    default boolean producesJson(String method) {
+        return true;
+    }
 
     /** The parameter that {@link Request#query} has the values of. */
     default String parameter() {

@@ -25,6 +25,10 @@ sealed interface Reply {
     }
 
     static Reply text(String text) {
-        return new Body(200, "text/plain", Buffer.buffer(text), List.of());
+        return text(200, text);
+    }
+
+    static Reply text(int code, String text) {
+        return new Body(code, "text/plain", Buffer.buffer(text), List.of());
     }
 }

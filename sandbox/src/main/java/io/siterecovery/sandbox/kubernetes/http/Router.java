@@ -57,6 +57,11 @@ final class Router {
     }
 
     private static Reply proxied(Request request, List<String> path, ProxiedService service) {
+        if (!service.producesJson(request.method())
+                && MediaRange.parse(request.accept()).stream()
+                        .noneMatch(range -> range.type().equals("*/*"))) {
+            return Reply.text(406, "406: Not Acceptable\n\nAvailable representations: ");
+        }
         boolean empty = request.body().length() == 0;
         ProxiedService.Answer answer =
                 service.answer(
@@ -65,7 +70,9 @@ final class Router {
                                 path,
                                 request.query().getAll(service.parameter()),
                                 empty ? MissingNode.getInstance() : Bodies.object(request)));
-        return Reply.json(answer.code(), answer.body());
+        return answer.body().isTextual()
+                ? Reply.text(answer.code(), answer.body().asText())
+                : Reply.json(answer.code(), answer.body());
     }
 
     private void authorize(Request request, RequestInfo info) {

@@ -1,6 +1,7 @@
 package io.siterecovery.sandbox.kubernetes.resources;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.sandbox.kubernetes.admission.AdmissionWebhook;
 import io.siterecovery.sandbox.kubernetes.admission.MutatingPolicies;
 import io.siterecovery.sandbox.kubernetes.admission.ValidatingPolicies;
 import io.siterecovery.sandbox.kubernetes.api.ApiCatalog;
@@ -37,6 +38,8 @@ public final class Cluster {
     private final ServiceAccountTokens tokens;
     private final TokenRequests tokenRequests;
     private final Map<List<String>, ProxiedService> services = new ConcurrentHashMap<>();
+
+    private volatile AdmissionWebhook webhook = _ -> {};
 
     public Cluster() {
         customResources = new CustomResources(store);
@@ -86,6 +89,15 @@ public final class Cluster {
     /** Lets a service answer requests below a path. */
     public void serve(List<String> path, ProxiedService service) {
         services.put(List.copyOf(path), service);
+    }
+
+    /** Replaces the cluster's only webhook. */
+    public void admitBy(AdmissionWebhook next) {
+        webhook = next;
+    }
+
+    AdmissionWebhook webhook() {
+        return webhook;
     }
 
     /** Services by their paths. */

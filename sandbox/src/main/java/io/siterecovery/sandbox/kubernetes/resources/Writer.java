@@ -65,13 +65,12 @@ public final class Writer {
         new RoleGuard(cluster.authorizer()).check(call, object);
         requireNamespace(call, resource, name);
         warnings.addAll(
-                cluster.policies()
-                        .judge(
-                                attributes(
-                                        call.named(call.namespace(), name),
-                                        Attributes.Operation.CREATE,
-                                        object,
-                                        null)));
+                admit(
+                        attributes(
+                                call.named(call.namespace(), name),
+                                Attributes.Operation.CREATE,
+                                object,
+                                null)));
         ObjectTable table = cluster.table(resource);
         ObjectNode stored = object.deepCopy();
         resource.conversion().toStored(stored);
@@ -203,9 +202,7 @@ public final class Writer {
         if (!next.equals(before)) {
             new RoleGuard(cluster.authorizer()).check(call, next);
         }
-        warnings.addAll(
-                cluster.policies()
-                        .judge(attributes(call, Attributes.Operation.UPDATE, next, before)));
+        warnings.addAll(admit(attributes(call, Attributes.Operation.UPDATE, next, before)));
         if (next.equals(before) || call.dryRun()) {
             return new WriteResult(next, warnings);
         }
@@ -385,5 +382,11 @@ public final class Writer {
                 before,
                 call.user(),
                 call.dryRun());
+    }
+
+    /** Returns the warnings of admission, or throws its refusal. */
+    private List<String> admit(Attributes write) {
+        cluster.webhook().review(write);
+        return cluster.policies().judge(write);
     }
 }
