@@ -21,10 +21,10 @@ import java.util.stream.Stream;
 final class EmergencyPreflight {
 
     /**
-     * With default settings DRBD notices a dead host after 7 to 14 s. Until then a site without
-     * power looks like a site where only the API server is silent.
+     * With default settings DRBD notices a dead host within 20 s, and its report takes a moment.
+     * Until then a site without power looks like a site where only the API server is silent.
      */
-    private static final Duration DRBD_NOTICES = Duration.ofSeconds(15);
+    private static final Duration DRBD_NOTICES = Duration.ofSeconds(25);
 
     /**
      * The runbook has the command for each state of a disk, also if newer data are lost for good.

@@ -69,9 +69,9 @@ class EmergencyPreflightTest {
     void a_site_that_lost_its_power_is_not_taken_for_alive_before_drbd_can_have_noticed() {
         verdict = Verdict.API_ONLY_DOWN;
         sure = true;
-        since = NOW.minusSeconds(14);
+        since = NOW.minusSeconds(24);
         assertNotYet("ApiOnlyDown");
-        since = NOW.minusSeconds(15);
+        since = NOW.minusSeconds(25);
         assertWrong("ApiOnlyDown", "are alive there and writing");
     }
 
