@@ -127,7 +127,15 @@ final class Operators extends ScheduledActions {
 
     /** After the last fault, a user repairs until nothing is left to do. */
     void repairUntilQuiet() {
-        again(10, 200, this::repair, () -> true);
+        ManualReleases releases = new ManualReleases(world, story, PERSON);
+        again(
+                10,
+                200,
+                () -> {
+                    releases.releaseUnprotectedDisks();
+                    repair();
+                },
+                () -> true);
     }
 
     private void orderEmergency(Group group, String target, boolean force) {
@@ -193,7 +201,9 @@ final class Operators extends ScheduledActions {
             if (active.isEmpty()) {
                 continue;
             }
-            if (!world.agentsAct(group)) {
+            // Agents discard nothing at the active site, so the status then lists all commands.
+            if (!world.agentsAct(group)
+                    || disks.stream().anyMatch(disk -> disk.hasDivergedWithin(active))) {
                 disks.forEach(disk -> repair(disk, active));
             } else if (disks.stream().anyMatch(DrbdResource::isApart)) {
                 reprotect(group, active);

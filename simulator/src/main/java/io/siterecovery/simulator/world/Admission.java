@@ -69,7 +69,7 @@ public final class Admission {
         }
     }
 
-    static boolean halted(JsonNode vm) {
+    public static boolean halted(JsonNode vm) {
         JsonNode spec = vm.path("spec");
         return spec.has("running")
                 ? !spec.get("running").asBoolean()

@@ -1,0 +1,84 @@
+package io.siterecovery.simulator;
+
+import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.ResourceKind;
+import io.siterecovery.simulator.engine.RunTrace;
+import io.siterecovery.simulator.world.Admission;
+import io.siterecovery.simulator.world.ApiServer;
+import io.siterecovery.simulator.world.Author;
+import io.siterecovery.simulator.world.Group;
+import io.siterecovery.simulator.world.Machine;
+import io.siterecovery.simulator.world.Stored;
+import io.siterecovery.simulator.world.World;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Plays the administrator who follows a node agent's warning: the disks of a VM that is in no group
+ * are released by hand, once that VM is halted at the node's site.
+ */
+record ManualReleases(World world, RunTrace story, Author person) {
+
+    void releaseUnprotectedDisks() {
+        for (String site : List.of(World.EAST, World.WEST)) {
+            ApiServer server = world.at(site);
+            server.list(ResourceKind.NODE, null)
+                    .filter(node -> !node.annotation(ApiGroups.DRBD_UNRELEASED).isEmpty())
+                    .toList()
+                    .forEach(node -> release(server, node));
+        }
+    }
+
+    private void release(ApiServer server, Stored node) {
+        Set<String> awaited = names(node, ApiGroups.DRBD_UNRELEASED);
+        Set<String> released = names(node, ApiGroups.DRBD_RELEASE);
+        List<String> disks =
+                world.layout().groups().stream()
+                        .flatMap(
+                                group ->
+                                        group.machines().stream()
+                                                .filter(
+                                                        vm ->
+                                                                !isListed(group, vm)
+                                                                        && isHalted(server, vm)))
+                        .flatMap(vm -> vm.claims().stream().map(pvc -> world.disk(vm, pvc).name()))
+                        .filter(awaited::contains)
+                        .toList();
+        if (!server.isOff() && released.addAll(disks)) {
+            story.tell("person", () -> "releases " + disks + " on " + node.key().name());
+            server.update(
+                    person,
+                    node.key(),
+                    tree ->
+                            tree.withObject("/metadata/annotations")
+                                    .put(ApiGroups.DRBD_RELEASE, String.join(",", released)));
+        }
+    }
+
+    private boolean isListed(Group group, Machine vm) {
+        return world.servers()
+                .flatMap(
+                        server ->
+                                server
+                                        .get(
+                                                ResourceKind.PROTECTION_GROUP,
+                                                group.namespace(),
+                                                group.name())
+                                        .stream())
+                .flatMap(stored -> stored.at("spec", "virtualMachines").valueStream())
+                .anyMatch(member -> member.path("name").asText().equals(vm.name()));
+    }
+
+    private static boolean isHalted(ApiServer server, Machine vm) {
+        return server.get(ResourceKind.VIRTUAL_MACHINE, vm.namespace(), vm.name())
+                .map(stored -> Admission.halted(stored.tree()))
+                .orElse(true);
+    }
+
+    private static Set<String> names(Stored node, String annotation) {
+        Set<String> names = new TreeSet<>(List.of(node.annotation(annotation).split(",", -1)));
+        names.remove("");
+        return names;
+    }
+}
