@@ -66,7 +66,8 @@ record ReplicaClaims(TenantView view, KubernetesApi cluster, String namespace) {
                 await(cluster.get(ResourceKind.PERSISTENT_VOLUME_CLAIM, namespace, claim))
                         .map(KubernetesJson::tree);
         String driver =
-                found.map(c -> c.at("/spec/volumeName").asText())
+                found.filter(c -> c.at("/status/phase").asText().equals("Bound"))
+                        .map(c -> c.at("/spec/volumeName").asText())
                         .filter(volume -> !volume.isEmpty())
                         .flatMap(v -> await(cluster.get(ResourceKind.PERSISTENT_VOLUME, "", v)))
                         .map(volume -> KubernetesJson.tree(volume).at("/spec/csi/driver").asText())

@@ -96,7 +96,7 @@ final class TestObjects {
         form(claim, spec);
         spec.put("persistentVolumeReclaimPolicy", "Retain").put("storageClassName", "");
         ObjectNode csi = spec.putObject("csi").put("driver", DRIVER);
-        likeOriginal(claim.at("/spec/volumeName").asText(), spec, csi);
+        likeOriginal(claim, spec, csi);
         csi.put(
                 "volumeHandle",
                 disk.volume() == 0 ? disk.copy() : disk.copy() + "/" + disk.volume());
@@ -129,11 +129,16 @@ final class TestObjects {
     }
 
     /** Copies the volume mode, the type of the file system and its mount options. */
-    private void likeOriginal(String original, ObjectNode spec, ObjectNode csi) {
+    private void likeOriginal(JsonNode claim, ObjectNode spec, ObjectNode csi) {
+        String original = claim.at("/spec/volumeName").asText();
         if (original.isEmpty()) {
             return;
         }
         JsonNode source = read(ResourceKind.PERSISTENT_VOLUME, "", original).path("spec");
+        // Since the plan, a user may have replaced the PVC with one that names any volume.
+        if (!source.at("/claimRef/namespace").equals(claim.at("/metadata/namespace"))) {
+            return;
+        }
         if (source.has("mountOptions")) {
             spec.set("mountOptions", source.get("mountOptions"));
         }
