@@ -54,14 +54,6 @@ class ForeignReferencesE2E {
                   volumes: [{name: root, persistentVolumeClaim: {claimName: pasted}}]
             """;
 
-    private static final String TEST =
-            """
-            apiVersion: siterecovery.trilio.io/v1alpha1
-            kind: TestFailover
-            metadata: {name: %s, namespace: default}
-            spec: {protectionGroupRef: {%s}}
-            """;
-
     private FailoverWorld in;
 
     @BeforeAll
@@ -135,7 +127,14 @@ class ForeignReferencesE2E {
     }
 
     private String failure(String test, String groupRef) {
-        in.dr.apply(TEST.formatted(test, groupRef));
+        in.dr.apply(
+                """
+                apiVersion: siterecovery.trilio.io/v1alpha1
+                kind: TestFailover
+                metadata: {name: %s, namespace: default}
+                spec: {protectionGroupRef: {%s}}
+                """
+                        .formatted(test, groupRef));
         await().atMost(TIMEOUT)
                 .until(
                         () -> in.dr.field("testfailover", test, "default", "{.status.result}"),
