@@ -82,10 +82,10 @@ final class TestMachines {
         BootOrder order =
                 BootOrder.of(test.seen().definition().orElseThrow().spec().virtualMachines());
         Map<String, Guest> guests = guests(test, cluster);
-        Set<String> waiting = order.waitingToStart(vm -> isReady(guests, vm, order)).keySet();
+        Map<String, Set<String>> waiting = order.waitingToStart(vm -> isReady(guests, vm, order));
         List<Machine> machines = new ArrayList<>();
         for (Machine machine : machines(test.status())) {
-            if (machine.state().equals("Waiting") && !waiting.contains(machine.name())) {
+            if (machine.state().equals("Waiting") && !waiting.containsKey(machine.name())) {
                 machines.add(create(test, cluster, machine));
             } else if (machine.state().equals("Starting")) {
                 Guest guest = guests.getOrDefault(machine.name(), Guest.NONE);
@@ -100,7 +100,21 @@ final class TestMachines {
         }
         return machines.stream().allMatch(m -> m.state().equals("Running"))
                 ? next.in(TestFailoverPolicy.VERIFYING, "all copies run; asking their guest agents")
-                : next;
+                : next.in(TestFailoverPolicy.MACHINES, progress(test, cluster, machines, waiting));
+    }
+
+    /** Names a copy that holds up the boot order. The message is the result if time runs out. */
+    private static String progress(
+            TestContext test,
+            KubernetesApi cluster,
+            List<Machine> machines,
+            Map<String, Set<String>> waiting) {
+        return TestVerdict.overdue(machines, waiting, test.now().minus(LONGEST_START))
+                .map(
+                        vm ->
+                                "VM %s runs but is not ready, and other VMs wait for it%s"
+                                        .formatted(vm, TestProbes.addressHint(test, cluster, vm)))
+                .orElse("starting the copies of the VMs");
     }
 
     private static Machine create(TestContext test, KubernetesApi cluster, Machine machine) {

@@ -94,12 +94,14 @@ final class TestProbes {
 
     /** The likely cause if the copy did not answer at all. */
     private static String hint(TestContext test, Probe probe, String said, KubernetesApi cluster) {
-        if (probe.vm() == null || !ProbeJob.mayBeUnreachable(probe, said)) {
-            return "";
-        }
-        return await(
-                        cluster.get(
-                                ResourceKind.VIRTUAL_MACHINE, test.group().namespace(), probe.vm()))
+        return probe.vm() != null && ProbeJob.mayBeUnreachable(probe, said)
+                ? addressHint(test, cluster, probe.vm())
+                : "";
+    }
+
+    /** A further sentence if the copy lacks a network of this VM; otherwise empty. */
+    static String addressHint(TestContext test, KubernetesApi cluster, String name) {
+        return await(cluster.get(ResourceKind.VIRTUAL_MACHINE, test.group().namespace(), name))
                 .flatMap(vm -> MachineCopy.addressHint(KubernetesJson.tree(vm)))
                 .map(hint -> ". " + hint)
                 .orElse("");

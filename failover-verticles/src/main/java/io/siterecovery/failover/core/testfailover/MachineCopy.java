@@ -132,7 +132,7 @@ public final class MachineCopy {
                         .valueStream()
                         .anyMatch(n -> n.has("multus"))
                 ? Optional.of(
-                        "The VM uses a Multus network, but its copy has only the pod network, with a new MAC address and DHCP. A guest with a static IP address is unreachable there, although a failover would work. For such a guest, remove the probe and rely on the guest agent check")
+                        "The VM uses a Multus network, but its copy has only the pod network, with a new MAC address and DHCP. A guest with a static IP address is unreachable there, although a failover would work. For such a guest, use guest agent checks instead of network probes")
                 : Optional.empty();
     }
 

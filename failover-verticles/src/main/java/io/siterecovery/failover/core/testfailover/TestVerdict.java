@@ -8,10 +8,13 @@ import io.siterecovery.model.TestFailoverStatus.WritePause;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +71,29 @@ public final class TestVerdict {
                 TestFailoverPolicy.SUCCEEDED,
                 String.join("; ", words),
                 now);
+    }
+
+    /**
+     * A copy that was created before this time and runs, but for whose readiness others still wait.
+     *
+     * @param waiting by VM, the VMs that have to become ready before it starts
+     */
+    public static Optional<String> overdue(
+            List<Machine> machines, Map<String, Set<String>> waiting, Instant createdBefore) {
+        Set<String> awaited = new HashSet<>();
+        machines.stream()
+                .filter(machine -> machine.state().equals("Waiting"))
+                .forEach(machine -> awaited.addAll(waiting.getOrDefault(machine.name(), Set.of())));
+        return machines.stream()
+                .filter(
+                        machine ->
+                                machine.state().equals("Running")
+                                        && awaited.contains(machine.name()))
+                .filter(
+                        machine ->
+                                machine.since() != null && machine.since().isBefore(createdBefore))
+                .map(Machine::name)
+                .findFirst();
     }
 
     private static String failure(

@@ -116,6 +116,13 @@ class ProbeJobTest {
         assertThat(said("{'terminated': {'message': '" + "x".repeat(2000) + "'}}")).hasSize(500);
     }
 
+    @Test
+    void a_server_that_answered_is_not_suspected_of_a_static_address() {
+        assertThat(ProbeJob.mayBeUnreachable(tcp(80), "port 80: no answer")).isTrue();
+        assertThat(ProbeJob.mayBeUnreachable(http(80, "/", null), "port 80: HTTP status 503"))
+                .isFalse();
+    }
+
     private static String said(String state) throws IOException {
         String pod = "{'status': {'containerStatuses': [{'state': %s}]}}".formatted(state);
         return ProbeJob.said(new ObjectMapper().readTree(pod.replace('\'', '"')));

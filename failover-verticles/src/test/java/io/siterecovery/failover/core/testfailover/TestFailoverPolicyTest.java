@@ -124,6 +124,15 @@ class TestFailoverPolicyTest {
         assertThat(next(none, NOT_OURS, Writes.RUNNING)).isEqualTo(new TestStep.RemoveFinalizer());
     }
 
+    @Test
+    void the_isolation_check_follows_the_volumes() {
+        TestFailoverStatus volumes = in("CreatingVolumes", null);
+
+        assertThat(next(volumes, DONE, Writes.RUNNING)).isEqualTo(new TestStep.CreateVolumes());
+        assertThat(next(IsolationCheck.begin(volumes), DONE, Writes.RUNNING))
+                .isEqualTo(new TestStep.CheckIsolation());
+    }
+
     private static boolean isInconclusive(TestFailoverStatus status) {
         return status.report() != null && Boolean.TRUE.equals(status.report().inconclusive());
     }

@@ -10,8 +10,10 @@ import io.siterecovery.model.TestFailoverStatus.WritePause;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -54,6 +56,20 @@ class TestVerdictTest {
                 .isEqualTo("1 of 2 probes failed: probe login: port 80: no answer");
         assertThat(judge(List.of(ran("db", 0, 30)), List.of(passed())).message())
                 .startsWith("1 of 1 VMs work on cluster2; 1 of 1 probes passed; ");
+    }
+
+    @Test
+    void a_copy_that_never_becomes_ready_is_named_if_others_wait_for_it() {
+        List<Machine> machines =
+                List.of(
+                        new Machine("cache", "Running", NOW, 5L, null, null),
+                        new Machine("db", "Running", NOW, 5L, null, null),
+                        new Machine("web", "Waiting", null, null, null, null));
+        Map<String, Set<String>> waiting = Map.of("web", Set.of("db"));
+
+        assertThat(TestVerdict.overdue(machines, waiting, NOW.plusSeconds(1))).contains("db");
+        assertThat(TestVerdict.overdue(machines, waiting, NOW)).isEmpty();
+        assertThat(TestVerdict.overdue(machines, Map.of(), NOW.plusSeconds(1))).isEmpty();
     }
 
     private static ProbeResult passed() {
