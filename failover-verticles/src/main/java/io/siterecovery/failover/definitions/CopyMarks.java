@@ -15,6 +15,7 @@ import io.siterecovery.failover.core.deletion.Provenance;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.view.facts.Facts;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.JsonPatch;
 import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.KubernetesFailure;
@@ -36,7 +37,7 @@ record CopyMarks(DeploymentServices services, DefinitionMemory memory) {
         List<Future<?>> running = new ArrayList<>();
         for (DefinitionPair pair : pairs) {
             meta(memory.way.to(), pair.id())
-                    .flatMap(copy -> seal(pair, copy))
+                    .flatMap(copy -> seal(pair, copy).or(() -> relink(pair, copy)))
                     .ifPresent(running::add);
             if (running.size() == DefinitionPass.AT_ONCE) {
                 await(Future.join(running));
@@ -63,6 +64,39 @@ record CopyMarks(DeploymentServices services, DefinitionMemory memory) {
                                         .onSuccess(_ -> memory.seals.put(id, value)));
     }
 
+    /**
+     * Names the new source in the copy of a VM that was created again. Otherwise that VM would not
+     * count as the original, and would get no edits after a failover.
+     */
+    private Optional<Future<Void>> relink(DefinitionPair pair, ObjectMeta copy) {
+        Named id = pair.id();
+        if (!id.kind().equals(ResourceKind.VIRTUAL_MACHINE) || !memory.agrees(pair)) {
+            return Optional.empty();
+        }
+        return meta(memory.way.from(), id)
+                .filter(source -> !source.annotations().containsKey(ApiGroups.COPY_OF))
+                .map(ObjectMeta::uid)
+                .filter(uid -> !uid.equals(copy.annotations().getOrDefault(ApiGroups.COPY_OF, uid)))
+                .filter(uid -> Provenance.of(id.namespace(), id.name(), copy, uid).mayOverwrite())
+                .map(
+                        uid ->
+                                unlessRefused(
+                                        standby()
+                                                .patch(
+                                                        id.kind(),
+                                                        id.namespace(),
+                                                        id.name(),
+                                                        JsonPatch.create()
+                                                                .testVersion(copy.resourceVersion())
+                                                                .add(
+                                                                        path(ApiGroups.COPY_OF),
+                                                                        uid))));
+    }
+
+    private static String path(String annotation) {
+        return "/metadata/annotations/" + JsonPatch.escape(annotation);
+    }
+
     /** Records that two objects agree. A record that another tool removes is not written again. */
     Future<Void> record(Named id, JsonNode source, JsonNode found) {
         Optional<String> record =
@@ -75,8 +109,7 @@ record CopyMarks(DeploymentServices services, DefinitionMemory memory) {
         JsonPatch patch =
                 JsonPatch.create().test("/metadata/uid", found.at("/metadata/uid").asText());
         if (found.path("metadata").has("annotations")) {
-            patch.add(
-                    "/metadata/annotations/" + JsonPatch.escape(ApiGroups.LAST_SYNC), record.get());
+            patch.add(path(ApiGroups.LAST_SYNC), record.get());
         } else {
             patch.testVersion(found.at("/metadata/resourceVersion").asText())
                     .add("/metadata/annotations", Map.of(ApiGroups.LAST_SYNC, record.get()));

@@ -55,6 +55,10 @@ class RemadeDisksE2E {
         assertThat(drbd.isOpen(THERE, "pvc-before")).isFalse();
         assertThat(field(in.dr, "pvc", CLAIM, "{.spec.volumeName}")).isEqualTo("pvc-now");
 
+        String edit = "{\"spec\": {\"template\": {\"spec\": {\"hostname\": \"edited\"}}}}";
+        in.dr.ok("patch", "vm", VM, "-n", NAMESPACE, "--type=merge", "-p", edit);
+        becomes(in.primary, "vm", VM, "{.spec.template.spec.hostname}", "edited");
+
         becomes(in.dr, "pv", "pvc-before", "{.metadata.name}", "");
         assertThat(field(in.primary, "pv", "pvc-before", "{.status.phase}"))
                 .as("its owner's to delete")
