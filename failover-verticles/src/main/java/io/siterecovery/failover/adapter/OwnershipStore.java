@@ -3,6 +3,7 @@ package io.siterecovery.failover.adapter;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
+import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.ownership.OwnershipSeen;
@@ -69,12 +70,15 @@ public final class OwnershipStore {
      * Deletes the ownership of a group that has no definition and no claimed VM. Fails if it has
      * changed since it was read: a group that was created again uses the same object.
      */
-    public Future<Void> delete(GroupId group, OwnershipSeen seen) {
+    public Future<Void> delete(GroupId group, OwnershipSeen seen, Deletions deletions) {
         return ResponseFacts.forgetMissing(
                 view,
                 key(group.ownershipName()),
-                quorum.deleteUnchanged(
-                        KIND, namespace, group.ownershipName(), seen.resourceVersion()));
+                deletions.deleteUnchanged(
+                        quorum,
+                        new Events.About(KIND, namespace, group.ownershipName(), seen.uid()),
+                        seen.resourceVersion(),
+                        DeletionReason.GROUP_RELEASED));
     }
 
     /** Reads the stored ownership from the API server. */

@@ -100,7 +100,7 @@ public final class DepartureEffects {
             case Departure.Step.RetireOwnership(var seen) ->
                     ownerships.write(group, seen, seen.ownership().retired());
             case Departure.Step.ForgetOwnership(var seen) ->
-                    deleted(ownerships.delete(group, seen));
+                    deleted(ownerships.delete(group, seen, deletions));
         };
     }
 

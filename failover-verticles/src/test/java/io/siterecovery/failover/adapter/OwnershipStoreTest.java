@@ -2,7 +2,9 @@ package io.siterecovery.failover.adapter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.siterecovery.failover.ManualTime;
 import io.siterecovery.failover.SampleServices;
+import io.siterecovery.failover.core.Decisions;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.ownership.OwnershipSeen;
@@ -10,6 +12,7 @@ import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.KubernetesFailure;
 import io.vertx.core.Future;
+import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 class OwnershipStoreTest {
@@ -21,23 +24,46 @@ class OwnershipStoreTest {
             SampleServices.answering(
                     KubernetesApi.class,
                     (method, arguments) ->
-                            arguments[3].equals(method.equals("deleteUnchanged") ? "8" : "u")
-                                    ? Future.succeededFuture()
-                                    : Future.failedFuture(
-                                            new KubernetesFailure(
-                                                    KubernetesFailure.Reason.CONFLICT,
-                                                    409,
-                                                    "changed")));
+                            method.equals("name")
+                                    ? "quorum"
+                                    : method.equals("create")
+                                                    || arguments[3].equals(
+                                                            method.equals("deleteUnchanged")
+                                                                    ? "8"
+                                                                    : "u")
+                                            ? Future.succeededFuture()
+                                            : Future.failedFuture(
+                                                    new KubernetesFailure(
+                                                            KubernetesFailure.Reason.CONFLICT,
+                                                            409,
+                                                            "changed")));
 
     private final OwnershipStore store =
             new OwnershipStore(quorum, "dr-prod", new TenantView(_ -> {}));
 
+    private final Deletions deletions =
+            new Deletions(
+                    SampleServices.of(
+                                    new TenantView(_ -> {}),
+                                    quorum,
+                                    new Decisions.Core(),
+                                    new ManualTime(Instant.EPOCH))
+                            .ports());
+
     @Test
     void an_ownership_that_has_changed_since_it_was_read_is_not_deleted() {
-        assertThat(store.delete(GROUP, new OwnershipSeen("u", "7", Ownership.unclaimed())).failed())
+        assertThat(
+                        store.delete(
+                                        GROUP,
+                                        new OwnershipSeen("u", "7", Ownership.unclaimed()),
+                                        deletions)
+                                .failed())
                 .isTrue();
         assertThat(
-                        store.delete(GROUP, new OwnershipSeen("u", "8", Ownership.unclaimed()))
+                        store.delete(
+                                        GROUP,
+                                        new OwnershipSeen("u", "8", Ownership.unclaimed()),
+                                        deletions)
                                 .succeeded())
                 .isTrue();
     }
