@@ -109,6 +109,20 @@ public final class ManagedFields {
         return managed.writeTo(next);
     }
 
+    /**
+     * Records the creator of a Failover or TestFailover, on which their history limit depends. A
+     * real API server does so for every object; here that would slow down each later write.
+     */
+    public static void created(ApiResource resource, ObjectNode object, String manager) {
+        if (resource.kind().endsWith("Failover") && manager.equals("kubectl-create")) {
+            ManagedFields managed = new ManagedFields(resource, Json.object());
+            managed.put(
+                    new Manager(manager, "Update", resource.apiVersion(), ""),
+                    managed.fields(object, ""));
+            managed.writeTo(object);
+        }
+    }
+
     /** Records the author of an update, if the object has managed fields. */
     public static void update(
             ApiResource resource,

@@ -60,6 +60,9 @@ public final class Writer {
                                 null));
         List<String> warnings = new ArrayList<>(shape(call, object));
         resource.strategy().prepareCreate(object);
+        if (!applied) {
+            ManagedFields.created(resource, object, call.manager());
+        }
         validate(resource, object, null);
         String name = Json.text(object, "metadata", "name");
         new RoleGuard(cluster.authorizer()).check(call, object);
