@@ -8,12 +8,14 @@ import io.siterecovery.failover.core.definition.DefinitionPair.Named;
 import io.siterecovery.failover.core.definition.DefinitionPair.Way;
 import io.siterecovery.failover.core.definition.Finding;
 import io.siterecovery.failover.core.group.GroupObservation;
+import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.model.ResourceKind;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Checks that the networks which VMs use from other namespaces exist at the standby site. They are
@@ -52,22 +54,35 @@ final class SharedNetworks {
                         .distinct()
                         .toList();
         List<Finding> missing =
-                networks.stream()
-                        .map(network -> missing(network, way))
-                        .filter(finding -> isMissing(finding, way, before))
+                Stream.concat(
+                                networks.stream()
+                                        .map(network -> missing(network, way))
+                                        .filter(finding -> isMissing(finding, way.to(), before)),
+                                networks.stream()
+                                        .map(network -> lost(network, way))
+                                        .filter(finding -> isMissing(finding, way.from(), before)))
                         .limit(MAX_MISSING)
                         .toList();
         Instant next = seen.now().plus(missing.isEmpty() ? RECHECK : RECHECK_MISSING);
         return new Result(missing, networks.isEmpty() ? Optional.empty() : Optional.of(next));
     }
 
-    private boolean isMissing(Finding finding, Way way, List<Finding> before) {
+    private boolean isMissing(Finding finding, ClusterId site, List<Finding> before) {
         Named id = finding.id();
         return await(
-                ports.cluster(way.to().name())
+                ports.cluster(site.name())
                         .get(id.kind(), id.namespace(), id.name())
                         .map(Optional::isEmpty)
                         .otherwise(before.contains(finding)));
+    }
+
+    /** Running VMs keep a network that was deleted, so nothing else shows that it is gone. */
+    private static Finding lost(Need network, Way way) {
+        return new Finding.Orphaned(
+                new Named(ResourceKind.NETWORK_ATTACHMENT, network.namespace(), network.name()),
+                ("does not exist in namespace %s on %s, the active site, so VMs that use it cannot"
+                                + " restart there. Ask an administrator to create it")
+                        .formatted(network.namespace(), way.from()));
     }
 
     private static Finding missing(Need network, Way way) {

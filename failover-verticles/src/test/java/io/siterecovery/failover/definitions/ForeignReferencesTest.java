@@ -149,6 +149,7 @@ class ForeignReferencesTest {
 
     @Test
     void a_network_of_another_namespace_must_exist_at_the_standby_site() {
+        east.create(NETWORK, lan());
         assertThat(networks.check(seen(), WAY, List.of()).recheckAt()).isEmpty();
         vm(List.of(), need(NETWORK, "shop", "own"), need(NETWORK, "infra", "lan"));
         List<Finding> missing = networks.check(seen(), WAY, List.of()).missing();
@@ -159,9 +160,7 @@ class ForeignReferencesTest {
                                 + " and networks of other namespaces are not copied. Ask an"
                                 + " administrator to create it there");
 
-        GenericKubernetesResource lan = new GenericKubernetesResource();
-        lan.setMetadata(new ObjectMetaBuilder().withNamespace("infra").withName("lan").build());
-        west.create(NETWORK, lan);
+        west.create(NETWORK, lan());
         SharedNetworks.Result found = networks.check(seen(), WAY, missing);
         assertThat(found.missing()).isEmpty();
         assertThat(found.recheckAt()).contains(Instant.EPOCH.plus(SharedNetworks.RECHECK));
@@ -169,6 +168,25 @@ class ForeignReferencesTest {
         west.hide(NETWORK);
         assertThat(networks.check(seen(), WAY, missing).missing()).isEqualTo(missing);
         assertThat(networks.check(seen(), WAY, List.of()).missing()).isEmpty();
+    }
+
+    @Test
+    void a_shared_network_that_the_active_site_has_lost_is_reported() {
+        vm(List.of(), need(NETWORK, "infra", "lan"));
+        west.create(NETWORK, lan());
+
+        assertThat(networks.check(seen(), WAY, List.of()).missing())
+                .singleElement()
+                .matches(finding -> !finding.prevents())
+                .extracting(Findings::described)
+                .asString()
+                .contains("lan does not exist in namespace infra on east");
+    }
+
+    private static GenericKubernetesResource lan() {
+        GenericKubernetesResource lan = new GenericKubernetesResource();
+        lan.setMetadata(new ObjectMetaBuilder().withNamespace("infra").withName("lan").build());
+        return lan;
     }
 
     private List<String> copied() {

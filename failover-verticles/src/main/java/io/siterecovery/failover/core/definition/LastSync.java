@@ -75,7 +75,7 @@ record LastSync(ResourceKind kind, JsonNode source, JsonNode standby) {
     }
 
     boolean isStandbyReverted() {
-        return new LastSync(kind, standby, source).isSourceReverted();
+        return new LastSync(kind, /* source= */ standby, /* standby= */ source).isSourceReverted();
     }
 
     /** The annotation for the standby object that records both objects as they are. */
