@@ -24,6 +24,7 @@ import io.siterecovery.failover.history.History;
 import io.siterecovery.failover.protection.ProtectionRequests;
 import io.siterecovery.failover.requests.Requests;
 import io.siterecovery.failover.restores.RestoredClusters;
+import io.siterecovery.failover.runtime.ChangeWindow;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.runtime.ReconcileLoop;
 import io.siterecovery.failover.runtime.ReconcileQueue;
@@ -306,18 +307,19 @@ public final class TenantWork {
         if (!begun || scheduled) {
             return;
         }
-        if (!mayWait(change)) {
+        Duration window = mayWait(change) ? BURST : ChangeWindow.of(views.groupSize(change));
+        if (window.isZero()) {
             scheduled = true;
             executor.take(this::dispatch);
         } else if (!scheduledLater) {
             scheduledLater = true;
-            executor.after(BURST, this::dispatchBurst);
+            executor.after(window, this::dispatchBurst);
         }
     }
 
     /**
      * Whether a change is handled together with those of the next milliseconds. While a failover is
-     * open, none is.
+     * open, only a large group has a {@link ChangeWindow}.
      */
     private boolean mayWait(Change change) {
         return switch (change) {

@@ -9,6 +9,7 @@ import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.events.cluster.ReachabilityFact;
+import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.failover.core.Decisions;
 import io.siterecovery.failover.core.group.GroupObservation;
 import io.siterecovery.failover.runtime.Ports;
@@ -28,6 +29,8 @@ import java.util.Optional;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks what a deployment does while it shares an instance with many others. */
 class TenantWorkTest {
@@ -175,6 +178,39 @@ class TenantWorkTest {
         assertThat(statuses).isEmpty();
         run(IDLE_TIME.multipliedBy(2));
         assertThat(statuses).contains("web");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"25,20", "225,1"})
+    void during_a_failover_a_large_group_is_decided_once_for_many_changes(int vms, int moments) {
+        ObjectNode spec = object();
+        for (int i = 0; i < vms; i++) {
+            spec.withArray("virtualMachines").addObject().put("name", "vm-" + i);
+        }
+        object("east", ResourceKind.PROTECTION_GROUP, "shop", "web", spec);
+        reach("east", true, true);
+        reach("west", true, true);
+        work.begin();
+        // Its status cannot be written, so it stays open.
+        object(FactKey.QUORUM, ResourceKind.FAILOVER, "dr-prod", "open", object());
+        time.pass(Duration.ofSeconds(3));
+        decided.clear();
+
+        for (int i = 0; i < 20; i++) {
+            ObjectMeta meta = new ObjectMeta("uid-" + i, "1", 1, START, null, Map.of());
+            work.fact(
+                    event(
+                            new FactKey(
+                                    "east",
+                                    ResourceKind.VIRTUAL_MACHINE_INSTANCE.qualified(),
+                                    "shop",
+                                    "vm-" + i),
+                            new VirtualMachineInstanceFact(meta, "Running", "node", true, null)));
+            time.pass(Duration.ofMillis(5));
+        }
+        time.pass(Duration.ofMillis(5));
+
+        assertThat(decided.stream().distinct()).hasSize(moments);
     }
 
     private void startAndRest() {

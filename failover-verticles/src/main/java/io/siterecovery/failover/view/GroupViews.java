@@ -173,6 +173,21 @@ public final class GroupViews {
         return rosters.with(change.vm().namespace(), Set.of(change.vm().name()));
     }
 
+    /** The number of VMs in the smallest group whose VMs have changed; 0 for any other change. */
+    public int groupSize(Change change) {
+        if (!(change instanceof Change.Machines || change instanceof Change.Running)) {
+            return 0;
+        }
+        return rosters.concerned(change).stream()
+                .mapToInt(
+                        group ->
+                                register.definition(group)
+                                        .map(d -> d.spec().virtualMachines().size())
+                                        .orElse(0))
+                .min()
+                .orElse(0);
+    }
+
     /** The group of a VM. */
     public Optional<GroupId> memberOf(String namespace, String vm) {
         return rosters.memberOf(namespace, vm);
@@ -447,10 +462,12 @@ public final class GroupViews {
                 .map(Site::members)
                 .filter(known -> known.stream().map(Member::name).toList().equals(names))
                 .orElseGet(
-                        () ->
-                                names.stream()
-                                        .map(name -> members.of(cluster, group, name, names))
-                                        .toList());
+                        () -> {
+                            Set<String> all = new LinkedHashSet<>(names);
+                            return names.stream()
+                                    .map(name -> members.of(cluster, group, name, all))
+                                    .toList();
+                        });
     }
 
     private Site site(ClusterId cluster, GroupId group, List<String> names) {

@@ -19,6 +19,7 @@ import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -53,7 +54,7 @@ final class MemberDisks {
      * A disk as one of the members has it. Where another one that shares it runs, the attachment is
      * that one's: else none of them would count as stopped before all are.
      */
-    Disk of(String cluster, String namespace, String claim, String vm, List<String> members) {
+    Disk of(String cluster, String namespace, String claim, String vm, Collection<String> members) {
         Disk disk = of(cluster, namespace, claim, members);
         return disk.attached() && members.size() > 1
                 ? disk.notAttachedTo(
@@ -80,7 +81,7 @@ final class MemberDisks {
                 .filter(Objects::nonNull);
     }
 
-    Disk of(String cluster, String namespace, String claim, List<String> members) {
+    Disk of(String cluster, String namespace, String claim, Collection<String> members) {
         Optional<PersistentVolumeClaimFact> written =
                 view.get(
                                 PersistentVolumeClaimFact.class,
@@ -281,7 +282,7 @@ final class MemberDisks {
             String namespace,
             String claim,
             Optional<String> volume,
-            List<String> members) {
+            Collection<String> members) {
         Optional<String> user =
                 view.users(cluster, namespace, claim).stream()
                         .filter(vm -> !members.contains(vm))

@@ -10,6 +10,7 @@ import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ResourceKind;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,7 +47,7 @@ final class MemberViews {
     /**
      * @param members all VMs of the group
      */
-    Member of(ClusterId cluster, GroupId group, String name, List<String> members) {
+    Member of(ClusterId cluster, GroupId group, String name, Collection<String> members) {
         String namespace = group.namespace();
         Optional<VirtualMachineFact> vm = definition(cluster, namespace, name);
         Set<String> local =
@@ -111,7 +112,7 @@ final class MemberViews {
             VirtualMachineFact vm,
             String namespace,
             String name,
-            List<String> members) {
+            Collection<String> members) {
         VirtualMachineDefinition definition = vm.definition();
         if (definition == null) {
             return Optional.empty();

@@ -29,6 +29,7 @@ import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.Tenant;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -203,27 +204,23 @@ final class Replications {
 
     private static List<GroupVolume> volumes(Site holder, List<Site> sites) {
         List<GroupVolume> volumes = new ArrayList<>(volumesOn(holder, sites).toList());
+        Set<String> handles =
+                volumes.stream()
+                        .map(GroupVolume::handle)
+                        .collect(Collectors.toCollection(HashSet::new));
         for (Site other : sites) {
             volumesOn(other, sites)
-                    .filter(v -> v.resource().isPresent())
-                    .filter(v -> volumes.stream().noneMatch(known -> isSame(known, v)))
+                    .filter(v -> v.resource().isPresent() && handles.add(v.handle()))
                     .forEach(volumes::add);
         }
         for (Member member : holder.members()) {
-            boolean known = volumes.stream().anyMatch(v -> v.vm().equals(member.name()));
-            if (member.vm().isEmpty() && !known) {
+            if (member.vm().isEmpty()
+                    && volumes.stream().noneMatch(v -> v.vm().equals(member.name()))) {
                 String fault = "VM " + member.name() + " is defined nowhere";
                 volumes.add(new GroupVolume(member.name(), "?", Optional.empty(), 0, fault));
             }
         }
         return volumes;
-    }
-
-    /**
-     * Whether two volumes are the same one. The volumes of a consistency group share a resource.
-     */
-    private static boolean isSame(GroupVolume one, GroupVolume other) {
-        return one.resource().equals(other.resource()) && one.number() == other.number();
     }
 
     private static Stream<GroupVolume> volumesOn(Site site, List<Site> sites) {

@@ -9,6 +9,7 @@ import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ResourceKind;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +34,7 @@ record SeparateNodes(
         List<ClusterId> sites,
         ClusterId site,
         String namespace,
-        List<String> members,
+        Collection<String> members,
         BiFunction<String, VirtualMachineDefinition, NodeFit> fits) {
 
     /** The properties that a node would need, if other VMs take all nodes that the VM accepts. */
@@ -55,7 +56,10 @@ record SeparateNodes(
             return false;
         }
         Set<String> free = new HashSet<>(accepted);
-        List<String> before = members.subList(0, Math.max(members.indexOf(vm), 0));
+        Set<String> before =
+                members.stream()
+                        .takeWhile(other -> members.contains(vm) && !other.equals(vm))
+                        .collect(Collectors.toSet());
         List<NodeFit> earlier = new ArrayList<>();
         view.shelf(site.name(), ResourceKind.VIRTUAL_MACHINE, namespace)
                 .forEach(

@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.failover;
 
+import io.siterecovery.failover.core.Indexed;
 import io.siterecovery.failover.core.failover.FailoverState.Active;
 import io.siterecovery.failover.core.failover.FailoverState.AwaitingOperator;
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
@@ -56,9 +57,18 @@ public final class VmProgress {
         Side side =
                 goal.get().cluster().equals(was.plan().target()) ? scope.target() : scope.source();
         List<LeftBehind> left = next instanceof RollingBack ? List.of() : leftBehind(was, next);
+        Indexed<MemberProgress> stored =
+                Indexed.by(MemberProgress::name, before == null ? List.of() : before);
         return Stream.concat(
                         side.vms().stream()
-                                .map(vm -> of(vm, side.reachable(), goal.get(), seconds, before)),
+                                .map(
+                                        vm ->
+                                                of(
+                                                        vm,
+                                                        side.reachable(),
+                                                        goal.get(),
+                                                        seconds,
+                                                        stored.with(vm.name()))),
                         left.stream().map(l -> leftBehind(l, was.plan().target())))
                 .toList();
     }
@@ -81,11 +91,7 @@ public final class VmProgress {
     }
 
     private static MemberProgress of(
-            Vm vm,
-            boolean reachable,
-            Goal goal,
-            double seconds,
-            @Nullable List<MemberProgress> before) {
+            Vm vm, boolean reachable, Goal goal, double seconds, List<MemberProgress> before) {
         String cluster = goal.cluster().name();
         if (!reachable) {
             return new MemberProgress(vm.name(), cluster, "Unknown", null);
@@ -94,12 +100,11 @@ public final class VmProgress {
         if (vm.power() != goal.end()) {
             return new MemberProgress(vm.name(), cluster, state, null);
         }
-        return (before == null ? List.<MemberProgress>of() : before)
-                .stream()
-                        .filter(m -> m.name().equals(vm.name()) && m.cluster().equals(cluster))
-                        .filter(m -> m.state().equals(state) && m.seconds() != null)
-                        .findFirst()
-                        .orElseGet(() -> new MemberProgress(vm.name(), cluster, state, seconds));
+        return before.stream()
+                .filter(m -> m.cluster().equals(cluster))
+                .filter(m -> m.state().equals(state) && m.seconds() != null)
+                .findFirst()
+                .orElseGet(() -> new MemberProgress(vm.name(), cluster, state, seconds));
     }
 
     private static String word(Vm vm, Power end) {

@@ -179,8 +179,7 @@ public final class DryRunForecast {
             return null;
         }
         boolean deleted =
-                source.members().stream()
-                        .filter(original -> original.name().equals(vm.name()))
+                source.member(vm.name()).stream()
                         .flatMap(original -> original.vm().stream())
                         .allMatch(original -> original.meta().deleting());
         if (deleted) {

@@ -2,6 +2,7 @@ package io.siterecovery.failover.core.group;
 
 import io.siterecovery.events.cluster.FenceFact;
 import io.siterecovery.events.cluster.ObjectMeta;
+import io.siterecovery.failover.core.Indexed;
 import io.siterecovery.failover.core.definition.DefinitionPair.Named;
 import io.siterecovery.failover.core.definition.Finding;
 import io.siterecovery.failover.core.definition.Findings;
@@ -116,6 +117,20 @@ public record GroupObservation(
             Optional<Boolean> fenceHolds,
             Set<String> unreleasedNodes,
             Optional<List<Host>> replacement) {
+
+        public Site {
+            members = byName(members);
+        }
+
+        private static Indexed<Member> byName(List<Member> members) {
+            return Indexed.by(Member::name, members);
+        }
+
+        /** The member of this name; empty if the group does not list it. */
+        public Optional<Member> member(String name) {
+            List<Member> named = byName(members).with(name);
+            return named.isEmpty() ? Optional.empty() : Optional.of(named.getFirst());
+        }
 
         public Site(
                 ClusterId cluster,

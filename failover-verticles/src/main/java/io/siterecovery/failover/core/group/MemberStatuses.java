@@ -1,6 +1,7 @@
 package io.siterecovery.failover.core.group;
 
 import io.siterecovery.events.cluster.VirtualMachineFact;
+import io.siterecovery.failover.core.Indexed;
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.group.GroupObservation.Site;
 import io.siterecovery.failover.core.ownership.ClusterId;
@@ -38,16 +39,16 @@ final class MemberStatuses {
      */
     List<MemberStatus> of(Site site, ProtectionGroupStatus before) {
         WaitingVms waiting = GroupPolicy.waiting(seen, site);
+        Indexed<MemberStatus> stored = Indexed.by(MemberStatus::name, members(before).toList());
         return site.members().stream()
-                .map(m -> member(site.cluster(), m, waiting, before))
+                .map(m -> member(site.cluster(), m, waiting, stored.with(m.name())))
                 .toList();
     }
 
     private MemberStatus member(
-            ClusterId site, Member member, WaitingVms waiting, ProtectionGroupStatus before) {
+            ClusterId site, Member member, WaitingVms waiting, List<MemberStatus> before) {
         List<VolumeStatus> old =
-                members(before)
-                        .filter(m -> m.name().equals(member.name()))
+                before.stream()
                         .flatMap(m -> m.volumes() == null ? Stream.of() : m.volumes().stream())
                         .toList();
         String state =
@@ -60,11 +61,7 @@ final class MemberStatuses {
                         };
         List<VolumeStatus> volumes = replication.volumes(site, member.name(), old);
         DivergedData oldDivergence =
-                members(before)
-                        .filter(m -> m.name().equals(member.name()))
-                        .findFirst()
-                        .map(MemberStatus::divergence)
-                        .orElse(null);
+                before.stream().findFirst().map(MemberStatus::divergence).orElse(null);
         Optional<String> left = unmoved.why(member.name());
         return new MemberStatus(
                 member.name(),

@@ -16,10 +16,8 @@ record MigratedVms(GroupObservation seen) {
         // This runs for each VM in each decision, and streams would take most of the time of a
         // decision.
         for (Site site : seen.sites()) {
-            for (Member twin : site.members()) {
-                if (twin.name().equals(member.name()) && isNoted(twin)) {
-                    return true;
-                }
+            if (site.member(member.name()).filter(MigratedVms::isNoted).isPresent()) {
+                return true;
             }
         }
         return false;

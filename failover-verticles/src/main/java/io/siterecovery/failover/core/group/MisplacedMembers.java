@@ -46,8 +46,7 @@ final class MisplacedMembers {
                 .filter(site -> !site.cluster().equals(here.cluster()))
                 .anyMatch(
                         site ->
-                                site.members().stream()
-                                        .filter(twin -> twin.name().equals(member.name()))
+                                site.member(member.name()).stream()
                                         .filter(twin -> twin.power() != Power.DOWN)
                                         .anyMatch(
                                                 twin ->
@@ -125,8 +124,7 @@ final class MisplacedMembers {
     private static boolean isNotAt(Site holder, Site site, Member member) {
         return !holder.cluster().equals(site.cluster())
                 && holder.complete()
-                && holder.members().stream()
-                        .filter(twin -> twin.name().equals(member.name()))
+                && holder.member(member.name()).stream()
                         .allMatch(twin -> twin.vm().isEmpty() && twin.power() == Power.DOWN);
     }
 

@@ -58,8 +58,7 @@ public final class NodeRelease {
 
     /** Whether nothing is left of the VM at the site and nothing can start it there. */
     private static boolean isOff(Site site, String vm) {
-        return site.members().stream()
-                .filter(member -> member.name().equals(vm))
+        return site.member(vm).stream()
                 .allMatch(
                         member ->
                                 member.takenBy().isEmpty()

@@ -1,6 +1,7 @@
 package io.siterecovery.failover.core.group;
 
 import io.siterecovery.events.drbd.DrbdResourceState.PeerVolume;
+import io.siterecovery.failover.core.Indexed;
 import io.siterecovery.failover.core.failover.GroupSeen.Health;
 import io.siterecovery.failover.core.failover.GroupSeen.Health.Verdict;
 import io.siterecovery.failover.core.ownership.ClusterId;
@@ -43,6 +44,7 @@ public final class ReplicationHealth {
     private record Place(String resource, int number) {}
 
     private final Replication replication;
+    private final Indexed<GroupVolume> volumesByVm;
     private final List<ClusterId> sites;
     private final Optional<ClusterId> holder;
     private final Instant now;
@@ -59,6 +61,7 @@ public final class ReplicationHealth {
             Optional<ClusterId> holder,
             Instant now) {
         this.replication = replication;
+        this.volumesByVm = Indexed.by(GroupVolume::vm, replication.volumes());
         this.sites = List.copyOf(sites);
         this.holder = holder;
         this.now = now;
@@ -113,8 +116,7 @@ public final class ReplicationHealth {
      */
     List<VolumeStatus> volumes(ClusterId local, String vm, Collection<VolumeStatus> before) {
         Set<String> claims = new HashSet<>();
-        return replication.volumes().stream()
-                .filter(v -> v.vm().equals(vm))
+        return volumesByVm.with(vm).stream()
                 // If a PersistentVolumeClaim leads to different volumes at the two sites, the list
                 // has both. The status shows one of them, the verdict covers both.
                 .filter(v -> claims.add(v.claim()))

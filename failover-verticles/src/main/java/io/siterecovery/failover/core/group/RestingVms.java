@@ -121,8 +121,7 @@ record RestingVms(GroupObservation seen) {
     GroupEffect noting(GroupEffect effect) {
         return effect instanceof PatchVm p && p.power() == Power.STOP
                 ? seen.site(p.cluster()).stream()
-                        .flatMap(site -> site.members().stream())
-                        .filter(member -> member.name().equals(p.name()))
+                        .flatMap(site -> site.member(p.name()).stream())
                         .findFirst()
                         .<GroupEffect>map(
                                 member ->
@@ -246,7 +245,7 @@ record RestingVms(GroupObservation seen) {
     }
 
     private static Optional<Member> named(Site site, Member member) {
-        return site.members().stream().filter(m -> m.name().equals(member.name())).findFirst();
+        return site.member(member.name());
     }
 
     private Optional<Claim> claim(Member member) {

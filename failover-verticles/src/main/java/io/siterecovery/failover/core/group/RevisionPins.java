@@ -48,8 +48,7 @@ final class RevisionPins {
             GroupObservation seen, Site site, String vm, String field) {
         return seen.sites().stream()
                 .filter(other -> !other.cluster().equals(site.cluster()))
-                .flatMap(other -> other.members().stream())
-                .filter(member -> member.name().equals(vm))
+                .flatMap(other -> other.member(vm).stream())
                 .flatMap(member -> member.vm().stream())
                 .anyMatch(
                         twin ->

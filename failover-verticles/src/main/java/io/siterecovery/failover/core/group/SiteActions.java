@@ -144,11 +144,9 @@ final class SiteActions {
                 || seen.operation().filter(Operation::emergency).isPresent()) {
             return stop;
         }
-        return site.members().stream()
-                .filter(member -> member.name().equals(stop.name()))
-                .flatMap(member -> member.instance().stream())
+        return site.member(stop.name())
+                .flatMap(Member::instance)
                 .filter(VirtualMachineInstanceFact::isRunning)
-                .findFirst()
                 .map(
                         guest ->
                                 stop.by(

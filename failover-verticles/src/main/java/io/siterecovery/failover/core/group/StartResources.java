@@ -61,8 +61,7 @@ record StartResources(GroupObservation seen) {
     private MissingPrerequisite lacking(Member member, String what) {
         boolean nowhere =
                 seen.sites().stream()
-                        .flatMap(site -> site.members().stream())
-                        .filter(twin -> twin.name().equals(member.name()))
+                        .flatMap(site -> site.member(member.name()).stream())
                         .allMatch(twin -> twin.vm().isEmpty());
         return new MissingPrerequisite(Optional.of(member.name()), what, nowhere);
     }

@@ -61,11 +61,9 @@ public final class Replicas {
             Instant now,
             Freshness freshness) {
         this.replication = replication;
-        for (NodeReport report : replication.reports()) {
-            if (report.state().resource().equals(resource)) {
-                reports.add(report);
-                bySite.computeIfAbsent(report.cluster(), _ -> new ArrayList<>()).add(report);
-            }
+        for (NodeReport report : replication.reportsOf(resource)) {
+            reports.add(report);
+            bySite.computeIfAbsent(report.cluster(), _ -> new ArrayList<>()).add(report);
         }
         this.number = number;
         this.now = now;

@@ -4,6 +4,7 @@ import static io.siterecovery.events.drbd.DiskState.DISKLESS;
 
 import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
+import io.siterecovery.failover.core.Indexed;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import java.time.Instant;
 import java.util.List;
@@ -30,8 +31,8 @@ public record Replication(
         List<Host> unreportedPeers) {
 
     public Replication {
-        volumes = List.copyOf(volumes);
-        reports = List.copyOf(reports);
+        volumes = byResource(volumes);
+        reports = reportsByResource(reports);
         removed = Set.copyOf(removed);
         unreportedPeers = List.copyOf(unreportedPeers);
     }
@@ -42,6 +43,14 @@ public record Replication(
 
     public Replication(List<GroupVolume> volumes, List<NodeReport> reports) {
         this(volumes, reports, Set.of());
+    }
+
+    private static Indexed<GroupVolume> byResource(List<GroupVolume> volumes) {
+        return Indexed.by(volume -> volume.resource().orElse(""), volumes);
+    }
+
+    private static Indexed<NodeReport> reportsByResource(List<NodeReport> reports) {
+        return Indexed.by(report -> report.state().resource(), reports);
     }
 
     /** A node and the last heartbeat of its agent. */
@@ -184,24 +193,21 @@ public record Replication(
 
     /** Names the disks in a resource by their PVCs and VMs, which users know. */
     public String disksOf(String resource) {
-        return volumes.stream()
-                .filter(v -> v.resource().filter(resource::equals).isPresent())
+        return byResource(volumes).with(resource).stream()
                 .map(GroupVolume::shown)
                 .distinct()
                 .collect(Collectors.joining(", "));
     }
 
     public Set<String> vmsOf(String resource) {
-        return volumes.stream()
-                .filter(v -> v.resource().filter(resource::equals).isPresent())
+        return byResource(volumes).with(resource).stream()
                 .map(GroupVolume::vm)
                 .collect(Collectors.toSet());
     }
 
     /** Numbers of the group's volumes in a resource. */
     Set<Integer> numbersOf(String resource) {
-        return volumes.stream()
-                .filter(v -> v.resource().filter(resource::equals).isPresent())
+        return byResource(volumes).with(resource).stream()
                 .map(GroupVolume::number)
                 .collect(Collectors.toSet());
     }
@@ -216,8 +222,10 @@ public record Replication(
     }
 
     public List<NodeReport> reportsOf(String resource, ClusterId cluster) {
-        return reports.stream()
-                .filter(r -> r.state().resource().equals(resource) && r.cluster().equals(cluster))
-                .toList();
+        return reportsOf(resource).stream().filter(r -> r.cluster().equals(cluster)).toList();
+    }
+
+    List<NodeReport> reportsOf(String resource) {
+        return reportsByResource(reports).with(resource);
     }
 }

@@ -188,7 +188,8 @@ public final class FactIndex implements ChangeDetector.Disks {
         return vms;
     }
 
-    Optional<String> neighbour(String cluster, String volume, String namespace, List<String> vms) {
+    Optional<String> neighbour(
+            String cluster, String volume, String namespace, Collection<String> vms) {
         Set<String> together =
                 resources.getOrDefault(handles.get(new Volume(cluster, volume)), Set.of());
         if (together.size() < 2) {

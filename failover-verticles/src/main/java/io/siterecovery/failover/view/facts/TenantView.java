@@ -381,7 +381,7 @@ public final class TenantView {
      * of these VMs.
      */
     public Optional<String> neighbour(
-            String cluster, String volume, String namespace, List<String> vms) {
+            String cluster, String volume, String namespace, Collection<String> vms) {
         return archive.read().links.neighbour(cluster, volume, namespace, vms);
     }
 
