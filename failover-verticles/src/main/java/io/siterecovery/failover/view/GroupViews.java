@@ -178,14 +178,15 @@ public final class GroupViews {
         if (!(change instanceof Change.Machines || change instanceof Change.Running)) {
             return 0;
         }
-        return rosters.concerned(change).stream()
-                .mapToInt(
-                        group ->
-                                register.definition(group)
-                                        .map(d -> d.spec().virtualMachines().size())
-                                        .orElse(0))
-                .min()
-                .orElse(0);
+        return rosters.concerned(change).stream().mapToInt(this::size).min().orElse(0);
+    }
+
+    /** Prefers the last observation, because reading the definition compares all its members. */
+    private int size(GroupId group) {
+        Looked last = looked.get(group);
+        return last != null
+                ? last.seen().sites().getFirst().members().size()
+                : register.definition(group).map(d -> d.spec().virtualMachines().size()).orElse(0);
     }
 
     /** The group of a VM. */
