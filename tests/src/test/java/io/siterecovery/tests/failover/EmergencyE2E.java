@@ -196,7 +196,8 @@ class EmergencyE2E {
 
             in.world.powerOn("cluster1");
             healthy(in.dr, NAMESPACE, GROUP);
-            assertThat(halted(in.primary)).isTrue();
+            // The halt has to wait until virt-api is back.
+            await().atMost(TIMEOUT).until(() -> halted(in.primary));
             // The instance from before the loss goes after its VM was halted.
             await().atMost(TIMEOUT).until(() -> phase(in.primary, NAMESPACE, VM).isEmpty());
             assertThat(in.world.drbd().doubleUses()).isEmpty();
