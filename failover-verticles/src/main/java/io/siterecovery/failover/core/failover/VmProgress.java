@@ -1,6 +1,6 @@
 package io.siterecovery.failover.core.failover;
 
-import io.siterecovery.failover.core.Indexed;
+import io.siterecovery.failover.core.collections.Indexed;
 import io.siterecovery.failover.core.failover.FailoverState.Active;
 import io.siterecovery.failover.core.failover.FailoverState.AwaitingOperator;
 import io.siterecovery.failover.core.failover.FailoverState.Closing;

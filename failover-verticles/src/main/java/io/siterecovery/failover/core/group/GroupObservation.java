@@ -2,7 +2,7 @@ package io.siterecovery.failover.core.group;
 
 import io.siterecovery.events.cluster.FenceFact;
 import io.siterecovery.events.cluster.ObjectMeta;
-import io.siterecovery.failover.core.Indexed;
+import io.siterecovery.failover.core.collections.Indexed;
 import io.siterecovery.failover.core.definition.DefinitionPair.Named;
 import io.siterecovery.failover.core.definition.Finding;
 import io.siterecovery.failover.core.definition.Findings;

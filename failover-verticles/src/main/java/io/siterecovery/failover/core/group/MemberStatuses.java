@@ -1,7 +1,7 @@
 package io.siterecovery.failover.core.group;
 
 import io.siterecovery.events.cluster.VirtualMachineFact;
-import io.siterecovery.failover.core.Indexed;
+import io.siterecovery.failover.core.collections.Indexed;
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.group.GroupObservation.Site;
 import io.siterecovery.failover.core.ownership.ClusterId;

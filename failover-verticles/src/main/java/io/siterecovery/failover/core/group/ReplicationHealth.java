@@ -1,7 +1,7 @@
 package io.siterecovery.failover.core.group;
 
 import io.siterecovery.events.drbd.DrbdResourceState.PeerVolume;
-import io.siterecovery.failover.core.Indexed;
+import io.siterecovery.failover.core.collections.Indexed;
 import io.siterecovery.failover.core.failover.GroupSeen.Health;
 import io.siterecovery.failover.core.failover.GroupSeen.Health.Verdict;
 import io.siterecovery.failover.core.ownership.ClusterId;

@@ -4,7 +4,7 @@ import static io.siterecovery.events.drbd.DiskState.DISKLESS;
 
 import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
-import io.siterecovery.failover.core.Indexed;
+import io.siterecovery.failover.core.collections.Indexed;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import java.time.Instant;
 import java.util.List;

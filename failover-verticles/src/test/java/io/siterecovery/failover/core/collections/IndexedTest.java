@@ -1,4 +1,4 @@
-package io.siterecovery.failover.core;
+package io.siterecovery.failover.core.collections;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.siterecovery.failover.core;
+package io.siterecovery.failover.core.collections;
 
 import java.util.AbstractList;
 import java.util.ArrayList;
