@@ -83,10 +83,17 @@ final class UserChanges extends ScheduledActions {
                         });
     }
 
-    /** Deletes the group's object at its first site, once its VMs run at the other one. */
+    /** Deletes the group's object at its first site, once the other one is active. */
     private void cleanUp(Group group) {
-        if (group.machines().stream()
-                .allMatch(vm -> world.kubeVirt(World.WEST).guest(vm).isPresent())) {
+        boolean moved =
+                world.at(World.QUORUM)
+                        .get(
+                                ResourceKind.GROUP_OWNERSHIP,
+                                "dr-" + group.deployment(),
+                                group.ownershipName())
+                        .filter(own -> own.text("spec", "holder", "at").equals(World.WEST))
+                        .isPresent();
+        if (moved) {
             act(
                     "person",
                     () -> "deletes group " + group + " on " + World.EAST,

@@ -43,12 +43,12 @@ record CopyOrigins(TenantView view, String hubNamespace, List<ClusterId> sites) 
         return inherited ? CopyOrigin.asOriginal(object) : object;
     }
 
-    /** During an operation nothing is deleted, and its end shows which site is active. */
+    /** While a group fails over, either site may end up active. */
     private static boolean mayBeActive(ClusterId site, Copy copy, Optional<OwnershipSeen> owned) {
         Ownership ownership = owned.map(OwnershipSeen::ownership).orElseGet(Ownership::unclaimed);
         return switch (ownership.holder()) {
             case Holder.At(var active) -> active.equals(site);
-            case Holder.Moving _ -> ownership.lock().isEmpty();
+            case Holder.Moving _ -> true;
             case Holder.Unclaimed _ -> !"stopped".equals(copy.spec().desiredState());
         };
     }

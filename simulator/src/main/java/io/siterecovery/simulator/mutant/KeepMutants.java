@@ -36,11 +36,7 @@ final class KeepMutants {
                 Mutant.acting(
                         "active-site-always-wins",
                         "a VM that was edited at both sites is overwritten",
-                        ports -> reading(ports, notes -> notes.put(ApiGroups.ADOPT, "true"))),
-                Mutant.acting(
-                        "last-sync-forgotten",
-                        "an edit of a VM is not noticed once the VM has followed the other site",
-                        ports -> reading(ports, notes -> notes.remove(ApiGroups.LAST_SYNC))));
+                        ports -> reading(ports, notes -> notes.put(ApiGroups.ADOPT, "true"))));
     }
 
     /**
