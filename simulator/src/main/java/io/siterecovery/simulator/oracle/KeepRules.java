@@ -44,12 +44,23 @@ final class KeepRules {
         }
     }
 
-    /** The deletion of a launcher pod powers a guest off; other rules cover that. */
+    /**
+     * The deletion of a launcher pod powers a guest off. A failed Failover that has the name of the
+     * next automatic one would prevent that for ever.
+     */
+    private static boolean isException(Stored gone) {
+        ObjectKey key = gone.key();
+        return key.kind().equals(ResourceKind.POD)
+                || (key.kind().equals(ResourceKind.FAILOVER)
+                        && key.name().startsWith("auto")
+                        && gone.text("status", "state").equals("Failed"));
+    }
+
     private void deleted(Change change, Stored gone) {
         ObjectKey key = change.key();
         String site = change.server().name();
         String what = change.author().who() + " deleted " + key + " on " + site;
-        if (!truth.users().isMadeByControlPlane(gone) && !key.kind().equals(ResourceKind.POD)) {
+        if (!truth.users().isMadeByControlPlane(gone) && !isException(gone)) {
             found.accept("Keep", what + ", which it did not create");
         } else if (key.kind().equals(ResourceKind.PROTECTION_GROUP)
                 && world.layout().groups().stream()

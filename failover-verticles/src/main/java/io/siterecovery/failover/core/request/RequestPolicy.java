@@ -326,6 +326,13 @@ public final class RequestPolicy {
             CustomResourceFact request,
             Place operationPlace,
             CustomResourceFact earlier) {
+        if (!earlier.meta().annotations().containsKey(ApiGroups.ORIGIN_UID)) {
+            return refuse(
+                    requestPlace,
+                    request,
+                    "NameUsed",
+                    "a user has created a Failover of this name on the quorum cluster; use another name");
+        }
         return wasCarriedOut(earlier)
                 ? refuse(
                         requestPlace,
