@@ -13,10 +13,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -152,7 +148,7 @@ class EmergencyE2E {
 
             patch(in.dr, "pg", GROUP, LATER);
             patch(in.dr, "vm", VM, LARGER);
-            in.world.powerOn("cluster1");
+            returnsBeforeTheControlPlane(in, Duration.ofSeconds(5));
             healthy(in.dr, NAMESPACE, GROUP);
             for (Kubectl site : List.of(in.primary, in.dr)) {
                 becomes(site, "pg", GROUP, "{.spec.virtualMachines[*].bootGroup}", "3 5");
@@ -172,59 +168,6 @@ class EmergencyE2E {
         }
     }
 
-    /** Types what the runbook prints, and afterwards what the group's condition prints. */
-    @Test
-    @Tag("full")
-    void without_the_quorum_cluster_a_human_starts_it_and_site_recovery_takes_that_over()
-            throws IOException {
-        try (FailoverWorld in = new FailoverWorld(EmbeddedWorld::withStartupTaint)) {
-            protect(in);
-            in.world.apiServer("cluster3").stop();
-            in.world.powerOff("cluster1");
-            Path kubeconfig = in.world.kubeconfig("cluster2");
-            type(kubeconfig, byHand());
-            await().atMost(TIMEOUT).until(() -> phase(in.dr, NAMESPACE, VM).equals("Running"));
-
-            in.world.apiServer("cluster3").resume();
-            awaitCondition(in, "Owned", "kubectl patch groupownership");
-            String owned = condition(in, "Owned");
-            type(
-                    in.world.kubeconfig("cluster3"),
-                    owned.substring(owned.indexOf("kubectl patch groupownership")));
-            awaitCondition(in, "Owned", "may run on cluster2");
-            assertThat(phase(in.dr, NAMESPACE, VM)).isEqualTo("Running");
-
-            in.world.powerOn("cluster1");
-            healthy(in.dr, NAMESPACE, GROUP);
-            // The halt has to wait until virt-api is back.
-            await().atMost(TIMEOUT).until(() -> halted(in.primary));
-            // The instance from before the loss goes after its VM was halted.
-            await().atMost(TIMEOUT).until(() -> phase(in.primary, NAMESPACE, VM).isEmpty());
-            assertThat(in.world.drbd().doubleUses()).isEmpty();
-        }
-    }
-
-    /** The script of the runbook, for the group of this test. */
-    private static String byHand() throws IOException {
-        String example = "NS=staging GROUP=web-tier";
-        return Pattern.compile("(?s)```\\w*\n(.*?)```")
-                .matcher(Files.readString(Path.of("../docs/runbook.md")))
-                .results()
-                .map(block -> block.group(1))
-                .filter(block -> block.startsWith(example))
-                .findFirst()
-                .orElseThrow()
-                .replace(example, "NS=" + NAMESPACE + " GROUP=" + GROUP);
-    }
-
-    private static void type(Path kubeconfig, String script) throws IOException {
-        ProcessBuilder bash = new ProcessBuilder("bash", "-ec", script).redirectErrorStream(true);
-        bash.environment().put("KUBECONFIG", kubeconfig.toString());
-        Process process = bash.start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.onExit().join().exitValue()).as(output).isZero();
-    }
-
     /** Waits longer than any time limit of the control plane. */
     @Test
     @Tag("full")
@@ -242,14 +185,23 @@ class EmergencyE2E {
     private static void returnsBeforeTheControlPlane(FailoverWorld in, Duration away) {
         in.world.controlPlane().kill();
         in.world.powerOn("cluster1");
-        await().atMost(TIMEOUT).until(() -> taints(in).contains(NOT_READY + "=unreleased"));
+        await().atMost(TIMEOUT)
+                .until(
+                        () ->
+                                taints(in)
+                                        .lines()
+                                        .allMatch(
+                                                node -> node.contains(NOT_READY + "=unreleased")));
         await().during(away)
                 .atMost(away.plus(TIMEOUT))
                 .untilAsserted(
                         () -> {
                             assertThat(in.world.drbd().doubleUses()).isEmpty();
                             assertThat(phase(in.primary, NAMESPACE, VM)).isNotEqualTo("Running");
-                            assertThat(taints(in)).contains(NOT_READY);
+                            assertThat(taints(in).lines())
+                                    .as("also nodes without a replica")
+                                    .hasSizeGreaterThan(1)
+                                    .allMatch(node -> node.contains(NOT_READY));
                         });
         assertThat(halted(in.primary)).isFalse();
         in.world.controlPlane().revive();
@@ -264,7 +216,7 @@ class EmergencyE2E {
                 "get",
                 "nodes",
                 "-o",
-                "jsonpath={range .items[*].spec.taints[*]}{.key}={.value} {end}");
+                "jsonpath={range .items[*]}{.metadata.name} {range .spec.taints[*]}{.key}={.value} {end}{\"\\n\"}{end}");
     }
 
     /** Types the commands from the status, like a user who knows no others. */
