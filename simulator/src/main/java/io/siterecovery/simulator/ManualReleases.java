@@ -16,7 +16,8 @@ import java.util.TreeSet;
 
 /**
  * Plays the administrator who follows a node agent's warning: the disks of a VM that is in no group
- * are released by hand, once that VM is halted at the node's site.
+ * are released by hand, once that VM is halted at the node's site. So are those of a group without
+ * an active site, if the VM is off at the other one.
  */
 record ManualReleases(World world, RunTrace story, Author person) {
 
@@ -38,10 +39,7 @@ record ManualReleases(World world, RunTrace story, Author person) {
                         .flatMap(
                                 group ->
                                         group.machines().stream()
-                                                .filter(
-                                                        vm ->
-                                                                !isListed(group, vm)
-                                                                        && isHalted(server, vm)))
+                                                .filter(vm -> mayRelease(server, group, vm)))
                         .flatMap(vm -> vm.claims().stream().map(pvc -> world.disk(vm, pvc).name()))
                         .filter(awaited::contains)
                         .toList();
@@ -54,6 +52,24 @@ record ManualReleases(World world, RunTrace story, Author person) {
                             tree.withObject("/metadata/annotations")
                                     .put(ApiGroups.DRBD_RELEASE, String.join(",", released)));
         }
+    }
+
+    private boolean mayRelease(ApiServer site, Group group, Machine vm) {
+        if (!isListed(group, vm)) {
+            return isHalted(site, vm);
+        }
+        String other = site.name().equals(World.EAST) ? World.WEST : World.EAST;
+        return world.at(World.QUORUM)
+                        .get(
+                                ResourceKind.GROUP_OWNERSHIP,
+                                "dr-" + group.deployment(),
+                                group.ownershipName())
+                        .filter(
+                                ownership ->
+                                        ownership.at("spec", "holder", "unclaimed").asBoolean())
+                        .isPresent()
+                && isHalted(world.at(other), vm)
+                && world.kubeVirt(other).guest(vm).isEmpty();
     }
 
     private boolean isListed(Group group, Machine vm) {
