@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.definition.DefinitionCopy;
+import io.siterecovery.model.definition.RunStrategy;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -33,8 +34,23 @@ record ReversedCopy(JsonNode source, JsonNode found) {
                 && !copied.isEmpty()
                 && !copied.equals(note(found, ApiGroups.CARRIED_SPEC))
                 && !copied.equals(digest(found))
+                && !copied.equals(digest(beforeItsStop()))
                 && !DefinitionCopy.formerDigests(ResourceKind.VIRTUAL_MACHINE, found)
                         .contains(copied);
+    }
+
+    /**
+     * An owner's stop replaces the run strategy, which only the copy remembers. That is no edit.
+     */
+    private JsonNode beforeItsStop() {
+        String strategy = note(source, ApiGroups.RUN_STRATEGY);
+        if (strategy.isEmpty()
+                || !found.at("/spec/runStrategy").asText().equals(RunStrategy.HALTED)) {
+            return found;
+        }
+        ObjectNode before = found.deepCopy();
+        before.withObject("/spec").put("runStrategy", strategy);
+        return before;
     }
 
     /**

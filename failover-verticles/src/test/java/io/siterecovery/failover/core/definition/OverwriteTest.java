@@ -129,6 +129,19 @@ class OverwriteTest extends DefinitionScene {
         }
 
         @Test
+        void an_original_that_its_owner_stopped_after_it_was_copied_is_not_edited()
+                throws Exception {
+            home.withObject("/spec").put("runStrategy", "Always");
+            ObjectNode copy = ((Step.Create) step(mending, kind, home.toString(), null)).copy();
+            copy.withObject("/metadata").put("uid", "u2");
+            annotations(copy).put(ApiGroups.SEAL, "u2");
+            home.withObject("/spec").put("runStrategy", "Halted");
+
+            assertThat(sync(copy, home)).isEmpty();
+            assertThat(home.at("/spec/runStrategy").asText()).isEqualTo("Halted");
+        }
+
+        @Test
         void what_kubevirt_writes_into_the_original_is_no_edit() {
             edit(dr, "first");
             sync(dr, home);
