@@ -47,7 +47,7 @@ final class GroupStatuses {
     private static final Duration FOR_EACH_THAT_WAITS = Duration.ofMillis(50);
 
     /** Each further intermediate status of a group waits so many times as long. */
-    private static final int LONGER_FOR_FURTHER = 5;
+    private static final int LONGER_FOR_FURTHER = 10;
 
     private static final Duration LONGEST_WAIT = Duration.ofMinutes(1);
 

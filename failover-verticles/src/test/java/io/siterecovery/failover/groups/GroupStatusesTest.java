@@ -94,7 +94,7 @@ class GroupStatusesTest {
         }
         assertThat(patched)
                 .extracting(at -> Duration.between(START, at).toSeconds())
-                .containsExactly(1L, 6L);
+                .containsExactly(1L, 11L);
     }
 
     @Test
