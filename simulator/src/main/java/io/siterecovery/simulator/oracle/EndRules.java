@@ -6,6 +6,7 @@ import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.world.Admission;
+import io.siterecovery.simulator.world.DrbdResource;
 import io.siterecovery.simulator.world.Group;
 import io.siterecovery.simulator.world.Guest;
 import io.siterecovery.simulator.world.Machine;
@@ -13,6 +14,7 @@ import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -115,6 +117,17 @@ public final class EndRules {
                     .filter(n -> !waitsForPeople(n))
                     .forEach(n -> found.accept("Dark", n.key() + " was never released"));
         }
+    }
+
+    /** An agent does not ask for the release of a disk that has met no peer since the start. */
+    private boolean isClosedForPeople(Stored node) {
+        return waitsForPeople(node)
+                || (node.at("spec", "taints").toString().contains(ApiGroups.NODE_NOT_READY)
+                        && node.annotation(ApiGroups.DRBD_UNRELEASED).isEmpty()
+                        && disksOfPeople().stream()
+                                .map(world.resources()::get)
+                                .filter(Objects::nonNull)
+                                .anyMatch(DrbdResource::isApart));
     }
 
     /** Whether the node waits only for disks that a user has to release. */
@@ -325,6 +338,9 @@ public final class EndRules {
             boolean should =
                     defined
                             && able(machine, site)
+                            && !world.at(site)
+                                    .list(ResourceKind.NODE, null)
+                                    .allMatch(this::isClosedForPeople)
                             && isItsTurn(group, machine, site)
                             && !truth.isLeftBehind(group, machine);
             boolean mayBeAbsent =

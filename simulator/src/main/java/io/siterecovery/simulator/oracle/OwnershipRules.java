@@ -103,8 +103,12 @@ final class OwnershipRules {
             return;
         }
         switch (next.holder()) {
-            case Holder.Unclaimed() ->
+            case Holder.Unclaimed() -> {
+                // The record of a group that a user has deleted keeps only its history.
+                if (!truth.users().hasReset(group) || truth.isDefined(group)) {
                     found.accept("Close", group + " was " + before.holder() + " and is unclaimed");
+                }
+            }
             case Holder.Moving(var from, _) -> {
                 boolean leftBetween =
                         before.holder() instanceof Holder.Moving(var was, _)
