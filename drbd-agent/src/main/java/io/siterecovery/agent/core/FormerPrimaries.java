@@ -209,6 +209,14 @@ final class FormerPrimaries {
                 .collect(Collectors.toSet());
     }
 
+    /** Whether every other replica is at the other site, so no node of this site has newer data. */
+    boolean isOnlyReplicaHere(String name) {
+        Seen seen = resources.get(name);
+        return seen != null
+                && seen.peers.stream()
+                        .allMatch(peer -> sites.isElsewhere(peer) || seen.clients.contains(peer));
+    }
+
     /** Whether a noted resource was taken over by the other site and has not appeared yet. */
     boolean anyMovedUnseen() {
         return names().stream()

@@ -352,9 +352,10 @@ public final class NodeReadiness {
     }
 
     /**
-     * Resources that the control plane may release. If a resource has no peer at all, it is unknown
-     * who has the latest data, so only a user may release it. One that is only cut off from the
-     * other site may connect at any moment.
+     * Resources that the control plane may release. If a resource has met no peer, another node of
+     * this site may have newer data, so only a user may release it. The control plane knows whether
+     * the other site has. A resource that is only cut off from the other site may connect at any
+     * moment.
      */
     private Optional<Set<String>> unreleased(Map<String, Hold> held, boolean overdue) {
         if (!former.areKnown()
@@ -368,7 +369,10 @@ public final class NodeReadiness {
                                 entry ->
                                         entry.getValue() == Hold.MOVED
                                                 || entry.getValue() == Hold.UNCONFIRMED
-                                                || (entry.getValue() == Hold.CUT_OFF && overdue))
+                                                || (overdue
+                                                        && (entry.getValue() == Hold.CUT_OFF
+                                                                || former.isOnlyReplicaHere(
+                                                                        entry.getKey()))))
                         .map(Map.Entry::getKey)
                         .collect(Collectors.toCollection(TreeSet::new)));
     }

@@ -449,6 +449,17 @@ class NodeReadinessTest {
         assertThat(node.decide(T).closed()).isFalse();
     }
 
+    @Test
+    void the_only_replica_of_a_site_can_be_released_while_the_other_site_is_down() {
+        begin(Set.of("r0"), "r0");
+        look(T, state("r0", SECONDARY, CONNECTING));
+        assertThat(node.decide(T).unreleased()).isEqualTo(some());
+        assertThat(node.decide(LIMIT).unreleased()).isEqualTo(some("r0"));
+
+        node.located(Map.of("bravo", Optional.of(true)));
+        assertThat(node.decide(LIMIT).unreleased()).as("with a replica nearby").isEqualTo(some());
+    }
+
     private static SiteSurvey survey(Set<String> inUse, Set<?>... vms) {
         List<Set<String>> disks =
                 Arrays.stream(vms)
