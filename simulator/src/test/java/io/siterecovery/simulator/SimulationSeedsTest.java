@@ -219,6 +219,16 @@ class SimulationSeedsTest {
         holds(9, Trouble.all());
     }
 
+    @Test
+    void a_consistent_disk_does_not_rely_on_a_peer_that_may_be_dead() {
+        holds(1002290, Trouble.ofRescues());
+    }
+
+    @Test
+    void the_only_replica_of_the_surviving_site_is_released_after_a_reboot() {
+        holds(1001682, Trouble.ofRescues());
+    }
+
     private static void holds(long seed) {
         holds(seed, Trouble.aroundPlannedOnes());
     }

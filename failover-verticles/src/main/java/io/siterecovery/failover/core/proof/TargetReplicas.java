@@ -319,7 +319,11 @@ final class TargetReplicas {
         if (!mayBeForced(report)) {
             disks(report)
                     .filter(disk -> !disk.disk().is(UP_TO_DATE))
-                    .filter(disk -> !hasCompletePeer(state, disk, this::isAtTarget))
+                    // A live UpToDate peer would end the state Consistent, so that link is dead.
+                    .filter(
+                            disk ->
+                                    disk.disk().is(CONSISTENT)
+                                            || !hasCompletePeer(state, disk, this::isAtTarget))
                     .map(disk -> incomplete(report, disk))
                     .forEach(own::add);
         }
