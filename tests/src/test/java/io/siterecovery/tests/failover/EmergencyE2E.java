@@ -253,6 +253,9 @@ class EmergencyE2E {
         patch(in.primary, "pg", GROUP, MISTYPED);
         String names = "{.spec.virtualMachines[*].name}";
         becomes(in.dr, "pg", GROUP, names, "web-vm-1 web-vm-2 web-vn-3");
+        // An instance from before the power cut would stay on the dead host, and keep its VM.
+        await().atMost(TIMEOUT)
+                .until(() -> in.dr.ok("get", "vmi", "-n", NAMESPACE, "-o", "name").isBlank());
         in.world.powerOffNode("cluster2-node2");
         in.world.powerOff("cluster1");
         in.dr.ok("delete", "vm", "web-vm-2", "-n", NAMESPACE);

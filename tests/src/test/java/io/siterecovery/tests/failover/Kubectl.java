@@ -30,6 +30,9 @@ final class Kubectl {
     Answer feed(String input, String... words) {
         try {
             Process process = new ProcessBuilder(command(words)).redirectErrorStream(true).start();
+            // A delete waits for finalizers without a limit, and would hold up the whole build.
+            CompletableFuture.delayedExecutor(5, TimeUnit.MINUTES)
+                    .execute(process::destroyForcibly);
             try (var in = process.getOutputStream()) {
                 in.write(input.getBytes(StandardCharsets.UTF_8));
             }
