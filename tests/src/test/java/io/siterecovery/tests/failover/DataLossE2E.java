@@ -65,7 +65,17 @@ class DataLossE2E {
                     () ->
                             assertThat(forecast(in.dr, ASYNC))
                                     .startsWith("Unattended: cluster1 is unreachable"));
-            String since = in.dr.field("pg", ASYNC, NAMESPACE, "{.status.dataAtRisk.since}");
+            // The API server is missed before the reports of the cut link arrive.
+            String since =
+                    await().atMost(TIMEOUT)
+                            .until(
+                                    () ->
+                                            in.dr.field(
+                                                    "pg",
+                                                    ASYNC,
+                                                    NAMESPACE,
+                                                    "{.status.dataAtRisk.since}"),
+                                    time -> !time.isEmpty());
             assertThat(Instant.parse(since)).isBefore(cut);
             String unknown =
                     "unknown \\(last in sync at [-\\d ]*%s UTC\\)"

@@ -29,20 +29,20 @@ class RefusalsE2E {
 
     @Test
     void bad_orders_are_refused_with_a_reason_and_change_nothing() {
-        in.primary.apply(group(CANONICAL, NAMESPACE, "production-pg", "prod-vm-1", "prod-vm-2"));
-        healthy(in.primary, NAMESPACE, "production-pg");
+        in.primary.apply(group(CANONICAL, NAMESPACE, "checkout", "prod-vm-1", "prod-vm-2"));
+        healthy(in.primary, NAMESPACE, "checkout");
         String vms = instances();
 
         order("no-group", "nothing", "cluster2");
-        order("no-cluster", "production-pg", "mars");
-        order("already", "production-pg", "primary");
+        order("no-cluster", "checkout", "mars");
+        order("already", "checkout", "primary");
         assertThat(refusal(in.primary, NAMESPACE, "no-group"))
                 .contains("no ProtectionGroup nothing");
         assertThat(refusal(in.primary, NAMESPACE, "no-cluster"))
                 .contains("mars is no cluster of this deployment");
         assertThat(refusal(in.primary, NAMESPACE, "already")).contains("already runs on cluster1");
         String odd =
-                failover(CANONICAL, NAMESPACE, "odd", "production-pg", "dr")
+                failover(CANONICAL, NAMESPACE, "odd", "checkout", "dr")
                         .replace("targetCluster:", "target:");
         assertThat(in.primary.feed(odd, "apply", "-f", "-").text()).contains("spec.target");
         assertThat(instances()).isEqualTo(vms);
@@ -51,7 +51,7 @@ class RefusalsE2E {
         describes(
                 NAMESPACE,
                 "thief",
-                "VM prod-vm-1 belongs to protection group default/production-pg already");
+                "VM prod-vm-1 belongs to protection group default/checkout already");
         in.primary.apply(group(ALIAS, "staging", "invalid-pg", "local-only-vm"));
         describes(
                 "staging",
