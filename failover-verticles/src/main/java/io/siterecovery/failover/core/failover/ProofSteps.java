@@ -165,8 +165,10 @@ final class ProofSteps {
         // While a user types the commands, VMs may join the group, and hosts may fail or return. If
         // no command is needed any more, the proof is repeated. It is also repeated if a VM lacks
         // something that may come by itself: otherwise that VM would be left behind.
+        // No user was asked for anything, so a lasting gap must not wait for a user's timeout.
+        boolean stranded = s.commands().isEmpty() && pending.overdue() && !tally.anyMayPass();
         if (tally.commands().isEmpty()
-                ? tally.anyProven() || !plan.isEmergency()
+                ? tally.anyProven() || !plan.isEmergency() || stranded
                 : !same && tally.anyMayPass()) {
             Instant deadline = seen.now().plus(plan.limits().data());
             return Decision.of(new Proving(plan, s.proofFrom(), deadline));
