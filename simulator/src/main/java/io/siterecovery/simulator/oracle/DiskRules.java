@@ -110,11 +110,29 @@ final class DiskRules {
                 .anyMatch(claim -> !guest.disk(claim).equals(world.disk(machine, claim)));
     }
 
+    /** Without the original of a PVC, there is nothing that its copy could follow. */
+    private boolean isGoneAtActiveSite(Group group, Machine machine, String claim) {
+        return Stream.of(World.EAST, World.WEST)
+                .anyMatch(
+                        site ->
+                                truth.heldAt(group, site)
+                                        && world.at(site)
+                                                .get(
+                                                        ResourceKind.PERSISTENT_VOLUME_CLAIM,
+                                                        machine.namespace(),
+                                                        claim)
+                                                .isEmpty());
+    }
+
     /** At the end, the definitions at the other site lead to these disks, too. */
     void check(Group group) {
         for (Machine machine : group.machines()) {
             for (String claim : machine.claims()) {
                 String disk = world.disk(machine, claim).name();
+                if (truth.users().hasDeletedPvcOf(machine)
+                        && isGoneAtActiveSite(group, machine, claim)) {
+                    continue;
+                }
                 Stream.of(World.EAST, World.WEST)
                         .flatMap(site -> world.volume(site, machine, claim).stream())
                         .filter(volume -> !volume.equals(disk) && isKeptReady(group, machine))

@@ -1,5 +1,6 @@
 package io.siterecovery.simulator.oracle;
 
+import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.engine.EventQueue;
@@ -9,6 +10,7 @@ import io.siterecovery.simulator.world.DrbdResource;
 import io.siterecovery.simulator.world.Group;
 import io.siterecovery.simulator.world.Guest;
 import io.siterecovery.simulator.world.Machine;
+import io.siterecovery.simulator.world.Replica;
 import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
 import java.util.HashMap;
@@ -408,12 +410,35 @@ public final class RescueRules {
         }
         List<String> nodes =
                 world.layout().nodes(target).stream()
-                        .filter(node -> disks.stream().allMatch(disk -> disk.isGoodOn(node)))
+                        .filter(
+                                node ->
+                                        disks.stream()
+                                                .allMatch(
+                                                        disk ->
+                                                                disk.isGoodOn(node)
+                                                                        && !isCutOffWithOlderData(
+                                                                                disk, node)))
                         .toList();
         if (nodes.stream().anyMatch(world.hosts()::isStartingUp)) {
             return Optional.of(STARTING_UP);
         }
         return nodes.isEmpty() ? Optional.of("no node has its data") : Optional.empty();
+    }
+
+    /** The rule Older forbids a start from such a disk, even if the newer one is Outdated. */
+    private boolean isCutOffWithOlderData(DrbdResource disk, String node) {
+        List<Replica> here =
+                disk.replicas().stream().filter(r -> r.site().equals(target) && r.isUp()).toList();
+        return here.stream()
+                .filter(own -> own.node().equals(node) && own.livePeers().findAny().isEmpty())
+                .anyMatch(
+                        own ->
+                                here.stream()
+                                        .anyMatch(
+                                                other ->
+                                                        other.content() > own.content()
+                                                                && other.disk()
+                                                                        != DiskState.INCONSISTENT));
     }
 
     /**

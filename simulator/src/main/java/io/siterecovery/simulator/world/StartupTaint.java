@@ -115,10 +115,42 @@ final class StartupTaint {
                         Author.SYSTEM,
                         new ObjectKey(ResourceKind.NODE, "", node),
                         tree -> write(tree, wish));
+        wish.warning()
+                .filter(warning -> warning.matter() == NodeReadiness.Matter.PEERS_UNSEEN)
+                .ifPresent(warning -> releaseByHand(warning.reasons().keySet()));
         closed = wish.closed();
         if (closed) {
             agenda.after(EventQueue.SECOND, this::look);
         }
+    }
+
+    /** An administrator follows the warning for disks that no other node can have newer data of. */
+    private void releaseByHand(Set<String> named) {
+        Set<String> disks =
+                replicas()
+                        .filter(
+                                own ->
+                                        named.contains(own.resource.name())
+                                                && own.upToDate()
+                                                && own.complete())
+                        .filter(
+                                own ->
+                                        own.resource.replicas().stream()
+                                                .noneMatch(other -> other.up && !other.equals(own)))
+                        .map(own -> own.resource.name())
+                        .filter(name -> world.groupOf(name).filter(this::isActiveHere).isPresent())
+                        .collect(Collectors.toSet());
+        readiness.nodeRead(new Memory(Set.of(), Set.of(), Set.of(), Set.of()), disks);
+    }
+
+    private boolean isActiveHere(Group group) {
+        return world.at(World.QUORUM)
+                .get(
+                        ResourceKind.GROUP_OWNERSHIP,
+                        "dr-" + group.deployment(),
+                        group.ownershipName())
+                .filter(own -> own.text("spec", "holder", "at").equals(site(node)))
+                .isPresent();
     }
 
     private SiteSurvey survey() {
