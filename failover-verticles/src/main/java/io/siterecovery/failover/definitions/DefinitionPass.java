@@ -174,7 +174,7 @@ final class DefinitionPass {
             case Step.Nothing() when ResourceKind.CONFIGURATION.contains(pair.id().kind()) ->
                     record(pair, source, found).compose(_ -> looked(pair, Optional.empty()));
             case Step.Nothing() -> looked(pair, Optional.empty());
-            case Step.MendIfUnused(var mend) ->
+            case Step.SyncIfUnused(var mend) ->
                     ifUnused(pair, () -> carryOut(mend, pair, policy, source, found));
             case Step.Tell(var finding) -> looked(pair, Optional.of(finding));
             case Step.Create(var copy) ->
@@ -259,7 +259,7 @@ final class DefinitionPass {
                 case Step.Tell(var finding) -> memory.stands(pair, there, Optional.of(finding));
                 case Step.Create _,
                         Step.Mend _,
-                        Step.MendIfUnused _,
+                        Step.SyncIfUnused _,
                         Step.Remake _,
                         Step.Discard _,
                         Step.Retain _ -> {}

@@ -56,7 +56,7 @@ public final class DefinitionPolicy {
         record Mend(ObjectNode patch, List<String> differences, boolean late) implements Step {}
 
         /** Change the object, unless a workload at its site runs with it. */
-        record MendIfUnused(Mend mend) implements Step {}
+        record SyncIfUnused(Mend mend) implements Step {}
 
         /**
          * Delete the object if it has not changed since it was read. The next comparison finds it
@@ -286,7 +286,7 @@ public final class DefinitionPolicy {
         }
         overwrite.annotate(metadata, wanted);
         Step.Mend write = new Step.Mend(patch, differences, !isVm);
-        return verdict == Verdict.IF_UNUSED ? new Step.MendIfUnused(write) : write;
+        return verdict == Verdict.IF_UNUSED ? new Step.SyncIfUnused(write) : write;
     }
 
     /** The finding for an object that another tool at the other site changes back each time. */

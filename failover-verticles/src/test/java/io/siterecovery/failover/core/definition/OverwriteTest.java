@@ -112,7 +112,7 @@ class OverwriteTest extends DefinitionScene {
                     return Optional.of(finding);
                 }
                 case Step.Mend mend -> merge(standby, mend.patch());
-                case Step.MendIfUnused(var mend) -> merge(standby, mend.patch());
+                case Step.SyncIfUnused(var mend) -> merge(standby, mend.patch());
                 case Step other -> assertThat(other).isInstanceOf(Step.Nothing.class);
             }
             new Overwrite(kind, active, standby)
@@ -190,9 +190,9 @@ class OverwriteTest extends DefinitionScene {
             edit(dr, "new");
 
             assertThat(decide(dr, home, StandbyEdits.UNKNOWN))
-                    .isInstanceOf(Step.MendIfUnused.class);
+                    .isInstanceOf(Step.SyncIfUnused.class);
             assertThat(decide(home, dr, StandbyEdits.WHILE_STANDBY))
-                    .isInstanceOf(Step.MendIfUnused.class);
+                    .isInstanceOf(Step.SyncIfUnused.class);
         }
 
         @Test
