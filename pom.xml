@@ -9,8 +9,9 @@
 
   <modules>
     <module>event-schemas</module>
-    <module>event-reader</module>
+    <module>event-schemas/event-reader</module>
     <module>resource-model</module>
+    <module>core</module>
     <module>platform</module>
     <module>drbd-agent</module>
     <!-- Early, because its tests wait more than they work. -->
@@ -20,10 +21,10 @@
     <module>tenant-manager</module>
     <module>site-manager</module>
     <module>pgctl</module>
-    <module>control-plane</module>
-    <module>simulator</module>
+    <module>packaging/control-plane</module>
+    <module>tests/simulator</module>
     <module>tests</module>
-    <module>archive</module>
+    <module>packaging/archive</module>
   </modules>
 
   <properties>
@@ -80,6 +81,8 @@
       <dependency><groupId>io.siterecovery</groupId><artifactId>event-schemas</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.siterecovery</groupId><artifactId>event-reader</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.siterecovery</groupId><artifactId>resource-model</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.siterecovery</groupId><artifactId>core</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.siterecovery</groupId><artifactId>core</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.siterecovery</groupId><artifactId>platform</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.siterecovery</groupId><artifactId>cluster-watchers</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.siterecovery</groupId><artifactId>drbd-agent</artifactId><version>${project.version}</version></dependency>

@@ -6,18 +6,9 @@
   <name>Site Recovery :: failover-verticles</name>
   <description>A tenant's verticle set: the view, protection groups, failovers, requests</description>
   <dependencies>
+    <dependency><groupId>io.siterecovery</groupId><artifactId>core</artifactId></dependency>
+    <dependency><groupId>io.siterecovery</groupId><artifactId>core</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.siterecovery</groupId><artifactId>platform</artifactId></dependency>
     <dependency><groupId>io.vertx</groupId><artifactId>vertx-junit5</artifactId><scope>test</scope></dependency>
   </dependencies>
-  <build>
-    <plugins>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- StateDiagramTest calls the same few functions millions of times. -->
-          <argLine>-Xmx768m -Xmn256m -XX:+UseSerialGC -XX:TieredStopAtLevel=${hot.loops.tier} -XX:MaxInlineLevel=5 -XX:FreqInlineSize=80 -XX:InlineSmallCode=700 ${quick.start} ${huge.pages}</argLine>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -28,7 +28,7 @@ class ArchiveIT {
                 Files.exists(ROOT.resolve("site-manager/target/classes/web/index.html")),
                 "no archive is made without the web page, which needs Node.js");
         Path archive = dir.resolve("site-recovery.tar.gz");
-        run(0, ROOT, ROOT.resolve("archive/make").toString(), archive.toString());
+        run(0, ROOT, ROOT.resolve("packaging/archive/make").toString(), archive.toString());
         Path folder = Files.createDirectory(dir.resolve("a folder"));
         run(0, folder, "tar", "xzf", archive.toString());
         Path top = folder.resolve("site-recovery");

@@ -25,7 +25,7 @@ class PageBuildIT {
 
     @BeforeEach
     void a_checkout_with_the_scripts() throws IOException {
-        for (String script : List.of("site-manager/build-page", "archive/make")) {
+        for (String script : List.of("site-manager/build-page", "packaging/archive/make")) {
             Files.copy(ROOT.resolve(script), file(script), StandardCopyOption.COPY_ATTRIBUTES);
         }
         Files.writeString(file("site-manager/src/main/web/package-lock.json"), "{}");
@@ -63,7 +63,7 @@ class PageBuildIT {
     void no_archive_is_made_or_kept_without_the_page() throws Exception {
         Files.writeString(file("site-manager/target/lib/site-manager-1.jar"), "classes only");
         Path older = Files.writeString(file("target/site-recovery.tar.gz"), "older");
-        Ended ended = run("archive/make");
+        Ended ended = run("packaging/archive/make");
         assertThat(ended.exit()).isEqualTo(3);
         assertThat(ended.output()).contains("is NOT made", "without its web page");
         assertThat(older).doesNotExist();

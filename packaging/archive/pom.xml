@@ -1,0 +1,35 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent><groupId>io.siterecovery</groupId><artifactId>site-recovery</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../../pom.xml</relativePath></parent>
+  <artifactId>archive</artifactId>
+  <packaging>pom</packaging>
+  <name>Site Recovery :: archive</name>
+  <description>One archive with all commands, charts and manuals</description>
+  <!-- Modules are built side by side: this one waits for all others, which tests and the simulator depend on. -->
+  <dependencies>
+    <dependency><groupId>io.siterecovery</groupId><artifactId>simulator</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.siterecovery</groupId><artifactId>tests</artifactId><version>${project.version}</version></dependency>
+  </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>3.5.0</version>
+        <executions>
+          <execution>
+            <id>archive</id>
+            <phase>package</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>${project.basedir}/make</executable>
+              <!-- 3: there is no web page and so no archive, which a developer's build does not need. -->
+              <successCodes><successCode>0</successCode><successCode>3</successCode></successCodes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>

@@ -1,0 +1,55 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent><groupId>io.siterecovery</groupId><artifactId>site-recovery</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../../pom.xml</relativePath></parent>
+  <artifactId>simulator</artifactId>
+  <name>Site Recovery :: simulator</name>
+  <description>The control plane in a model world where everything fails that can</description>
+  <dependencies>
+    <dependency><groupId>io.siterecovery</groupId><artifactId>cluster-watchers</artifactId></dependency>
+    <dependency><groupId>io.siterecovery</groupId><artifactId>failover-verticles</artifactId></dependency>
+    <!-- Nodes that return stay closed by the node agent's own decisions. -->
+    <dependency><groupId>io.siterecovery</groupId><artifactId>drbd-agent</artifactId></dependency>
+    <!-- Patches are applied as by the embedded API server. -->
+    <dependency><groupId>io.siterecovery</groupId><artifactId>sandbox</artifactId></dependency>
+    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
+  </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution><id>default-test</id><configuration><excludedGroups>${long.tests} | thorough</excludedGroups></configuration></execution>
+          <!-- Minutes of schedules: the archive, which tests make meanwhile, needs this module's jar. -->
+          <execution>
+            <id>schedules</id>
+            <phase>integration-test</phase>
+            <goals><goal>test</goal></goals>
+            <configuration><groups>thorough</groups></configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <outputDirectory>${project.build.directory}/lib</outputDirectory>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>class-path</id>
+            <phase>package</phase>
+            <goals><goal>copy-dependencies</goal></goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <outputDirectory>${project.build.directory}/lib</outputDirectory>
+              <overWriteSnapshots>true</overWriteSnapshots>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>
