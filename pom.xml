@@ -33,13 +33,9 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
     <vertx.version>5.1.6</vertx.version>
-    <vertx-kafka.version>5.1.1</vertx-kafka.version>
-    <vertx-json-schema.version>5.1.2</vertx-json-schema.version>
-    <vertx-micrometer.version>5.0.12</vertx-micrometer.version>
     <micrometer.version>1.17.2</micrometer.version>
     <kafka.version>4.3.1</kafka.version>
-    <fabric8.version>7.8.0</fabric8.version>
-    <crd-generator.version>7.6.1</crd-generator.version>
+    <fabric8.version>7.9.0</fabric8.version>
     <josdk.version>5.2.3</josdk.version>
     <jackson.version>2.21.5</jackson.version>
     <netty.version>4.2.17.Final</netty.version>
@@ -99,9 +95,6 @@
       <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-bom</artifactId><version>${micrometer.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
-      <dependency><groupId>io.vertx</groupId><artifactId>vertx-kafka-client</artifactId><version>${vertx-kafka.version}</version></dependency>
-      <dependency><groupId>io.vertx</groupId><artifactId>vertx-json-schema</artifactId><version>${vertx-json-schema.version}</version></dependency>
-      <dependency><groupId>io.vertx</groupId><artifactId>vertx-micrometer-metrics</artifactId><version>${vertx-micrometer.version}</version></dependency>
       <dependency><groupId>io.vertx</groupId><artifactId>vertx-dependencies</artifactId><version>${vertx.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-client-bom</artifactId><version>${fabric8.version}</version><type>pom</type><scope>import</scope></dependency>
 
@@ -111,7 +104,7 @@
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-server-common</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-server</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-raft</artifactId><version>${kafka.version}</version></dependency>
-      <dependency><groupId>io.fabric8</groupId><artifactId>crd-generator-api-v2</artifactId><version>${crd-generator.version}</version></dependency>
+      <dependency><groupId>io.fabric8</groupId><artifactId>crd-generator-api-v2</artifactId><version>${fabric8.version}</version></dependency>
       <dependency><groupId>io.javaoperatorsdk</groupId><artifactId>operator-framework-core</artifactId><version>${josdk.version}</version></dependency>
       <dependency><groupId>dev.cel</groupId><artifactId>cel</artifactId><version>${cel.version}</version></dependency>
       <dependency><groupId>com.bucket4j</groupId><artifactId>bucket4j_jdk17-core</artifactId><version>${bucket4j.version}</version></dependency>
@@ -210,6 +203,24 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.6.2</version>
+        <executions>
+          <execution>
+            <goals><goal>enforce</goal></goals>
+            <configuration>
+              <rules>
+                <bannedDependencies>
+                  <message>Every Vert.x artifact must have version ${vertx.version}, because they use one another's internal classes.</message>
+                  <excludes><exclude>io.vertx</exclude></excludes>
+                  <includes><include>io.vertx:*:[${vertx.version}]</include></includes>
+                </bannedDependencies>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-toolchains-plugin</artifactId>
         <version>3.3.0</version>
