@@ -74,6 +74,11 @@ class SimulationSeedsTest {
     }
 
     @Test
+    void a_disk_that_the_lost_site_never_reported_regains_its_quorum() {
+        holds(1001374, Trouble.ofRescues());
+    }
+
+    @Test
     void people_are_told_to_type_where_kubevirt_has_put_the_vm() {
         holds(6231, Trouble.ofRescues());
         holds(8426, Trouble.ofRescues());

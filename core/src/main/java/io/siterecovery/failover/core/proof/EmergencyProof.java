@@ -147,12 +147,15 @@ public final class EmergencyProof {
      */
     public static List<DrbdCommand> commandsAt(
             ClusterId holder, Replication replication, Set<String> hosts, Instant now) {
-        Optional<ClusterId> other =
+        // The other site may have failed before it reported a new disk, and Kafka may have lost its
+        // reports. Its name only selects reports.
+        ClusterId other =
                 replication.reports().stream()
                         .map(NodeReport::cluster)
                         .filter(site -> !site.equals(holder))
-                        .findFirst();
-        if (other.isEmpty() || isInUseElsewhere(holder, replication, now)) {
+                        .findFirst()
+                        .orElseGet(() -> new ClusterId("not-" + holder.name()));
+        if (isInUseElsewhere(holder, replication, now)) {
             return List.of();
         }
         boolean otherSiteAnswers =
@@ -162,7 +165,7 @@ public final class EmergencyProof {
         Situation situation =
                 new Situation(
                         replication,
-                        other.get(),
+                        other,
                         holder,
                         Optional.empty(),
                         otherSiteAnswers,

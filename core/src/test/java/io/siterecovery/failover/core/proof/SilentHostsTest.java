@@ -134,6 +134,18 @@ class SilentHostsTest extends EmergencyScene {
     }
 
     @Test
+    void commands_do_not_need_a_report_of_the_other_site() {
+        target.disk = DiskState.CONSISTENT;
+        target.quorum = false;
+        target.mayPromote = false;
+        Replication seen = replication(target.report("n2", "n1", TARGET));
+        assertThat(EmergencyProof.commandsAt(TARGET, seen, Set.of(), NOW))
+                .singleElement()
+                .asString()
+                .contains("on n2: drbdadm primary --force pvc-1");
+    }
+
+    @Test
     void likewise_where_only_the_last_writer_of_the_other_site_is_gone() {
         target.disk = DiskState.CONSISTENT;
         target.quorum = false;
