@@ -338,9 +338,7 @@ public final class EndRules {
             boolean should =
                     defined
                             && able(machine, site)
-                            && !world.at(site)
-                                    .list(ResourceKind.NODE, null)
-                                    .allMatch(this::isClosedForPeople)
+                            && !hostsOf(machine, site).allMatch(this::isClosedForPeople)
                             && isItsTurn(group, machine, site)
                             && !truth.isLeftBehind(group, machine);
             boolean mayBeAbsent =
@@ -352,6 +350,19 @@ public final class EndRules {
                 found.accept("Dark", machine + " does not run on " + site + ", which holds it");
             }
         }
+    }
+
+    /** The scheduler places a VM only on a node that has all of its disks. */
+    private Stream<Stored> hostsOf(Machine machine, String site) {
+        return world.at(site)
+                .list(ResourceKind.NODE, null)
+                .filter(
+                        node ->
+                                machine.claims().stream()
+                                        .allMatch(
+                                                pvc ->
+                                                        world.disk(machine, pvc)
+                                                                .hasDiskOn(node.key().name())));
     }
 
     /** The status names the VM that does not run, but not the VMs that wait for it. */

@@ -177,7 +177,7 @@ public final class DrbdResource {
         return replicas.stream().anyMatch(r -> r.site.equals(site) && r.wasImpairedSince(micros));
     }
 
-    boolean hasDiskOn(String node) {
+    public boolean hasDiskOn(String node) {
         return replicas.stream().anyMatch(r -> r.node.equals(node) && !r.diskless);
     }
 
