@@ -45,6 +45,14 @@ class DataLossE2E {
                                     in.primary.apply(
                                             FailoverWorld.group(CANONICAL, NAMESPACE, vm, vm)));
             VMS.keySet().forEach(vm -> FailoverWorld.healthy(in.primary, NAMESPACE, vm));
+            // A guest with protocol A always has writes in flight. Its agent knows a time of the
+            // last sync only if it has seen the disk at rest.
+            for (Kubectl site : List.of(in.dr, in.primary)) {
+                String move = site.equals(in.dr) ? "failover" : "failback";
+                Kubectl.Answer moved = pgctl.type(move + " async -n production --yes");
+                assertThat(moved.code()).as(moved.text()).isZero();
+                FailoverWorld.healthy(site, NAMESPACE, ASYNC);
+            }
             eventually(() -> assertThat(forecast(in.primary, ASYNC)).startsWith("Unattended"));
             eventually(
                     () ->

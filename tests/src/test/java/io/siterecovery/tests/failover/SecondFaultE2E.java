@@ -221,8 +221,12 @@ class SecondFaultE2E {
         in.world.stopKafka();
         awaitZone("KafkaAvailable", "False");
         assertThat(run("status")).contains("Kafka is unavailable").doesNotContain("AgentsDown");
-        assertThat(pgctl.type("failover shop -n production --dry-run").text())
-                .contains("Kafka is unavailable");
+        // The tenant-manager may have set the condition before the control plane noticed the
+        // outage.
+        await().atMost(TIMEOUT)
+                .until(
+                        () -> pgctl.type("failover shop -n production --dry-run").text(),
+                        text -> text.contains("Kafka is unavailable"));
 
         in.world.powerOff("cluster1");
         in.world.controlPlane().kill();
