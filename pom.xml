@@ -59,16 +59,17 @@
     <nullaway.version>0.14.3</nullaway.version>
     <google-java-format.version>1.30.0</google-java-format.version>
 
-    <!-- JUnit tags of tests that are left out: those of the long runs, and the sample that -Pquick runs instead of all schedules. -->
-    <long.tests>full | sample</long.tests>
-    <!-- Where classes go; -Pquick has a folder of its own, since it compiles without ErrorProne. -->
+    <!-- The first tier of tests, as JUnit tag expressions. The profile "remaining" selects the complement. -->
+    <unit.tests>!thorough &amp; !full</unit.tests>
+    <integration.tests>essential &amp; !full</integration.tests>
+    <!-- JaCoCo's agent, in the profile "coverage". -->
+    <coverage.agent/>
+    <!-- Where classes go; -Plint has a folder of its own. -->
     <output.folder>target</output.folder>
     <!-- Tests start a hundred JVMs, which load only classes that javac has made. -->
     <quick.start>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</quick.start>
     <!-- Page faults are dear in virtual machines. Only Linux knows this option, and may refuse it. -->
     <huge.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</huge.pages>
-    <!-- The JIT compilers for unit tests that run hot loops; 1 is the first compiler only. -->
-    <hot.loops.tier>4</hot.loops.tier>
   </properties>
 
   <dependencyManagement>
@@ -181,8 +182,8 @@
           <version>3.6.1</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>-Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED -Dkeystore.pkcs12.keyPbeIterationCount=1 ${quick.start} ${huge.pages}</argLine>
-            <excludedGroups>${long.tests}</excludedGroups>
+            <argLine>-Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED -Dkeystore.pkcs12.keyPbeIterationCount=1 ${quick.start} ${huge.pages} @{coverage.agent}</argLine>
+            <groups>${unit.tests}</groups>
           </configuration>
         </plugin>
         <plugin>
@@ -190,10 +191,10 @@
           <version>3.6.1</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED -Dkeystore.pkcs12.keyPbeIterationCount=1 ${quick.start} ${huge.pages}</argLine>
+            <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED -Dkeystore.pkcs12.keyPbeIterationCount=1 ${quick.start} ${huge.pages} @{coverage.agent}</argLine>
             <!-- Most processes of tests end before early compilation has paid off. -->
             <environmentVariables><SITE_RECOVERY_JAVA_OPTIONS>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=1 ${quick.start}</SITE_RECOVERY_JAVA_OPTIONS></environmentVariables>
-            <excludedGroups>${long.tests}</excludedGroups>
+            <groups>${integration.tests}</groups>
             <includes>
               <include>**/*IT.java</include>
               <include>**/*E2E.java</include>
@@ -241,10 +242,52 @@
   </build>
 
   <profiles>
-    <!-- Long runs too. -->
+    <!-- The second tier: what `mvn verify` leaves out, except for the long runs. -->
+    <profile>
+      <id>remaining</id>
+      <properties>
+        <unit.tests>thorough &amp; !full</unit.tests>
+        <integration.tests>!essential &amp; !full</integration.tests>
+      </properties>
+    </profile>
+    <!-- A test that is named with -Dtest or -Dit.test runs whatever its tier. -->
+    <profile>
+      <id>named</id>
+      <activation><property><name>test</name></property></activation>
+      <properties>
+        <unit.tests>!full</unit.tests>
+        <integration.tests>!full</integration.tests>
+      </properties>
+    </profile>
+    <!-- Both tiers and the long runs. -->
     <profile>
       <id>full</id>
-      <properties><long.tests>sample</long.tests></properties>
+      <properties>
+        <unit.tests>any() | none()</unit.tests>
+        <integration.tests>any() | none()</integration.tests>
+      </properties>
+    </profile>
+    <!-- Writes target/site/jacoco/index.html in each module. Runs of several tiers add up. -->
+    <profile>
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.14</version>
+            <configuration><propertyName>coverage.agent</propertyName></configuration>
+            <executions>
+              <execution>
+                <id>agent</id>
+                <goals><goal>prepare-agent</goal></goals>
+                <configuration><includes><include>io.siterecovery.*</include></includes></configuration>
+              </execution>
+              <execution><id>report</id><goals><goal>report</goal></goals></execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- `mvn test-compile -Plint`: ErrorProne and NullAway, which take eight times as long as javac.
          The output has a folder of its own, so that classes of other builds are not skipped. -->
@@ -277,28 +320,6 @@
                   <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
                   <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
                 </annotationProcessorPaths>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
-    </profile>
-    <!-- `mvn test -Pquick`: unit tests, architecture rules and a sample of schedules. -->
-    <profile>
-      <id>quick</id>
-      <properties>
-        <long.tests>full | thorough</long.tests>
-        <output.folder>target/quick</output.folder>
-        <hot.loops.tier>1</hot.loops.tier>
-      </properties>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <artifactId>maven-surefire-plugin</artifactId>
-              <configuration>
-                <!-- The simulator's workers end before the second compiler has paid off. -->
-                <environmentVariables><SITE_RECOVERY_JAVA_OPTIONS>-XX:TieredStopAtLevel=1</SITE_RECOVERY_JAVA_OPTIONS></environmentVariables>
               </configuration>
             </plugin>
           </plugins>

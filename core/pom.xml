@@ -15,7 +15,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- StateDiagramTest calls the same few functions millions of times. -->
-          <argLine>-Xmx768m -Xmn256m -XX:+UseSerialGC -XX:TieredStopAtLevel=${hot.loops.tier} -XX:MaxInlineLevel=5 -XX:FreqInlineSize=80 -XX:InlineSmallCode=700 ${quick.start} ${huge.pages}</argLine>
+          <argLine>-Xmx768m -Xmn256m -XX:+UseSerialGC -XX:MaxInlineLevel=5 -XX:FreqInlineSize=80 -XX:InlineSmallCode=700 ${quick.start} ${huge.pages} @{coverage.agent}</argLine>
         </configuration>
       </plugin>
       <plugin>

@@ -19,13 +19,13 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <executions>
-          <execution><id>default-test</id><configuration><excludedGroups>${long.tests} | thorough</excludedGroups></configuration></execution>
+          <execution><id>default-test</id><configuration><excludedGroups>thorough</excludedGroups></configuration></execution>
           <!-- Minutes of schedules: the archive, which tests make meanwhile, needs this module's jar. -->
           <execution>
             <id>schedules</id>
             <phase>integration-test</phase>
             <goals><goal>test</goal></goals>
-            <configuration><groups>thorough</groups></configuration>
+            <configuration><groups>(${unit.tests}) &amp; thorough</groups></configuration>
           </execution>
         </executions>
       </plugin>

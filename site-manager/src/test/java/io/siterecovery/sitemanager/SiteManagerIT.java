@@ -34,9 +34,11 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the server with browsers and an onboarding API that ends streams and refuses tokens. */
+@Tag("essential")
 class SiteManagerIT {
 
     private static final String GROUP =

@@ -1,14 +1,9 @@
 package io.siterecovery.simulator;
 
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Runs schedules for the quick build, which ends within two minutes. Schedules with lost sites take
- * too long for it.
- */
-@Tag("sample")
+/** Runs schedules for the first tier of tests. Schedules with lost sites take too long for it. */
 class SampleTest {
 
     private static final int SCHEDULES = 200;

@@ -74,7 +74,11 @@ public final class CondaPackages {
             micromamba.destroyForcibly().waitFor();
         }
         if (micromamba.exitValue() != 0) {
-            throw new Unavailable("micromamba did not install " + packages + ": see " + log);
+            String problem = "micromamba did not install " + packages + ": see " + log;
+            if (Boolean.getBoolean("tools.required")) {
+                throw new AssertionError(problem);
+            }
+            throw new Unavailable(problem);
         }
     }
 }

@@ -13,11 +13,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Dry runs, and orders that are cancelled or deleted while they run. */
 @ExtendWith(FailoverWorld.Shared.class)
+@Tag("essential")
 class CancelE2E {
 
     private static final String NAMESPACE = "default";

@@ -13,11 +13,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.siterecovery.sandbox.players.DrbdWorld;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Failbacks: a group returns only after its old site has all newer data. */
 @ExtendWith(FailoverWorld.Shared.class)
+@Tag("essential")
 class FailbackE2E {
 
     private static final String NAMESPACE = "production";

@@ -15,11 +15,13 @@ import io.siterecovery.sandbox.players.ResourceDefinition.Options;
 import io.siterecovery.sandbox.players.ResourceDefinition.Protocol;
 import io.siterecovery.sandbox.players.ResourceDefinition.Quorum;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** VMs with unusual disks, devices and settings. */
 @ExtendWith(FailoverWorld.Shared.class)
+@Tag("essential")
 class MachinesE2E {
 
     private static final String NAMESPACE = "default";

@@ -13,11 +13,13 @@ import io.siterecovery.sandbox.players.ResourceDefinition.Options;
 import io.siterecovery.sandbox.players.ResourceDefinition.Protocol;
 import io.siterecovery.sandbox.players.ResourceDefinition.Quorum;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Names up to the length limits of Kubernetes and of our schemas. */
 @ExtendWith(FailoverWorld.Shared.class)
+@Tag("essential")
 class NamesE2E {
 
     private static final String NAMESPACE = "default";

@@ -12,11 +12,13 @@ import static io.siterecovery.tests.failover.FailoverWorld.whileHanging;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Invalid orders and groups: each is refused with a reason, and changes nothing. */
 @ExtendWith(FailoverWorld.Shared.class)
+@Tag("essential")
 class RefusalsE2E {
 
     private static final String NAMESPACE = "default";

@@ -3,9 +3,11 @@ package io.siterecovery.tests.kafka;
 import io.siterecovery.sandbox.kafka.EmbeddedKafka;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The contract with the sandbox's broker. */
+@Tag("essential")
 class EmbeddedKafkaContractIT extends KafkaContract {
 
     private record Embedded(EmbeddedKafka kafka) implements Broker {
