@@ -79,6 +79,11 @@ class SimulationSeedsTest {
     }
 
     @Test
+    void an_incomplete_disk_does_not_rely_on_a_peer_that_has_just_failed() {
+        holds(2000236, Trouble.ofRescues());
+    }
+
+    @Test
     void people_are_told_to_type_where_kubevirt_has_put_the_vm() {
         holds(6231, Trouble.ofRescues());
         holds(8426, Trouble.ofRescues());

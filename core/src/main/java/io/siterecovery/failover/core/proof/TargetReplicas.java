@@ -323,7 +323,7 @@ final class TargetReplicas {
                     .filter(
                             disk ->
                                     disk.disk().is(CONSISTENT)
-                                            || !hasCompletePeer(state, disk, this::isAtTarget))
+                                            || !hasCompletePeer(state, disk, this::servesAtTarget))
                     .map(disk -> incomplete(report, disk))
                     .forEach(own::add);
         }
@@ -414,6 +414,25 @@ final class TargetReplicas {
                 .filter(p -> p.connection().is(CONNECTED) && which.test(p.name()))
                 .flatMap(p -> p.volumes().stream())
                 .anyMatch(v -> v.volume() == volume.volume() && v.peerDisk().is(UP_TO_DATE));
+    }
+
+    /**
+     * Whether a connected peer is a node of the target that can be relied on for reads. DRBD calls
+     * the link to a failed node Connected until its timeout, but that node's agent is missed
+     * sooner.
+     */
+    private boolean servesAtTarget(String node) {
+        return at.replication().reportsOf(resource, at.target()).stream()
+                .anyMatch(r -> r.node().equals(node) && !mayHaveJustFailed(r));
+    }
+
+    private boolean mayHaveJustFailed(NodeReport report) {
+        return report.beat() instanceof Beat.Heard beat
+                && (!beat.moduleLoaded()
+                        || (!Freshness.PROOF.isAlive(beat.appendedAt(), at.now())
+                                && beat.appendedAt()
+                                        .plus(SiteLink.NOTICED_WITHIN)
+                                        .isAfter(at.now())));
     }
 
     boolean isAtTarget(String node) {

@@ -104,6 +104,26 @@ class SilentHostsTest extends EmergencyScene {
         assertThat(evidence.lacks()).isNotEmpty().allMatch(ProofGap::mayPass);
     }
 
+    @Test
+    void an_incomplete_disk_waits_for_drbd_to_notice_the_failure_of_its_only_complete_peer() {
+        confirmed = true;
+        target.disk = DiskState.INCONSISTENT;
+        target.connection = ConnectionState.CONNECTED;
+        for (int silentSeconds : List.of(4, 29, 31)) {
+            third.heardAt = NOW.minusSeconds(silentSeconds);
+            Evidence evidence =
+                    judge(
+                            replication(
+                                    source.report("n1", "n2", SOURCE),
+                                    target.report("n2", "n3", TARGET),
+                                    third.report("n3", "n2", TARGET)));
+            assertThat(evidence.holds())
+                    .as("after %d s", silentSeconds)
+                    .isEqualTo(silentSeconds > 30);
+            assertThat(evidence.lacks()).allMatch(ProofGap::mayPass);
+        }
+    }
+
     /** If Kafka or the control plane was down, no single host is at fault. */
     @Test
     void where_no_host_is_heard_their_records_are_late_and_waited_for() {
