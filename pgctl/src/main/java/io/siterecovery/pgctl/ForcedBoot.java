@@ -181,11 +181,7 @@ final class ForcedBoot {
     private Map<String, String> haltAgain(Set<String> failed) {
         Map<String, String> nodes = failed.isEmpty() ? new TreeMap<>() : nodes();
         nodes.keySet().retainAll(failed);
-        nodes.keySet()
-                .forEach(
-                        vm ->
-                                ObjectEdits.edit(
-                                        api, path(vm), ForcedBoot::haltUnlessRunning, _ -> false));
+        nodes.keySet().forEach(vm -> halt(api, path(vm)));
         nodes.keySet()
                 .removeIf(
                         vm ->
@@ -206,6 +202,20 @@ final class ForcedBoot {
                                         .filter(object -> !GroupAtSite.isHalted(object))
                                         .isPresent());
         return nodes;
+    }
+
+    /** Cancels a pending start request first, because KubeVirt would undo the halt for it. */
+    static void halt(ApiServer api, String path) {
+        if (api.get(path).path("status").has("stateChangeRequests")) {
+            ObjectEdits.edit(api, path + "/status", ForcedBoot::cancelStart, _ -> false);
+        }
+        ObjectEdits.edit(api, path, ForcedBoot::haltUnlessRunning, _ -> false);
+    }
+
+    private static void cancelStart(ObjectNode vm) {
+        if (!isRunning(vm)) {
+            vm.withObject("/status").remove("stateChangeRequests");
+        }
     }
 
     static void haltUnlessRunning(ObjectNode vm) {
