@@ -254,7 +254,7 @@ spec:
                     minLength: 1
                     maxLength: 512
               historyLimit:
-                description: "How many finished Failovers are kept. Dry runs with refused Failovers, and TestFailovers, are each counted separately. Objects that were applied, as by a GitOps tool, are never deleted. Absent: all are kept."
+                description: "How many finished Failovers are kept. Dry runs with refused Failovers, and TestFailovers, are each counted separately. Objects that would run again if they were applied again, and those of GitOps tools, are never deleted. Absent: all are kept."
                 type: integer
                 format: int32
                 minimum: 1

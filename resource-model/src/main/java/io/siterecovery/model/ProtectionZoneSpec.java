@@ -102,7 +102,7 @@ public record ProtectionZoneSpec(
                 @Nullable TestIsolation testIsolation,
         @Schema(
                         value =
-                                "How many finished Failovers are kept. Dry runs with refused Failovers, and TestFailovers, are each counted separately. Objects that were applied, as by a GitOps tool, are never deleted. Absent: all are kept.",
+                                "How many finished Failovers are kept. Dry runs with refused Failovers, and TestFailovers, are each counted separately. Objects that would run again if they were applied again, and those of GitOps tools, are never deleted. Absent: all are kept.",
                         min = 1,
                         max = 100000)
                 @Nullable Integer historyLimit) {

@@ -13,6 +13,7 @@ import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.failover.core.ownership.OwnershipSeen;
 import io.siterecovery.failover.core.request.HistoryPolicy;
 import io.siterecovery.failover.core.request.HistoryPolicy.Entry;
 import io.siterecovery.failover.core.request.HistoryPolicy.Stored;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -150,7 +152,7 @@ public final class History implements Capability {
                         .map(object -> KubernetesJson.tree(object).path("metadata"))
                         .filter(found -> found.path("uid").asText().equals(entry.originalUid()))
                         .orElse(null);
-        if (metadata == null || !HistoryPolicy.isDisposable(entry, metadata)) {
+        if (metadata == null || !HistoryPolicy.isDisposable(entry, metadata, remembered())) {
             return false;
         }
         // The copy is first: without its request, nobody could tell that it may be deleted.
@@ -206,10 +208,22 @@ public final class History implements Capability {
         return all;
     }
 
-    private Set<String> locks() {
+    private Stream<Ownership> ownerships() {
         return services.views().groups().stream()
                 .flatMap(group -> services.views().ownership(group).stream())
-                .flatMap(seen -> seen.ownership().lock().stream())
+                .map(OwnershipSeen::ownership);
+    }
+
+    private Set<String> remembered() {
+        return ownerships()
+                .flatMap(ownership -> ownership.history().stream())
+                .map(Ownership.Past::uid)
+                .collect(Collectors.toSet());
+    }
+
+    private Set<String> locks() {
+        return ownerships()
+                .flatMap(ownership -> ownership.lock().stream())
                 .map(Ownership.Lock::uid)
                 .collect(Collectors.toSet());
     }

@@ -9,7 +9,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
+import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.events.cluster.ReachabilityFact;
 import io.siterecovery.failover.ManualTime;
 import io.siterecovery.failover.SampleServices;
@@ -18,14 +20,22 @@ import io.siterecovery.failover.adapter.InMemoryCluster;
 import io.siterecovery.failover.adapter.ResponseFacts;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.core.Decisions;
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.ownership.Holder;
+import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.failover.view.Ownerships;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesJson;
 import io.siterecovery.platform.Tenant;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,12 +46,15 @@ class HistoryTest {
 
     private static final String CREATED =
             "managedFields: [{manager: kubectl-create, operation: Update}]";
+    private static final String APPLIED =
+            "annotations: {kubectl.kubernetes.io/last-applied-configuration: a}";
     private static final String COMPLETED = "state: Completed";
     private static final String REFUSED = "state: Failed";
 
     private final TenantView view = new TenantView(_ -> {});
     private final InMemoryCluster cluster = new InMemoryCluster("all");
     private final ManualTime time = new ManualTime(Instant.EPOCH);
+    private String spec = "";
 
     @BeforeEach
     void listClusters() {
@@ -95,6 +108,40 @@ class HistoryTest {
         reconcile(1, Duration.ofHours(1));
 
         assertThat(names(FAILOVER)).hasSize(deleted ? 2 : 4).contains("new");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+"""
+annotations: {kubectl.kubernetes.io/last-applied-configuration: a} | true
+managedFields: [{manager: kubectl, operation: Apply}] | true
+managedFields: [{manager: ansible, operation: Update}] | true
+managedFields: [{manager: flux, operation: Apply}] | false
+annotations: {argocd.argoproj.io/tracking-id: a} | false
+""")
+    void an_applied_failover_is_deleted_if_its_group_refuses_the_name(
+            String metadata, boolean deleted) throws Exception {
+        request("old", metadata, COMPLETED);
+        request("new", CREATED, COMPLETED);
+        remember("east.shop.old");
+
+        reconcile(1, Duration.ofHours(1));
+
+        assertThat(names(FAILOVER)).hasSize(deleted ? 2 : 4).contains("new");
+    }
+
+    @Test
+    void an_applied_dry_run_is_deleted_and_an_applied_refusal_stays() throws Exception {
+        request("refused", APPLIED, REFUSED);
+        spec = "dryRun: true";
+        request("old", APPLIED, REFUSED);
+        request("new", APPLIED, REFUSED);
+
+        reconcile(1, Duration.ofHours(1));
+
+        assertThat(names(FAILOVER)).contains("refused", "new").hasSize(4);
     }
 
     @Test
@@ -200,8 +247,8 @@ class HistoryTest {
                 (ObjectNode)
                         new YAMLMapper()
                                 .readTree(
-                                        "{metadata: {%s}, spec: {}, status: {%s}}"
-                                                .formatted(metadata, status));
+                                        "{metadata: {%s}, spec: {%s}, status: {%s}}"
+                                                .formatted(metadata, spec, status));
         tree.withObject("/metadata")
                 .put("name", name)
                 .put("namespace", namespace)
@@ -217,6 +264,35 @@ class HistoryTest {
                 new FactKey(on, kind.qualified(), namespace, name),
                 ResponseFacts.customResource(object));
         return object.getMetadata().getUid();
+    }
+
+    /** Records an operation in the history of its group. */
+    private void remember(String operation) {
+        String uid =
+                cluster.get(FAILOVER, "dr-prod", operation)
+                        .result()
+                        .orElseThrow()
+                        .getMetadata()
+                        .getUid();
+        GroupId group = new GroupId("shop", "web");
+        Ownership ownership =
+                new Ownership(
+                        new Holder.At(new ClusterId("west")),
+                        2,
+                        Optional.empty(),
+                        Optional.empty(),
+                        List.of(new Ownership.Past("east/shop", "old", uid)));
+        view.apply(
+                new FactKey(
+                        FactKey.QUORUM,
+                        ResourceKind.GROUP_OWNERSHIP.qualified(),
+                        "dr-prod",
+                        group.ownershipName()),
+                new CustomResourceFact(
+                        new ObjectMeta("own", "1", 1, Instant.EPOCH, null, Map.of()),
+                        List.of(),
+                        ResourceJson.write(Ownerships.write(group, ownership)),
+                        KubernetesJson.mapper().createObjectNode()));
     }
 
     private void reachable(String name, boolean reachable) {

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 
 /**
  * Decides which finished Failovers and TestFailovers exceed a deployment's history limit, and which
- * of those may be deleted. An object that a tool could apply again is never deleted, because the
- * new object would run again.
+ * of those may be deleted. An object that could be applied again is deleted only if the new object
+ * would move nothing.
  */
 public final class HistoryPolicy {
 
@@ -37,6 +37,11 @@ public final class HistoryPolicy {
 
     /** The field manager of {@code kubectl create}. */
     private static final String KUBECTL_CREATE = "kubectl-create";
+
+    /** The field manager of {@code kubectl apply --server-side}. */
+    private static final String KUBECTL_APPLY = "kubectl";
+
+    private static final String LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 
     /** Each has the limit to itself, so that dry runs do not displace real failovers. */
     private enum Category {
@@ -113,12 +118,23 @@ public final class HistoryPolicy {
     }
 
     /**
-     * Whether nothing would create the entry's object again.
+     * Whether nothing would create the entry's object again, or the new one would move nothing.
+     *
+     * <p>A request that comes back is refused with {@code NameUsed}. That refusal is never deleted,
+     * so it still holds the name when the group has forgotten it.
      *
      * @param metadata of {@link Entry#original}, as the API server has it now
+     * @param remembered uids of the operations whose names their groups refuse
      */
-    public static boolean isDisposable(Entry entry, JsonNode metadata) {
+    public static boolean isDisposable(Entry entry, JsonNode metadata, Set<String> remembered) {
         if (isManaged(metadata)) {
+            return false;
+        }
+        if (entry.parts().anyMatch(part -> remembered.contains(part.uid())) || isDryRun(entry)) {
+            return true;
+        }
+        if (metadata.path("annotations").has(LAST_APPLIED)
+                || appliers(metadata).findAny().isPresent()) {
             return false;
         }
         if (origin(entry.object()).isPresent()) {
@@ -132,18 +148,32 @@ public final class HistoryPolicy {
                         .anyMatch(writer -> writer.path("manager").asText().equals(KUBECTL_CREATE));
     }
 
+    private static boolean isDryRun(Entry entry) {
+        return !isTest(entry.object()) && entry.object().fact().spec().path("dryRun").asBoolean();
+    }
+
     /**
-     * Whether the object has an owner, was applied, or has a label or annotation that is not ours.
-     * GitOps tools, Helm and {@code kubectl apply} each leave one of these traces.
+     * Whether the object has an owner, an applier other than kubectl, or a label or annotation that
+     * is not ours. GitOps tools and Helm each leave one of these traces.
      */
     private static boolean isManaged(JsonNode metadata) {
         return !metadata.path("ownerReferences").isEmpty()
-                || metadata.path("managedFields")
-                        .valueStream()
-                        .anyMatch(writer -> writer.path("operation").asText().equals("Apply"))
+                || appliers(metadata).anyMatch(manager -> !manager.equals(KUBECTL_APPLY))
                 || Stream.of(metadata.path("labels"), metadata.path("annotations"))
                         .flatMap(JsonNode::propertyStream)
-                        .anyMatch(mark -> !mark.getKey().startsWith(ApiGroups.PREFIX));
+                        .map(Map.Entry::getKey)
+                        .anyMatch(
+                                key ->
+                                        !key.startsWith(ApiGroups.PREFIX)
+                                                && !key.equals(LAST_APPLIED));
+    }
+
+    /** The field managers that used server-side apply. */
+    private static Stream<String> appliers(JsonNode metadata) {
+        return metadata.path("managedFields")
+                .valueStream()
+                .filter(writer -> writer.path("operation").asText().equals("Apply"))
+                .map(writer -> writer.path("manager").asText());
     }
 
     private static boolean isGenerated(JsonNode metadata) {
