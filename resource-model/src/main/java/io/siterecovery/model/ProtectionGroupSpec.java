@@ -200,6 +200,11 @@ public record ProtectionGroupSpec(
                 @Nullable List<String> dependsOn) {
             this(name, namespace, bootGroup, dependsOn, null, null);
         }
+
+        /** The same member in the given namespace. */
+        public Member in(String other) {
+            return new Member(name, other, bootGroup, dependsOn, readiness, startTimeoutSeconds);
+        }
     }
 
     /** When TestFailovers of the group are made, and how many are kept. */

@@ -21,6 +21,8 @@ import io.siterecovery.model.definition.Difference;
 import io.siterecovery.platform.JsonPatch;
 import io.vertx.core.Future;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Writes the ProtectionGroup objects of both sites. Each write carries the version on which it was
@@ -122,7 +124,27 @@ public final class GroupObjects {
                 patch.remove(note(ApiGroups.ADOPT));
             }
         }
-        return patchGroup(e.cluster(), group, patch);
+        Optional<CustomResourceFact> before = fact(e.cluster(), group);
+        return patchGroup(e.cluster(), group, patch)
+                .onSuccess(_ -> before.ifPresent(copy -> reportPower(group, e, copy)));
+    }
+
+    /**
+     * Only an original in {@code dr-<d>} sets this field, and that may undo an edit of the copy.
+     */
+    private void reportPower(GroupId group, GroupEffect.UpdateCopy e, CustomResourceFact before) {
+        String was = before.spec().path("desiredState").asText("running");
+        String now = Objects.requireNonNullElse(e.spec().desiredState(), "running");
+        if (!was.equals(now)) {
+            events.write(
+                    ports.cluster(e.cluster().name()),
+                    about(group, before.meta().uid()),
+                    "DesiredStateSet",
+                    "spec.desiredState was changed from %s to %s, because the group is defined in %s on the quorum cluster. Change this field there"
+                            .formatted(was, now, ports.tenant().namespace()),
+                    false,
+                    ports.clock().instant());
+        }
     }
 
     private static String note(String key) {
@@ -130,14 +152,16 @@ public final class GroupObjects {
     }
 
     private Map<String, String> notes(ClusterId cluster, GroupId group) {
+        return fact(cluster, group).map(fact -> fact.meta().annotations()).orElse(Map.of());
+    }
+
+    private Optional<CustomResourceFact> fact(ClusterId cluster, GroupId group) {
         return view.get(
-                        CustomResourceFact.class,
-                        cluster.name(),
-                        ResourceKind.PROTECTION_GROUP,
-                        group.namespace(),
-                        group.name())
-                .map(fact -> fact.meta().annotations())
-                .orElse(Map.of());
+                CustomResourceFact.class,
+                cluster.name(),
+                ResourceKind.PROTECTION_GROUP,
+                group.namespace(),
+                group.name());
     }
 
     /** Writes a merge patch, because a JSON patch could not add the first annotation. */
@@ -151,20 +175,21 @@ public final class GroupObjects {
         metadata.put("resourceVersion", e.seen().meta().resourceVersion());
         ObjectNode annotations = metadata.putObject("annotations").putNull(ApiGroups.ADOPT);
         e.notes().forEach(annotations::put);
-        return mergeGroup(e.cluster(), group, patch);
+        return merge(key(e.cluster(), group), patch);
     }
 
     private Future<GenericKubernetesResource> mergeGroup(
             ClusterId cluster, GroupId group, ObjectNode patch) {
+        return merge(key(cluster, group), patch);
+    }
+
+    private Future<GenericKubernetesResource> merge(FactKey at, ObjectNode patch) {
         return ResponseFacts.learn(
                 view,
-                key(cluster, group),
-                ports.cluster(cluster.name())
+                at,
+                ports.cluster(at.cluster())
                         .mergePatch(
-                                ResourceKind.PROTECTION_GROUP,
-                                group.namespace(),
-                                group.name(),
-                                patch));
+                                ResourceKind.PROTECTION_GROUP, at.namespace(), at.name(), patch));
     }
 
     /**
@@ -198,23 +223,29 @@ public final class GroupObjects {
     }
 
     public Future<GenericKubernetesResource> writeStatus(GroupId group, GroupEffect.WriteStatus e) {
-        String cluster = e.cluster().map(ClusterId::name).orElse(FactKey.QUORUM);
-        String namespace = e.cluster().isPresent() ? group.namespace() : ports.tenant().namespace();
+        FactKey at = key(e.cluster(), group);
         JsonPatch patch = JsonPatch.create().add("/status", ResourceJson.write(e.status()));
         return ResponseFacts.learn(
                 view,
-                new FactKey(
-                        cluster,
-                        ResourceKind.PROTECTION_GROUP.qualified(),
-                        namespace,
-                        group.name()),
-                ports.cluster(cluster)
+                at,
+                ports.cluster(at.cluster())
                         .patchStatus(
-                                ResourceKind.PROTECTION_GROUP, namespace, group.name(), patch));
+                                ResourceKind.PROTECTION_GROUP, at.namespace(), at.name(), patch));
     }
 
     private void groupIs(ClusterId cluster, GroupId group, GenericKubernetesResource answer) {
         view.answered(key(cluster, group), ResponseFacts.customResource(answer));
+    }
+
+    private FactKey key(Optional<ClusterId> site, GroupId group) {
+        return site.map(cluster -> key(cluster, group))
+                .orElseGet(
+                        () ->
+                                new FactKey(
+                                        FactKey.QUORUM,
+                                        ResourceKind.PROTECTION_GROUP.qualified(),
+                                        ports.tenant().namespace(),
+                                        group.name()));
     }
 
     private static FactKey key(ClusterId cluster, GroupId group) {

@@ -2,6 +2,7 @@ package io.siterecovery.failover.groups;
 
 import static io.vertx.core.Future.await;
 
+import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.failover.adapter.OwnershipStore;
 import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
@@ -13,6 +14,7 @@ import io.siterecovery.failover.core.group.GroupEffect.WriteStatus;
 import io.siterecovery.failover.core.group.GroupObservation;
 import io.siterecovery.failover.core.group.GroupObservation.Definition;
 import io.siterecovery.failover.core.group.PowerNotice;
+import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Holder;
 import io.siterecovery.failover.core.ownership.Ownership;
@@ -278,7 +280,10 @@ public final class ProtectionGroups implements Capability {
                     case GroupEffect.MakeCopy c -> "copy the group to " + c.cluster();
                     case GroupEffect.UpdateCopy c -> "update the copy on " + c.cluster();
                     case GroupEffect.Settle s ->
-                            "settle on " + s.cluster() + " what people changed: " + s.notes();
+                            "settle on "
+                                    + s.cluster().map(ClusterId::name).orElse(FactKey.QUORUM)
+                                    + " what people changed: "
+                                    + s.notes();
                     case GroupEffect.RecordOrigin c ->
                             (c.origin().isEmpty()
                                             ? "make the copy the original on "

@@ -17,6 +17,7 @@ import io.siterecovery.failover.core.ownership.Holder;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.ownership.OwnershipSeen;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.model.GroupOwnershipSpec;
 import io.siterecovery.model.MalformedResource;
@@ -293,7 +294,16 @@ final class GroupRegister {
                                         Optional.empty(),
                                         now,
                                         copies(group, sites)
-                                                .filter(copy -> copy.isOf(now.meta().uid()))));
+                                                .filter(copy -> copy.isOf(now.meta().uid()))
+                                                .sorted(
+                                                        Comparator.comparing(
+                                                                GroupRegister::isAsCopied))));
+    }
+
+    /** An edited copy stands in for an invalid original, or its edit would overwrite that. */
+    private static boolean isAsCopied(Copy copy) {
+        return SpecReconciliation.note(copy.spec())
+                .equals(copy.meta().annotations().get(ApiGroups.COPIED_SPEC));
     }
 
     private Optional<Definition> lastValid(ClusterId written, GroupId group) {

@@ -106,6 +106,29 @@ class EditedCopiesTest {
     }
 
     @Test
+    void an_edited_copy_stands_in_for_an_invalid_original_at_the_quorum_cluster() throws Exception {
+        String in = "\", \"namespace\": \"";
+        ProtectionGroupSpec copied =
+                new ProtectionGroupSpec(
+                        List.of(new ProtectionGroupSpec.Member("vm", "shop", null, null)),
+                        null,
+                        null,
+                        null,
+                        null,
+                        null);
+        Map<String, String> notes =
+                Map.of(
+                        ApiGroups.COPY_OF,
+                        FactKey.QUORUM,
+                        ApiGroups.COPIED_SPEC,
+                        SpecReconciliation.note(copied));
+        group("east", "vm" + in + "shop", NOON, notes);
+        group("west", "added" + in + "shop", NOON, notes);
+        group(FactKey.QUORUM, "dr-prod", "vm" + in + "shop\"}, {\"name\": \"stray", NOON, Map.of());
+        assertThat(members()).containsExactly("added");
+    }
+
+    @Test
     void the_copy_defines_a_group_only_while_nothing_is_known_of_its_original() throws Exception {
         group(
                 "west",

@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param missingAtTarget definitions and nodes that the target needs and does not have
  * @param replication what DRBD reports about the group's disks
  * @param copying the missing definitions are being copied to the target
- * @param refused why the deployment accepts no planned failover at all
+ * @param refused why no planned failover is accepted, whatever the state of the VMs
  * @param frozen what shows that the GroupOwnership is outdated; empty if nothing does
  * @param remarks further remarks for users who ask whether the group can be moved
  * @param stuck what prevents VMs from stopping at the source
@@ -29,7 +29,7 @@ public record GroupSeen(
         Map<ClusterId, Side> sides,
         Replication replication,
         boolean copying,
-        Optional<String> refused,
+        Optional<Refusal> refused,
         Optional<String> frozen,
         List<String> remarks,
         StopObstacles stuck) {

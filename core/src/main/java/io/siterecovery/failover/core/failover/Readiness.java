@@ -28,7 +28,7 @@ public record Readiness(List<Refusal> wrong, List<Refusal> notYet) {
     public static Readiness of(GroupId group, GroupSeen at, ClusterId source, ClusterId target) {
         List<Refusal> wrong = new ArrayList<>();
         List<Refusal> notYet = new ArrayList<>();
-        at.refused().ifPresent(why -> wrong.add(Refusal.of("NotTakenOn", "%s", why)));
+        at.refused().ifPresent(wrong::add);
         at.failure().ifPresent(failure -> wrong.add(groupFailed(group, failure)));
         List<String> ofReplication =
                 Stream.of(at.health().reason()).filter(r -> !r.isEmpty()).toList();

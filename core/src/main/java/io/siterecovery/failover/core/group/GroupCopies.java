@@ -3,6 +3,7 @@ package io.siterecovery.failover.core.group;
 import io.siterecovery.failover.core.group.GroupEffect.DeleteCopy;
 import io.siterecovery.failover.core.group.GroupEffect.MakeCopy;
 import io.siterecovery.failover.core.group.GroupEffect.RecordOrigin;
+import io.siterecovery.failover.core.group.GroupEffect.Settle;
 import io.siterecovery.failover.core.group.GroupEffect.UpdateCopy;
 import io.siterecovery.failover.core.group.GroupObservation.Copy;
 import io.siterecovery.failover.core.group.GroupObservation.Definition;
@@ -12,6 +13,7 @@ import io.siterecovery.failover.core.ownership.OwnershipSeen;
 import io.siterecovery.model.ProtectionGroupSpec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -21,10 +23,12 @@ import java.util.Optional;
 final class GroupCopies {
 
     private final GroupObservation seen;
+    private final QuorumEdits quorumEdits;
     private final List<GroupEffect> actions = new ArrayList<>();
 
     GroupCopies(GroupObservation seen) {
         this.seen = seen;
+        this.quorumEdits = new QuorumEdits(seen);
     }
 
     List<GroupEffect> actions(GroupReport report) {
@@ -41,6 +45,7 @@ final class GroupCopies {
         // This comes first even if the group has no valid member: a change that a user made in the
         // copy may correct exactly that, and has to reach the original.
         SpecReconciliation.of(seen).ifPresent(accord -> settle(definition, accord));
+        quorumEdits.carriedHome().ifPresent(actions::add);
         if (seen.ownership().filter(GroupCopies::claimed).isEmpty() && !report.hasFitMembers()) {
             return;
         }
@@ -69,7 +74,7 @@ final class GroupCopies {
                 .flatMap(
                         site ->
                                 (isWrittenAt(site, definition)
-                                                ? accord.carriedHome(site.cluster())
+                                                ? accord.carriedHome(definition.at(), "")
                                                 : accord.marked(site.cluster()))
                                         .stream())
                 .forEach(actions::add);
@@ -88,8 +93,16 @@ final class GroupCopies {
                 governed
                         ? definition.spec()
                         : definition.spec().withDesiredState(copy.spec().desiredState());
+        if (quorumEdits.isEdited(site)) {
+            ProtectionGroupSpec kept = copy.spec().withDesiredState(next.desiredState());
+            if (!kept.equals(copy.spec())) {
+                actions.add(new Settle(Optional.of(site.cluster()), copy, kept, Map.of()));
+            }
+            return;
+        }
         boolean unnoted =
-                SpecReconciliation.of(seen).filter(SpecReconciliation::isUnnoted).isPresent();
+                SpecReconciliation.of(seen).filter(SpecReconciliation::isUnnoted).isPresent()
+                        || quorumEdits.isUnnoted(site);
         if (copy.madeByUs() && (unnoted || !copy.spec().equals(next))) {
             actions.add(new UpdateCopy(site.cluster(), copy.meta().resourceVersion(), next));
         } else if (copy.madeByUs()) {

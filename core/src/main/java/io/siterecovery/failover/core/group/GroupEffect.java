@@ -30,7 +30,7 @@ public sealed interface GroupEffect {
             case Unfence e -> Optional.of(e.cluster());
             case MakeCopy e -> Optional.of(e.cluster());
             case UpdateCopy e -> Optional.of(e.cluster());
-            case Settle e -> Optional.of(e.cluster());
+            case Settle e -> e.cluster();
             case RecordOrigin e -> Optional.of(e.cluster());
             case DeleteCopy e -> Optional.of(e.cluster());
             case SealCopy e -> Optional.of(e.cluster());
@@ -172,8 +172,14 @@ public sealed interface GroupEffect {
     /**
      * Writes a spec and annotations to an object of the group that a user created, so that the
      * original and its copy agree.
+     *
+     * @param cluster empty for the object in {@code dr-<d>}
      */
-    record Settle(ClusterId cluster, Copy seen, ProtectionGroupSpec spec, Map<String, String> notes)
+    record Settle(
+            Optional<ClusterId> cluster,
+            Copy seen,
+            ProtectionGroupSpec spec,
+            Map<String, String> notes)
             implements GroupEffect {}
 
     /**

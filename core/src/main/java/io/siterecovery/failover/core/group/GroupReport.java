@@ -159,7 +159,7 @@ public final class GroupReport {
                 sides,
                 seen.replication(),
                 target.filter(this::isBeingCopiedTo).isPresent(),
-                emergency ? Optional.empty() : seen.standing().refusesMoves(),
+                emergency ? Optional.empty() : readinessConditions().refusal(),
                 GroupPolicy.frozenBy(seen),
                 emergency ? siteLoss.remarks(target) : readinessConditions().remarks(),
                 target.map(to -> StuckVms.of(seen, to)).orElse(StopObstacles.NOTHING));

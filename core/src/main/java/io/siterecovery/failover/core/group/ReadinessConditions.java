@@ -117,6 +117,17 @@ record ReadinessConditions(GroupObservation seen, Findings found, List<String> w
                                                 + others.described(seen.group().namespace()))));
     }
 
+    /** Why a planned failover is refused, whatever the state of the VMs. */
+    Optional<Refusal> refusal() {
+        return seen.standing()
+                .refusesMoves()
+                .map(why -> new Refusal("NotTakenOn", why))
+                .or(
+                        () ->
+                                SpecReconciliation.condition(seen)
+                                        .map(c -> new Refusal("Contested", c.message())));
+    }
+
     /** Remarks that a dry run reports in addition. */
     List<String> remarks() {
         List<String> remarks = findings();
@@ -131,11 +142,6 @@ record ReadinessConditions(GroupObservation seen, Findings found, List<String> w
     private List<String> findings() {
         List<String> findings = new ArrayList<>();
         paused().ifPresent(findings::add);
-        SpecReconciliation.condition(seen)
-                .ifPresent(
-                        _ ->
-                                findings.add(
-                                        "the group was edited at both sites; see its condition Contested"));
         if (!found.findings().isEmpty()) {
             findings.add("not all definitions there are as they should be; see " + SYNCED);
         }

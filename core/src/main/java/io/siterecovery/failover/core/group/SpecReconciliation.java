@@ -8,6 +8,7 @@ import io.siterecovery.failover.core.group.GroupEffect.Settle;
 import io.siterecovery.failover.core.group.GroupObservation.Copy;
 import io.siterecovery.failover.core.group.GroupObservation.Site;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.ProtectionGroupSpec;
@@ -97,9 +98,19 @@ public record SpecReconciliation(Copy original, Copy copy) {
         return copied.equals(note(original.spec())) ? Change.COPY : Change.BOTH;
     }
 
+    /** Whether the copy has an edit that the original lacks, and that no user has discarded. */
+    boolean isCopyEdited() {
+        if (isSame(original.spec(), copy.spec()) || isToBeReplaced(copy)) {
+            return false;
+        }
+        String said = note(copy.spec());
+        String copied = note(copy, ApiGroups.COPIED_SPEC);
+        return (copied != null && !copied.equals(said)) || isSetBack(said);
+    }
+
     /**
      * Whether both specs agree, but the annotations or the status of the copy do not show that yet.
-     * This runs in each decision, so it computes no digest.
+     * This runs in each decision, so it computes a digest only after such a change.
      */
     boolean isUnnoted() {
         String copied = note(copy, ApiGroups.COPIED_SPEC);
@@ -109,7 +120,8 @@ public record SpecReconciliation(Copy original, Copy copy) {
                                 && carried.startsWith(copied + "/")
                                 && !carried.endsWith("/" + copied))
                         || wasContested())
-                && change() == Change.NONE;
+                && change() == Change.NONE
+                && (isToBeReplaced(copy) || !note(copy.spec()).equals(copied));
     }
 
     private boolean wasContested() {
@@ -120,8 +132,10 @@ public record SpecReconciliation(Copy original, Copy copy) {
     /**
      * Writes a change of the copy to the original, but only once. If another tool reverts the
      * change, that is reported and not overwritten.
+     *
+     * @param suffix is appended to the annotation that records the write
      */
-    Optional<Settle> carriedHome(ClusterId cluster) {
+    Optional<Settle> carriedHome(Optional<ClusterId> cluster, String suffix) {
         return change() == Change.COPY
                 ? Optional.of(
                         new Settle(
@@ -130,7 +144,7 @@ public record SpecReconciliation(Copy original, Copy copy) {
                                 governing(),
                                 Map.of(
                                         ApiGroups.CARRIED_SPEC,
-                                        note(original.spec()) + "/" + note(copy.spec()))))
+                                        note(original.spec()) + "/" + note(copy.spec()) + suffix)))
                 : Optional.empty();
     }
 
@@ -165,14 +179,15 @@ public record SpecReconciliation(Copy original, Copy copy) {
         Map<String, String> notes = new HashMap<>(copy.meta().annotations());
         notes.keySet().retainAll(Set.of(ApiGroups.COPY_OF, ApiGroups.COPIED_SPEC, ApiGroups.SEAL));
         return copy.meta().annotations().containsKey(UNWRITTEN)
-                ? Optional.of(new Settle(cluster, copy, copy.spec(), notes))
+                ? Optional.of(new Settle(Optional.of(cluster), copy, copy.spec(), notes))
                 : Optional.empty();
     }
 
     /** The condition to report if both objects were changed. */
     static Optional<Condition> condition(GroupObservation seen) {
         return of(seen).filter(accord -> accord.change() == Change.BOTH)
-                .map(accord -> accord.contested(seen));
+                .map(accord -> accord.contested(seen))
+                .or(() -> new QuorumEdits(seen).condition());
     }
 
     private Condition contested(GroupObservation seen) {
@@ -184,6 +199,17 @@ public record SpecReconciliation(Copy original, Copy copy) {
                         .filter(site -> !site.equals(here))
                         .findFirst()
                         .orElseThrow();
+        return contested(seen.group(), here, there, there, seen.group().namespace());
+    }
+
+    /**
+     * @param here the cluster of the original
+     * @param there the cluster of the copy
+     * @param applies the cluster whose version is in effect
+     * @param namespace of the original
+     */
+    Condition contested(
+            GroupId group, String here, String there, String applies, String namespace) {
         List<String> differences =
                 Difference.between(
                                 ResourceJson.write(copy.spec().withDesiredState(null)),
@@ -195,19 +221,23 @@ public record SpecReconciliation(Copy original, Copy copy) {
                 CONTESTED,
                 "True",
                 isSetBack(note(copy.spec())) ? "SetBack" : "BothChanged",
-                ("Decide which version of this group is to hold: on the cluster whose version is to be"
-                                + " replaced, run kubectl annotate pg %s -n %s %s=true. Until then the one on"
-                                + " %s holds. The one on %s %s: %s")
+                ("The group on %s was edited, and the one on %s %s: %s. The version on %s applies,"
+                                + " and planned failovers are refused. Discard one of them: on %s run kubectl annotate pg %s -n %s %s=true,"
+                                + " or on %s run the same with -n %s")
                         .formatted(
-                                seen.group().name(),
-                                seen.group().namespace(),
-                                ApiGroups.ADOPT,
                                 there,
                                 here,
                                 isSetBack(note(copy.spec()))
-                                        ? "was set back to what it said before"
-                                        : "was changed as well",
-                                String.join(", ", differences)));
+                                        ? "was set back afterwards"
+                                        : "was edited too",
+                                String.join(", ", differences),
+                                applies,
+                                there,
+                                group.name(),
+                                group.namespace(),
+                                ApiGroups.ADOPT,
+                                here,
+                                namespace));
     }
 
     /**

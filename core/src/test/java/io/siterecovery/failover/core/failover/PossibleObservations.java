@@ -141,7 +141,8 @@ final class PossibleObservations {
             }
         }
         groups.add(new Subject.Known(GROUP, frozen(ownership)));
-        groups.add(new Subject.Known(GROUP, notTakenOn(ownership)));
+        groups.add(new Subject.Known(GROUP, refused(ownership, "NotTakenOn")));
+        groups.add(new Subject.Known(GROUP, refused(ownership, "Contested")));
         return groups;
     }
 
@@ -160,8 +161,8 @@ final class PossibleObservations {
                 StopObstacles.NOTHING);
     }
 
-    /** A healthy group of a deployment that is cordoned. */
-    private static GroupSeen notTakenOn(Ownership ownership) {
+    /** A healthy group for which planned failovers are refused. */
+    private static GroupSeen refused(Ownership ownership, String reason) {
         return new GroupSeen(
                 Optional.of(ownership),
                 Optional.empty(),
@@ -170,7 +171,7 @@ final class PossibleObservations {
                 Map.of(SOURCE, side(Power.UP), TARGET, side(Power.DOWN)),
                 replication(sourceReport(), targetReport()),
                 false,
-                Optional.of("cordoned"),
+                Optional.of(new Refusal(reason, "x")),
                 Optional.empty(),
                 List.of(),
                 StopObstacles.NOTHING);

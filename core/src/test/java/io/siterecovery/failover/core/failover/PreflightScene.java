@@ -163,7 +163,7 @@ abstract class PreflightScene {
                 Map.of(SOURCE, source, TARGET, target),
                 replication(sourceReport(), targetReport()),
                 copying,
-                refused,
+                refused.map(why -> new Refusal("NotTakenOn", why)),
                 frozen,
                 List.of("estimate: 6 s"),
                 stuck);

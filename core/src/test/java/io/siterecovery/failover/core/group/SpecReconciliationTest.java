@@ -56,7 +56,7 @@ class SpecReconciliationTest {
         assertThat(decide()).isEmpty();
         sourceAnswers = true;
         Settle home = (Settle) decide().getFirst();
-        assertThat(home.cluster()).isEqualTo(SOURCE);
+        assertThat(home.cluster()).contains(SOURCE);
         assertThat(home.spec()).as("each site has its own power").isEqualTo(accord().governing());
 
         original = home.spec();
@@ -100,9 +100,9 @@ class SpecReconciliationTest {
                         condition -> {
                             assertThat(condition.reason()).isEqualTo("SetBack");
                             assertThat(condition.message())
-                                    .startsWith("Decide which version of this group is to hold")
+                                    .startsWith("The group on " + TARGET + " was edited")
                                     .contains("kubectl annotate pg " + GROUP.name())
-                                    .contains("The one on " + SOURCE + " was set back")
+                                    .contains("the one on " + SOURCE + " was set back")
                                     .contains("virtualMachines[typo]");
                         });
         original = OTHER;
@@ -117,6 +117,9 @@ class SpecReconciliationTest {
         original = OTHER;
         assertThat(decide()).isEmpty();
         assertThat(told().reason()).isEqualTo("BothChanged");
+        assertThat(new GroupReport(observe()).asOrderedTo(Optional.of(SOURCE), false).refused())
+                .map(why -> why.reason())
+                .contains("Contested");
         onOriginal.put(ApiGroups.ADOPT, "true");
         assertThat(decide()).singleElement().isInstanceOf(Settle.class);
         onOriginal.clear();
@@ -147,7 +150,7 @@ class SpecReconciliationTest {
                 SpecReconciliation.madeAgain(accord().original(), object).meta().annotations());
         assertThat(accord().governing().virtualMachines()).isEqualTo(EDITED.virtualMachines());
         Settle marks = (Settle) decide().getFirst();
-        assertThat(marks.cluster()).isEqualTo(TARGET);
+        assertThat(marks.cluster()).contains(TARGET);
         assertThat(marks.spec()).isEqualTo(EDITED);
         onCopy.clear();
         onCopy.putAll(marks.notes());
@@ -156,7 +159,7 @@ class SpecReconciliationTest {
         assertThat(decide())
                 .singleElement()
                 .isInstanceOfSatisfying(
-                        Settle.class, home -> assertThat(home.cluster()).isEqualTo(SOURCE));
+                        Settle.class, home -> assertThat(home.cluster()).contains(SOURCE));
     }
 
     private SpecReconciliation accord() {
