@@ -103,6 +103,9 @@ final class SiteManager extends VerticleBase {
         }
         router.route("/api/*").failureHandler(SiteManager::failed);
         PageFiles.serve(router);
+        router.errorHandler(
+                400,
+                context -> refuse(context, 400, "the URL is malformed; write a literal % as %25"));
         served =
                 router.getRoutes().stream()
                         .map(route -> route.methods() + " " + route.getPath())

@@ -14,12 +14,15 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.JsonObject;
 import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -339,6 +342,15 @@ class SiteManagerIT {
         assertThat(post("/api/session", "[]", url).statusCode()).isEqualTo(400);
     }
 
+    @Test
+    void a_malformed_url_is_refused_with_its_cause() throws Exception {
+        for (String path : List.of("/%zz", "/api/deployments/%zz", "/assets/%zz")) {
+            assertThat(getRaw(path))
+                    .startsWith("HTTP/1.1 400")
+                    .contains("{\"message\":\"the URL is malformed");
+        }
+    }
+
     /** Otherwise the page would show no buttons, and would not ask again. */
     @Test
     void a_question_about_rights_without_an_answer_is_not_taken_for_a_missing_right()
@@ -430,5 +442,17 @@ class SiteManagerIT {
                 http.sendAsync(request, BodyHandlers.ofLines())
                         .thenAcceptAsync(answer -> answer.body().forEach(heard::add));
         return heard;
+    }
+
+    /** Sends a path that Java's HTTP client would refuse. */
+    private String getRaw(String path) throws Exception {
+        try (Socket socket =
+                new Socket(InetAddress.getLoopbackAddress(), URI.create(url).getPort())) {
+            socket.setSoTimeout(30_000);
+            String request =
+                    "GET " + path + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 }

@@ -50,6 +50,8 @@ final class HttpEndpoints {
         router.get("/readyz/instance")
                 .handler(request -> ready(request, tenants.instanceNotReady()));
         router.get("/metrics").handler(this::metrics);
+        router.errorHandler(
+                400, request -> answer(request, 400, Map.of("error", "the URL is malformed")));
         return vertx.createHttpServer().requestHandler(router).listen(port, host);
     }
 
