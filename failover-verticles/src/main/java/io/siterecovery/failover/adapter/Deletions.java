@@ -4,6 +4,7 @@ import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesApi;
+import io.siterecovery.platform.KubernetesEvent;
 import io.vertx.core.Future;
 
 /**
@@ -44,6 +45,27 @@ public final class Deletions {
                 .onSuccess(_ -> report(cluster, object, reason));
     }
 
+    /** Deletes the pod with this uid, without time for a shutdown. */
+    public Future<Void> endPod(KubernetesApi cluster, String namespace, String name, String uid) {
+        Events.About pod = new Events.About(ResourceKind.POD, namespace, name, uid);
+        return cluster.endPod(namespace, name, uid)
+                .onSuccess(_ -> report(cluster, pod, DeletionReason.GUEST_FROZEN));
+    }
+
+    /**
+     * Records that a test's snapshot or volume was deleted in LINSTOR.
+     *
+     * @param test name of the TestFailover
+     * @param what for example {@code snapshot s of r}
+     */
+    public void reportLinstor(String test, String uid, String what) {
+        write(
+                ports.quorum(),
+                new Events.About(ResourceKind.TEST_FAILOVER, ports.tenant().namespace(), test, uid),
+                "LINSTOR " + what,
+                DeletionReason.TEST_ENDED);
+    }
+
     /**
      * The Event is written beside the object. It goes to {@code dr-<d>} if the object has no
      * namespace, or is in that of a test, which is deleted with its Events.
@@ -51,25 +73,20 @@ public final class Deletions {
     private void report(KubernetesApi cluster, Events.About object, DeletionReason reason) {
         String namespace = object.namespace();
         boolean beside = !namespace.isEmpty() && reason != DeletionReason.TEST_ENDED;
-        String message =
-                "Deleted %s %s on %s: %s"
-                        .formatted(
-                                object.kind().kind(),
-                                namespace.isEmpty()
-                                        ? object.name()
-                                        : namespace + "/" + object.name(),
-                                cluster.name(),
-                                reason.explanation());
-        events.write(
+        String path = namespace.isEmpty() ? object.name() : namespace + "/" + object.name();
+        write(
                 beside ? cluster : ports.quorum(),
                 new Events.About(
                         object.kind(),
                         beside ? namespace : ports.tenant().namespace(),
                         object.name(),
                         object.uid()),
-                "Deleted",
-                message,
-                false,
-                ports.clock().instant());
+                "%s %s on %s".formatted(object.kind().kind(), path, cluster.name()),
+                reason);
+    }
+
+    private void write(KubernetesApi to, Events.About about, String what, DeletionReason reason) {
+        String message = "Deleted " + what + ": " + reason.explanation();
+        events.write(to, about, KubernetesEvent.DELETED, message, false, ports.clock().instant());
     }
 }

@@ -2,6 +2,7 @@ package io.siterecovery.failover.groups;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.failover.adapter.Deletions;
 import io.siterecovery.failover.adapter.Fallbacks;
 import io.siterecovery.failover.adapter.ResponseFacts;
 import io.siterecovery.failover.core.group.Fallback;
@@ -30,6 +31,7 @@ final class QuiescedGuests {
      * @param halt writes the VM's power, if the VM has not changed since it was read
      */
     static Future<Void> stop(
+            Deletions deletions,
             KubernetesApi cluster,
             String namespace,
             String vm,
@@ -45,7 +47,11 @@ final class QuiescedGuests {
                         _ ->
                                 halt.get()
                                         .onFailure(_ -> unfreeze(cluster, guest, report))
-                                        .compose(_ -> end(cluster, namespace, launchers, report)),
+                                        .compose(
+                                                _ ->
+                                                        end(
+                                                                deletions, cluster, namespace,
+                                                                launchers, report)),
                         failure -> {
                             Fallback shutdown =
                                     Fallbacks.after(failure, Kind.SHUTDOWN, Fallback.CHECK_AGENT);
@@ -54,13 +60,20 @@ final class QuiescedGuests {
     }
 
     private static Future<Void> end(
+            Deletions deletions,
             KubernetesApi cluster,
             String namespace,
             Map<String, String> launchers,
             Consumer<Fallback> report) {
         return Future.join(
                         launchers.entrySet().stream()
-                                .map(pod -> cluster.endPod(namespace, pod.getKey(), pod.getValue()))
+                                .map(
+                                        pod ->
+                                                deletions.endPod(
+                                                        cluster,
+                                                        namespace,
+                                                        pod.getKey(),
+                                                        pod.getValue()))
                                 .toList())
                 .<Void>mapEmpty()
                 .onFailure(

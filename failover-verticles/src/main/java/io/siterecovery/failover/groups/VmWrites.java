@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.VirtualMachineFact;
+import io.siterecovery.failover.adapter.Deletions;
 import io.siterecovery.failover.adapter.Fallbacks;
 import io.siterecovery.failover.adapter.ResponseFacts;
 import io.siterecovery.failover.adapter.StartRequests;
@@ -36,11 +37,13 @@ final class VmWrites {
     private final Ports tenant;
     private final TenantView view;
     private final Fallbacks fallbacks;
+    private final Deletions deletions;
 
     VmWrites(Ports tenant, TenantView view) {
         this.tenant = tenant;
         this.view = view;
         this.fallbacks = new Fallbacks(tenant);
+        this.deletions = new Deletions(tenant);
     }
 
     Future<?> patch(GroupId group, PatchVm e) {
@@ -109,6 +112,7 @@ final class VmWrites {
     private Future<?> patchOrQuiesce(GroupId group, PatchVm e) {
         return e.means() == Means.QUIESCE
                 ? QuiescedGuests.stop(
+                        deletions,
                         tenant.cluster(e.cluster().name()),
                         group.namespace(),
                         e.name(),

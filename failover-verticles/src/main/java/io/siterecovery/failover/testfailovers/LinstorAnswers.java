@@ -14,6 +14,8 @@ final class LinstorAnswers {
     /** Both bits are set in the code of an error; a warning has one of them. */
     private static final long ERROR = 0xC000_0000_0000_0000L;
 
+    private static final long WARNING = 0x8000_0000_0000_0000L;
+
     /** The message has to fit into the status. */
     private static final int MAX_MESSAGE = 2_000;
 
@@ -34,6 +36,13 @@ final class LinstorAnswers {
         return answer.isSuccess() && errors(answer).isEmpty()
                 ? Future.succeededFuture()
                 : Future.failedFuture(refusal(answer));
+    }
+
+    /** LINSTOR answers the deletion of something that does not exist with a warning alone. */
+    static boolean hasOnlyWarnings(ServiceAnswer answer) {
+        return answer.body()
+                .valueStream()
+                .allMatch(each -> (each.path("ret_code").asLong() & ERROR) == WARNING);
     }
 
     static boolean isRejected(ServiceAnswer answer) {

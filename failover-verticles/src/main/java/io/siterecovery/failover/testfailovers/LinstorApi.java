@@ -297,13 +297,20 @@ final class LinstorApi {
         await(change("PUT", DEFINITIONS + copy, props));
     }
 
-    /** Deletes a resource definition. One that does not exist counts as deleted. */
-    void deleteDefinition(String resource) {
-        await(change("DELETE", DEFINITIONS + resource, null));
+    /** Deletes a resource definition. Returns false if it did not exist. */
+    boolean deleteDefinition(String resource) {
+        return delete(DEFINITIONS + resource);
     }
 
-    void deleteSnapshot(String resource, String name) {
-        await(change("DELETE", DEFINITIONS + resource + "/snapshots/" + name, null));
+    /** Deletes a snapshot. Returns false if it did not exist. */
+    boolean deleteSnapshot(String resource, String name) {
+        return delete(DEFINITIONS + resource + "/snapshots/" + name);
+    }
+
+    private boolean delete(String path) {
+        ServiceAnswer answer = await(route.call("DELETE", path, null, DEADLINE));
+        await(LinstorAnswers.ok(answer));
+        return !LinstorAnswers.hasOnlyWarnings(answer);
     }
 
     private static String selecting(Collection<String> resources) {

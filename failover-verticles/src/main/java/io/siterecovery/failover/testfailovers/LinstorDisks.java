@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -229,9 +230,18 @@ final class LinstorDisks implements TestDisks {
             return false;
         }
         disks.forEach(cleanup::removeDisk);
-        copies.forEach(linstor::deleteDefinition);
+        Consumer<String> report =
+                what -> cleanup.deletions().reportLinstor(test.id().name(), test.uid(), what);
+        for (String copy : copies) {
+            if (linstor.deleteDefinition(copy)) {
+                report.accept("resource definition " + copy);
+            }
+        }
         for (String resource : SnapshotRequest.resources(test.status())) {
-            linstor.deleteSnapshot(resource, Objects.requireNonNull(test.status().snapshot()));
+            String snapshot = Objects.requireNonNull(test.status().snapshot());
+            if (linstor.deleteSnapshot(resource, snapshot)) {
+                report.accept("snapshot " + snapshot + " of " + resource);
+            }
             linstor.forgetResumed(resource);
         }
         return true;

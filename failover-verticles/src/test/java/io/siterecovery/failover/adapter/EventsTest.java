@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.platform.KubernetesEvent;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -36,19 +37,15 @@ class EventsTest {
     @Test
     void a_long_name_leaves_room_for_the_time() {
         String longest = "x".repeat(253);
-        Events.About about = new Events.About(ResourceKind.FAILOVER, "dr-prod", longest, "uid");
-        assertThat(Events.event(about, "Closing", "", false, NOW, "us", 1).getMetadata().getName())
-                .hasSize(253);
+        assertThat(about(longest, "").object(NOW, "us", 1).getMetadata().getName()).hasSize(253);
     }
 
     private static GenericKubernetesResource event(String message, Instant at, long count) {
-        return Events.event(
-                new Events.About(ResourceKind.FAILOVER, "dr-prod", "web", "uid"),
-                "Step",
-                message,
-                false,
-                at,
-                "us",
-                count);
+        return about("web", message).object(at, "us", count);
+    }
+
+    private static KubernetesEvent about(String name, String message) {
+        return new KubernetesEvent(
+                ResourceKind.FAILOVER, "dr-prod", name, "uid", "Step", message, false);
     }
 }

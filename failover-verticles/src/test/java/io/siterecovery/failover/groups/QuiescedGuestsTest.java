@@ -2,10 +2,17 @@ package io.siterecovery.failover.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.siterecovery.failover.ManualTime;
+import io.siterecovery.failover.SampleServices;
+import io.siterecovery.failover.adapter.Deletions;
 import io.siterecovery.failover.adapter.InMemoryCluster;
+import io.siterecovery.failover.core.Decisions;
+import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesFailure.Reason;
 import io.vertx.core.Future;
+import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -17,6 +24,11 @@ class QuiescedGuestsTest {
     void the_launcher_is_ended_once_file_systems_are_frozen_and_the_vm_is_halted() {
         assertThat(stop(Future.succeededFuture()).succeeded()).isTrue();
         assertThat(cluster.orders()).containsExactly("db/freeze", "halt", "end launcher-1 uid-1");
+        assertThat(cluster.list(ResourceKind.EVENT, "shop", null).result())
+                .extracting(event -> InMemoryCluster.text(event, "/message"))
+                .singleElement()
+                .asString()
+                .startsWith("Deleted Pod shop/launcher-1 on cluster1: its guest is frozen");
     }
 
     @Test
@@ -40,6 +52,13 @@ class QuiescedGuestsTest {
 
     private Future<Void> stop(Future<Void> halted) {
         return QuiescedGuests.stop(
+                new Deletions(
+                        SampleServices.of(
+                                        new TenantView(_ -> {}),
+                                        cluster,
+                                        new Decisions.Core(),
+                                        new ManualTime(Instant.EPOCH))
+                                .ports()),
                 cluster,
                 "shop",
                 "db",

@@ -87,6 +87,18 @@ class LinstorApiTest {
         assertThat(linstor.takeSnapshots("tf-1", Map.of("a", "prod-1")).succeeded()).isTrue();
     }
 
+    @Test
+    void a_repeated_deletion_succeeds_and_deletes_nothing() {
+        answer = "310-snapshot-delete-while-restored";
+        assertThat(linstor.deleteSnapshot(DISK, "tf-1")).isTrue();
+        answer = "311-snapshot-delete-again";
+        assertThat(linstor.deleteSnapshot(DISK, "tf-1")).isFalse();
+        answer = "312-resource-definition-delete-restored";
+        assertThat(linstor.deleteDefinition("tf-1-0")).isTrue();
+        answer = "313-resource-definition-delete-again";
+        assertThat(linstor.deleteDefinition("tf-1-0")).isFalse();
+    }
+
     private static JsonNode recorded(String name) {
         try {
             return JSON.readTree(

@@ -376,6 +376,9 @@ public final class LinstorRest implements ProxiedService {
     }
 
     private synchronized Answer delete(String resource) {
+        if (!exists(resource)) {
+            return absent();
+        }
         if (snapshots.values().stream().anyMatch(s -> s.resource().equals(resource))) {
             return refused(500, 514, "Cannot delete '" + resource + "' because it has snapshots");
         }
@@ -396,8 +399,7 @@ public final class LinstorRest implements ProxiedService {
         }
         String key = key(resource, path.get(1));
         if (path.getFirst().equals("snapshots")) {
-            snapshots.remove(key);
-            return done(200);
+            return snapshots.remove(key) == null ? absent() : done(200);
         }
         Snapshot from = snapshots.get(key);
         String copy = request.body().path("to_resource").asText();
@@ -436,6 +438,13 @@ public final class LinstorRest implements ProxiedService {
 
     private static Answer unknown() {
         return refused(404, 301, "Resource definition not found.");
+    }
+
+    /** The deletion of something that does not exist succeeds with a warning. */
+    private static Answer absent() {
+        ArrayNode answer = JSON.arrayNode();
+        answer.addObject().put("ret_code", Long.MIN_VALUE | 3000).put("message", "not found");
+        return new Answer(200, answer);
     }
 
     private static Answer done(int code) {

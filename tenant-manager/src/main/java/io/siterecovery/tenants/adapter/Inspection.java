@@ -151,10 +151,11 @@ public record Inspection(Vertx vertx, Duration deadline, List<NeededRight> neede
             SecretText text,
             AddressRules addresses,
             String deployment,
-            List<String> namespaces) {
+            List<String> namespaces,
+            DeletionEvents deletions) {
         try (KubernetesCluster cluster =
                 dial(name, KubeconfigReader.read(text.bytes()), addresses)) {
-            new SiteLeftovers(cluster, deployment, namespaces).remove(clock.instant());
+            new SiteLeftovers(cluster, deployment, namespaces).remove(clock.instant(), deletions);
             return Optional.empty();
         } catch (Kubeconfig.Refused | AddressRules.Forbidden e) {
             return Optional.of(String.valueOf(e.getMessage()));

@@ -4,6 +4,7 @@ import io.siterecovery.events.Topics;
 import io.siterecovery.platform.Configuration;
 import io.siterecovery.platform.Setting;
 import io.siterecovery.platform.kafka.KafkaSettings;
+import io.siterecovery.tenants.adapter.DeletionEvents.Cause;
 import io.siterecovery.tenants.adapter.KafkaAnswers.Part;
 import io.siterecovery.tenants.core.KafkaPlan;
 import io.siterecovery.tenants.core.KafkaPlan.Pattern;
@@ -58,6 +59,7 @@ public final class KafkaAccess implements AutoCloseable {
     private final KafkaUsers users;
     private final Admin admin;
     private final short replication;
+    private final DeletionEvents deletions;
 
     /**
      * Connects to the brokers.
@@ -65,12 +67,17 @@ public final class KafkaAccess implements AutoCloseable {
      * @param connection must be allowed to administrate them
      * @param replication replication factor of new topics
      */
-    public KafkaAccess(Vertx vertx, Configuration.Kafka connection, int replication) {
+    public KafkaAccess(
+            Vertx vertx,
+            Configuration.Kafka connection,
+            int replication,
+            DeletionEvents deletions) {
         this(
                 vertx,
                 connection,
                 Admin.create(Map.<String, Object>copyOf(KafkaSettings.admin(connection))),
-                replication);
+                replication,
+                deletions);
     }
 
     /**
@@ -78,12 +85,18 @@ public final class KafkaAccess implements AutoCloseable {
      *
      * @param admin closed by {@link #close}
      */
-    public KafkaAccess(Vertx vertx, Configuration.Kafka connection, Admin admin, int replication) {
+    public KafkaAccess(
+            Vertx vertx,
+            Configuration.Kafka connection,
+            Admin admin,
+            int replication,
+            DeletionEvents deletions) {
         this.answers = new KafkaAnswers(vertx);
         this.quotas = new KafkaQuotas(admin, answers);
-        this.users = new KafkaUsers(admin, answers, connection);
+        this.users = new KafkaUsers(admin, answers, connection, deletions);
         this.admin = admin;
         this.replication = (short) replication;
+        this.deletions = deletions;
     }
 
     public KafkaUsers users() {
@@ -130,19 +143,22 @@ public final class KafkaAccess implements AutoCloseable {
      *
      * @param prefix of the names of users and topics, for example {@code dr-prod.}
      */
-    public void remove(String prefix, List<String> groups) {
+    public void remove(String prefix, List<String> groups, Cause cause) {
         answers.ifOffered(
                 Part.USERS,
                 () ->
                         users.names().stream()
                                 .filter(user -> user.startsWith(prefix))
-                                .forEach(users::delete));
-        answers.ifOffered(Part.RIGHTS, () -> removeRights(prefix));
-        answers.ifOffered(Part.QUOTAS, () -> quotas.remove(prefix));
-        removeGroups(prefix, groups);
+                                .forEach(user -> users.delete(user, cause)));
+        answers.ifOffered(Part.RIGHTS, () -> removeRights(prefix, cause));
+        answers.ifOffered(
+                Part.QUOTAS,
+                () -> deletions.deletedInKafka("quotas of", quotas.remove(prefix), cause));
+        removeGroups(prefix, groups, cause);
         List<String> topics = topicNames().stream().filter(t -> t.startsWith(prefix)).toList();
         try {
             result(admin.deleteTopics(topics).all());
+            deletions.deletedInKafka("topics", topics, cause);
         } catch (UnknownTopicOrPartitionException e) {
             // Another process has deleted it.
         }
@@ -236,7 +252,7 @@ public final class KafkaAccess implements AutoCloseable {
             }
         }
         if (!revoked.isEmpty()) {
-            result(admin.deleteAcls(revoked).all());
+            deleteRights(revoked, Cause.RIGHT_REVOKED);
         }
         if (!missing.isEmpty()) {
             result(admin.createAcls(missing).all());
@@ -293,24 +309,31 @@ public final class KafkaAccess implements AutoCloseable {
                 .toList();
     }
 
-    private void removeRights(String prefix) {
+    private void removeRights(String prefix, Cause cause) {
         List<AclBindingFilter> ours =
                 bindings(prefix).stream()
                         .map(binding -> ofPrincipal(binding.entry().principal()))
                         .distinct()
                         .toList();
         if (!ours.isEmpty()) {
-            result(admin.deleteAcls(ours).all());
+            deleteRights(ours, cause);
         }
     }
 
-    private void removeGroups(String prefix, List<String> named) {
+    private void deleteRights(List<AclBindingFilter> filters, Cause cause) {
+        List<String> users =
+                result(admin.deleteAcls(filters).all()).stream().map(KafkaAccess::userOf).toList();
+        deletions.deletedInKafka("ACLs of", users, cause);
+    }
+
+    private void removeGroups(String prefix, List<String> named, Cause cause) {
         Set<String> groups = new HashSet<>();
         result(admin.listGroups().all()).forEach(group -> groups.add(group.groupId()));
         groups.removeIf(group -> !group.startsWith(prefix) && !named.contains(group));
         for (String group : groups) {
             try {
                 result(admin.deleteConsumerGroups(List.of(group)).all());
+                deletions.deletedInKafka("consumer group", List.of(group), cause);
             } catch (GroupIdNotFoundException | GroupNotEmptyException e) {
                 // The group is gone, or a client without rights is still connected. In that case
                 // Kafka removes the group after the client leaves.

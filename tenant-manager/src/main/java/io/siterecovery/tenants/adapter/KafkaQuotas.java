@@ -95,9 +95,11 @@ record KafkaQuotas(Admin admin, KafkaAnswers answers) {
         return found;
     }
 
-    void remove(String prefix) {
+    /** Returns the users whose limits were removed. */
+    Set<String> remove(String prefix) {
+        Set<String> users = users(prefix);
         List<ClientQuotaAlteration> removals =
-                users(prefix).stream()
+                users.stream()
                         .map(
                                 user ->
                                         new ClientQuotaAlteration(
@@ -113,6 +115,7 @@ record KafkaQuotas(Admin admin, KafkaAnswers answers) {
         if (!removals.isEmpty()) {
             answers.of(admin.alterClientQuotas(removals).all());
         }
+        return users;
     }
 
     private static ClientQuotaEntity user(String name) {

@@ -3,6 +3,7 @@ package io.siterecovery.tenants.adapter;
 import io.siterecovery.events.KafkaLogin;
 import io.siterecovery.platform.Configuration;
 import io.siterecovery.platform.kafka.KafkaSettings;
+import io.siterecovery.tenants.adapter.DeletionEvents.Cause;
 import io.siterecovery.tenants.adapter.KafkaAnswers.Part;
 import io.siterecovery.tenants.core.KafkaCredential;
 import java.time.Duration;
@@ -35,6 +36,7 @@ public final class KafkaUsers {
     private final Admin admin;
     private final KafkaAnswers answers;
     private final Configuration.Kafka connection;
+    private final DeletionEvents deletions;
 
     /**
      * Whether users that we create can log in. Some hosted brokers create them and refuse their
@@ -48,7 +50,12 @@ public final class KafkaUsers {
 
     private volatile Ours ours = Ours.UNTRIED;
 
-    KafkaUsers(Admin admin, KafkaAnswers answers, Configuration.Kafka connection) {
+    KafkaUsers(
+            Admin admin,
+            KafkaAnswers answers,
+            Configuration.Kafka connection,
+            DeletionEvents deletions) {
+        this.deletions = deletions;
         this.admin = admin;
         this.answers = answers;
         this.connection = connection;
@@ -191,11 +198,12 @@ public final class KafkaUsers {
         }
     }
 
+    /** Removes the previous user of a rotated credential. */
     public void remove(String user) {
-        answers.ifOffered(Part.USERS, () -> delete(user));
+        answers.ifOffered(Part.USERS, () -> delete(user, Cause.CREDENTIAL_ROTATED));
     }
 
-    void delete(String user) {
+    void delete(String user, Cause cause) {
         for (ScramMechanism mechanism :
                 List.of(ScramMechanism.SCRAM_SHA_512, ScramMechanism.SCRAM_SHA_256)) {
             try {
@@ -203,6 +211,7 @@ public final class KafkaUsers {
                         admin.alterUserScramCredentials(
                                         List.of(new UserScramCredentialDeletion(user, mechanism)))
                                 .all());
+                deletions.deletedInKafka("user", List.of(user), cause);
             } catch (ResourceNotFoundException e) {
                 // It has no password for this mechanism.
             }

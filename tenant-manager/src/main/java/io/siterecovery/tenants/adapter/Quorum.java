@@ -10,6 +10,7 @@ import io.siterecovery.platform.KubernetesCluster;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesFailure.Reason;
 import io.siterecovery.platform.KubernetesJson;
+import io.siterecovery.tenants.adapter.DeletionEvents.Cause;
 import io.siterecovery.tenants.core.Manifests;
 import io.siterecovery.tenants.core.Manifests.Manifest;
 import java.util.Base64;
@@ -21,7 +22,7 @@ import java.util.TreeMap;
  * Reads and writes objects on the quorum cluster. Call it on a virtual-thread context, because it
  * waits.
  */
-public record Quorum(KubernetesCluster cluster) {
+public record Quorum(KubernetesCluster cluster, DeletionEvents deletions) {
 
     public Optional<JsonNode> get(ResourceKind kind, String namespace, String name) {
         return await(cluster.get(kind, namespace, name)).map(KubernetesJson::tree);
@@ -63,10 +64,24 @@ public record Quorum(KubernetesCluster cluster) {
         await(cluster.mergePatch(kind, namespace, name, patch));
     }
 
-    /** Deletes an object if it exists. */
-    public void delete(ResourceKind kind, String namespace, String name) {
+    /** Deletes an object if the tenant-manager created it. */
+    public void deleteIfOurs(ResourceKind kind, String namespace, String name, Cause cause) {
+        get(kind, namespace, name)
+                .filter(Quorum::isOurs)
+                .ifPresent(ours -> delete(kind, ours, cause));
+    }
+
+    /** Deletes the very object that was read, unless it is being deleted already. */
+    public void delete(ResourceKind kind, JsonNode object, Cause cause) {
+        JsonNode metadata = object.path("metadata");
+        if (metadata.hasNonNull("deletionTimestamp")) {
+            return;
+        }
+        String namespace = metadata.path("namespace").asText("");
+        String name = metadata.path("name").asText();
         try {
-            await(cluster.delete(kind, namespace, name, null));
+            await(cluster.delete(kind, namespace, name, metadata.path("uid").asText()));
+            deletions.deleted(cluster, kind, namespace, name, cause);
         } catch (KubernetesFailure e) {
             if (e.reason() != Reason.NOT_FOUND) {
                 throw e;

@@ -12,6 +12,7 @@ import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesFailure.Reason;
 import io.siterecovery.platform.KubernetesJson;
 import io.siterecovery.platform.Selector;
+import io.siterecovery.tenants.adapter.DeletionEvents.Cause;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,19 +33,18 @@ public record SiteLeftovers(KubernetesCluster site, String deployment, List<Stri
      *
      * @throws KubernetesFailure if the site does not answer, or denies a right
      */
-    public void remove(Instant now) {
+    public void remove(Instant now, DeletionEvents deletions) {
         // The policies are first, because one of them protects the fence.
         for (FencePolicy.PolicyObject policy :
                 FencePolicy.of(deployment, namespaces, "").reversed()) {
+            String name = policy.object().at("/metadata/name").asText();
             for (String version : List.of("v1", "v1beta1")) {
+                ResourceKind kind = policy.kind().at(version);
                 unlessGone(
-                        () ->
-                                await(
-                                        site.delete(
-                                                policy.kind().at(version),
-                                                "",
-                                                policy.object().at("/metadata/name").asText(),
-                                                null)));
+                        () -> {
+                            await(site.delete(kind, "", name, null));
+                            deletions.deleted(site, kind, "", name, Cause.DEPLOYMENT_REMOVED);
+                        });
             }
         }
         for (JsonNode fence : all(ResourceKind.CONFIG_MAP, Selector.named(ApiGroups.FENCE))) {

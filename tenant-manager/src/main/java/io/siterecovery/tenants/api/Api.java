@@ -276,13 +276,25 @@ public final class Api {
         json(context, 200, Contract.text("/asyncapi.yaml"), "application/yaml");
     }
 
+    /** Answers a request whose path cannot be decoded. Such a request matches no route. */
+    static void refuseMalformedPath(RoutingContext context) {
+        respond(
+                context,
+                new Problem(
+                        Kind.INVALID,
+                        "the path has an invalid percent-encoding; write a literal % as %25"));
+    }
+
     private static void refuse(RoutingContext context) {
         refuse(context, context.statusCode());
     }
 
     private static void refuse(RoutingContext context, int status) {
+        respond(context, ProblemMapper.of(context.failure(), status));
+    }
+
+    private static void respond(RoutingContext context, Problem problem) {
         discardBody(context);
-        Problem problem = ProblemMapper.of(context.failure(), status);
         if (problem.kind() == Kind.INTERNAL) {
             LOG.atError()
                     .setCause(context.failure())

@@ -7,6 +7,7 @@ import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesJson;
+import io.siterecovery.tenants.adapter.DeletionEvents.Cause;
 import io.siterecovery.tenants.adapter.Quorum;
 import io.siterecovery.tenants.api.Callers.Caller;
 import io.siterecovery.tenants.api.Problem.Kind;
@@ -183,7 +184,7 @@ final class DeploymentsApi {
         String namespace = Manifests.namespaceOf(name);
         String zoneName = zone.get().at("/metadata/name").asText();
         quorum.merge(ResourceKind.PROTECTION_ZONE, namespace, zoneName, marks);
-        quorum.delete(ResourceKind.PROTECTION_ZONE, namespace, zoneName);
+        quorum.delete(ResourceKind.PROTECTION_ZONE, zone.get(), Cause.REMOVAL_REQUESTED);
         ObjectNode view = known.afterWrite(name);
         view.put("phase", "Removing");
         return view;

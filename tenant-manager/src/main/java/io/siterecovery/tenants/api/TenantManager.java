@@ -16,6 +16,7 @@ import io.siterecovery.platform.KubernetesCluster;
 import io.siterecovery.platform.kafka.KafkaEvents;
 import io.siterecovery.platform.kubernetes.kubeconfig.QuorumAccess;
 import io.siterecovery.tenants.adapter.AgentHeartbeats;
+import io.siterecovery.tenants.adapter.DeletionEvents;
 import io.siterecovery.tenants.adapter.Inspection;
 import io.siterecovery.tenants.adapter.KafkaAccess;
 import io.siterecovery.tenants.adapter.Quorum;
@@ -129,16 +130,20 @@ public final class TenantManager extends VerticleBase {
         stopActions.push(quorum::close);
         KafkaEvents kafka = new KafkaEvents(vertx, configuration.kafka(), metrics);
         stopActions.push(kafka::close);
+        DeletionEvents deletions =
+                new DeletionEvents(quorum, configuration.onboarding().namespace(), clock);
+        Quorum hub = new Quorum(quorum, deletions);
         KafkaAccess access =
                 new KafkaAccess(
                         vertx,
                         configuration.kafka(),
-                        configuration.onboarding().kafkaReplication());
+                        configuration.onboarding().kafkaReplication(),
+                        deletions);
         Inspection inspection =
                 new Inspection(vertx, configuration.kubernetesDeadline(), neededRights(), clock);
         ClusterChecks checks =
                 new ClusterChecks(
-                        new Quorum(quorum),
+                        hub,
                         inspection,
                         new AgentHeartbeats(kafka.reader()),
                         AddressRules.of(configuration, quorumKubeconfig),
@@ -148,7 +153,7 @@ public final class TenantManager extends VerticleBase {
                 new DeploymentReconciler(
                         vertx,
                         vertx.getOrCreateContext(),
-                        quorum,
+                        hub,
                         access,
                         checks,
                         configuration,
@@ -166,9 +171,10 @@ public final class TenantManager extends VerticleBase {
                         new CallerRateLimiter(requestsPerSecond, TimeMeter.SYSTEM_NANOTIME));
         RunningInstances instances = new RunningInstances(configuration.kafka());
         stopActions.push(instances::close);
-        Quorum hub = new Quorum(quorum);
+
         KnownDeployments known = new KnownDeployments(reconciler, hub);
         Router router = Router.router(vertx);
+        router.errorHandler(400, Api::refuseMalformedPath);
         endpoints(router, reconciler);
         router.route()
                 .subRouter(

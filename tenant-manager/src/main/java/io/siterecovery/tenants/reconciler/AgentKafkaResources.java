@@ -1,6 +1,7 @@
 package io.siterecovery.tenants.reconciler;
 
 import io.siterecovery.events.Topics;
+import io.siterecovery.tenants.adapter.DeletionEvents.Cause;
 import io.siterecovery.tenants.adapter.KafkaAccess;
 import io.siterecovery.tenants.core.KafkaPlan;
 import java.time.Duration;
@@ -60,8 +61,8 @@ final class AgentKafkaResources {
         for (String site : credentials.sites()) {
             if (deployments.isUnused(site) && beingRemoved.add(site)) {
                 try {
-                    kafka.remove(KafkaPlan.agents(site), List.of());
-                    kafka.remove(Topics.siteActions(site), List.of());
+                    kafka.remove(KafkaPlan.agents(site), List.of(), Cause.SITE_UNUSED);
+                    kafka.remove(Topics.siteActions(site), List.of(), Cause.SITE_UNUSED);
                     credentials.removeAgents(site);
                 } finally {
                     beingRemoved.remove(site);

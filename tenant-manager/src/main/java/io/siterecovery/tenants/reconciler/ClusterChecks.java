@@ -143,7 +143,12 @@ public record ClusterChecks(
                     .flatMap(
                             text ->
                                     inspection.removeTraces(
-                                            site, text, rules(terms), deployment, had(zone)))
+                                            site,
+                                            text,
+                                            rules(terms),
+                                            deployment,
+                                            had(zone),
+                                            quorum.deletions()))
                     .ifPresent(why -> left.add(site + ": " + why));
         }
         return left;

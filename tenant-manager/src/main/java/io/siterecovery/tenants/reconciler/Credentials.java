@@ -10,6 +10,7 @@ import io.siterecovery.platform.Configuration;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesJson;
 import io.siterecovery.platform.kafka.KafkaSettings;
+import io.siterecovery.tenants.adapter.DeletionEvents.Cause;
 import io.siterecovery.tenants.adapter.KafkaAccess;
 import io.siterecovery.tenants.adapter.Passwords;
 import io.siterecovery.tenants.adapter.Quorum;
@@ -179,7 +180,7 @@ final class Credentials {
 
     void removeAgents(String site) {
         String secret = ofAgents(site).secret();
-        quorum.delete(ResourceKind.SECRET, platformNamespace, secret);
+        quorum.deleteIfOurs(ResourceKind.SECRET, platformNamespace, secret, Cause.SITE_UNUSED);
         ages.forget("", secret);
     }
 

@@ -5,9 +5,9 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.SecretText;
 import io.siterecovery.platform.Configuration;
-import io.siterecovery.platform.KubernetesCluster;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesFailure.Reason;
+import io.siterecovery.tenants.adapter.DeletionEvents.Cause;
 import io.siterecovery.tenants.adapter.KafkaAccess;
 import io.siterecovery.tenants.adapter.Quorum;
 import io.siterecovery.tenants.core.DeploymentOrder;
@@ -89,18 +89,18 @@ public final class DeploymentReconciler {
     public DeploymentReconciler(
             Vertx vertx,
             Context context,
-            KubernetesCluster cluster,
+            Quorum quorum,
             KafkaAccess kafka,
             ClusterChecks checks,
             Configuration configuration,
             MeterRegistry metrics,
             Clock clock) {
-        this.quorum = new Quorum(cluster);
+        this.quorum = quorum;
         this.kafka = kafka;
         this.checks = checks;
         this.clock = clock;
         String namespace = configuration.onboarding().namespace();
-        this.deployments = new Deployments(cluster, namespace);
+        this.deployments = new Deployments(quorum.cluster(), namespace);
         this.orders = new DeploymentOrders(quorum, deployments);
         this.credentials =
                 new Credentials(
@@ -268,10 +268,11 @@ public final class DeploymentReconciler {
         if (deployments.zone(deployment).isEmpty()) {
             quorum.create(Manifests.zone(deployment, order.zone(ids)));
         }
-        quorum.delete(
+        quorum.deleteIfOurs(
                 ResourceKind.SECRET,
                 deployments.platformNamespace(),
-                Deployments.orderName(deployment));
+                Deployments.orderName(deployment),
+                Cause.DEPLOYMENT_CREATED);
         LOG.atInfo().addKeyValue("tenant", deployment).log("deployment created");
         return Optional.empty();
     }

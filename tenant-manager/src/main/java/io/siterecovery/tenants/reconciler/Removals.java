@@ -10,6 +10,7 @@ import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesFailure.Reason;
 import io.siterecovery.platform.KubernetesJson;
+import io.siterecovery.tenants.adapter.DeletionEvents.Cause;
 import io.siterecovery.tenants.adapter.KafkaAccess;
 import io.siterecovery.tenants.adapter.Quorum;
 import io.siterecovery.tenants.core.GrantedTerms;
@@ -120,12 +121,13 @@ record Removals(
         // The order goes first. While it exists, it would create the deployment again.
         deleteOrder(deployment);
         removeResources(deployment);
-        boolean withNamespace =
-                annotations.path(REMOVE_NAMESPACE).asText().equals("true")
-                        || deployments.namespace(deployment).filter(Quorum::isOurs).isPresent();
-        if (withNamespace) {
-            deleteNamespace(namespace);
-        }
+        boolean requested = annotations.path(REMOVE_NAMESPACE).asText().equals("true");
+        quorum.get(ResourceKind.NAMESPACE, "", namespace)
+                .filter(present -> requested || Quorum.isOurs(present))
+                .ifPresent(
+                        present ->
+                                quorum.delete(
+                                        ResourceKind.NAMESPACE, present, Cause.DEPLOYMENT_REMOVED));
         WITH_FINALIZER.forEach(kind -> removeFinalizers(kind, namespace));
         // The zone goes last. Without it, an interrupted removal would not be continued.
         zones.release(zone);
@@ -146,26 +148,20 @@ record Removals(
     /** Removes the resources that a withdrawn order has created. */
     Optional<Duration> forget(String deployment) {
         removeResources(deployment);
-        Optional<JsonNode> namespace =
-                quorum.get(ResourceKind.NAMESPACE, "", Manifests.namespaceOf(deployment));
-        if (namespace.filter(Quorum::isOurs).isPresent()) {
-            quorum.delete(ResourceKind.NAMESPACE, "", Manifests.namespaceOf(deployment));
-        }
+        deleteIfOurs(ResourceKind.NAMESPACE, "", Manifests.namespaceOf(deployment));
         deleteOrder(deployment);
         return Optional.empty();
     }
 
     private void deleteOrder(String deployment) {
-        quorum.delete(
+        deleteIfOurs(
                 ResourceKind.SECRET,
                 deployments.platformNamespace(),
                 Deployments.orderName(deployment));
     }
 
-    private void deleteNamespace(String namespace) {
-        quorum.get(ResourceKind.NAMESPACE, "", namespace)
-                .filter(present -> !Deployments.isBeingDeleted(present))
-                .ifPresent(_ -> quorum.delete(ResourceKind.NAMESPACE, "", namespace));
+    private void deleteIfOurs(ResourceKind kind, String namespace, String name) {
+        quorum.deleteIfOurs(kind, namespace, name, Cause.DEPLOYMENT_REMOVED);
     }
 
     /**
@@ -196,12 +192,15 @@ record Removals(
                     .put(ApiGroups.ISOLATION_LABEL, GrantedTerms.UNASSIGNED);
             quorum.merge(ResourceKind.NAMESPACE, "", namespace, unassigned);
         }
-        kafka.remove(KafkaPlan.prefix(deployment), List.of(Topics.dedicatedInstances(deployment)));
+        kafka.remove(
+                KafkaPlan.prefix(deployment),
+                List.of(Topics.dedicatedInstances(deployment)),
+                Cause.DEPLOYMENT_REMOVED);
         for (Party party : Party.values()) {
-            quorum.delete(ResourceKind.SECRET, namespace, party.secret());
+            deleteIfOurs(ResourceKind.SECRET, namespace, party.secret());
         }
         Manifests.guards(deployment)
-                .forEach(made -> quorum.delete(made.kind(), made.namespace(), made.name()));
+                .forEach(made -> deleteIfOurs(made.kind(), made.namespace(), made.name()));
     }
 
     private List<JsonNode> list(ResourceKind kind, String namespace) {

@@ -35,7 +35,6 @@ class DeletionsTest {
     private static final Set<String> CLIENTS =
             Set.of("Deletions", "Quorum", "ApiServer", "Admin", "LinstorApi");
 
-    /** The pod of a frozen guest is deleted to power it off, which its group has asked for. */
     @ArchTest
     static void the_control_plane_deletes_in_one_place(JavaClasses all) {
         assertThat(
@@ -53,8 +52,27 @@ class DeletionsTest {
                                                                 .isAssignableTo(
                                                                         KubernetesApi.class))
                                 .map(call -> caller(call) + "." + call.getName()))
-                .containsOnly(
-                        "Deletions.delete", "Deletions.deleteUnchanged", "QuiescedGuests.endPod");
+                .containsOnly("Deletions.delete", "Deletions.deleteUnchanged", "Deletions.endPod");
+    }
+
+    /** Each of these classes records what it deletes with DeletionEvents. */
+    @ArchTest
+    static void the_tenant_manager_deletes_only_where_it_writes_events(JavaClasses all) {
+        assertThat(
+                        all.stream()
+                                .filter(
+                                        type ->
+                                                type.getPackageName()
+                                                        .startsWith("io.siterecovery.tenants"))
+                                .flatMap(type -> type.getAccessesFromSelf().stream())
+                                .filter(call -> deletes(call) && isClient(call.getTargetOwner()))
+                                .filter(
+                                        call ->
+                                                !call.getTargetOwner()
+                                                        .getSimpleName()
+                                                        .equals("Quorum"))
+                                .map(DeletionsTest::caller))
+                .containsOnly("Quorum", "SiteLeftovers", "KafkaAccess");
     }
 
     @ArchTest

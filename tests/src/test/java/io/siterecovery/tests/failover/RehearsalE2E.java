@@ -74,6 +74,13 @@ class RehearsalE2E {
         in.dr.ok("delete", "testfailover", "validate-web-tier", "--timeout=60s");
         assertThat(objects()).isEqualTo(before);
         assertThat(in.world.linstor().leftovers()).isEmpty();
+        await().atMost(TIMEOUT)
+                .untilAsserted(
+                        () ->
+                                assertThat(in.quorum.ok("get", "events", "-A"))
+                                        .contains(
+                                                "Deleted LINSTOR snapshot",
+                                                "Deleted LINSTOR resource definition"));
     }
 
     @Test

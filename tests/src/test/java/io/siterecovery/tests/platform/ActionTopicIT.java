@@ -88,7 +88,8 @@ class ActionTopicIT {
                         "SITE_RECOVERY_KAFKA_SECURITY_PROTOCOL", "SASL_PLAINTEXT",
                         "SITE_RECOVERY_KAFKA_USER", "manager",
                         "SITE_RECOVERY_KAFKA_PASSWORD", PASSWORD);
-        return new KafkaAccess(vertx, Configuration.load(environment).kafka(), 1);
+        return new KafkaAccess(
+                vertx, Configuration.load(environment).kafka(), 1, UnwritableEvents.create());
     }
 
     private static boolean writes(EmbeddedKafka kafka, String user, String site) throws Exception {

@@ -85,7 +85,12 @@ class HostedKafkaIT {
         environment.put("SITE_RECOVERY_KAFKA_SECURITY_PROTOCOL", "SASL_PLAINTEXT");
         environment.put("SITE_RECOVERY_KAFKA_USER", "manager");
         environment.put("SITE_RECOVERY_KAFKA_PASSWORD", "secret");
-        access = new KafkaAccess(vertx, Configuration.load(environment).kafka(), 1);
+        access =
+                new KafkaAccess(
+                        vertx,
+                        Configuration.load(environment).kafka(),
+                        1,
+                        UnwritableEvents.create());
         CompletableFuture<Context> started = new CompletableFuture<>();
         vertx.deployVerticle(
                 new VerticleBase() {

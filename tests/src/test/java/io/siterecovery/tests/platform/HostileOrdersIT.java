@@ -18,7 +18,9 @@ import io.siterecovery.platform.kubernetes.kubeconfig.KubeconfigReader;
 import io.siterecovery.tenants.api.TenantManager;
 import io.siterecovery.tests.platform.BadOrders.Bad;
 import io.vertx.core.Vertx;
+import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -106,6 +108,16 @@ class HostileOrdersIT {
         get(vertx.close());
         trap.close();
         world.close();
+    }
+
+    @Test
+    void a_malformed_url_is_refused_as_a_problem() throws Exception {
+        assertThat(getRaw("/api/v1/deployments/%zz"))
+                .startsWith("HTTP/1.1 400")
+                .contains("application/problem+json", "invalid percent-encoding");
+        assertThat(getRaw("/api/v1/deployments?limit=%zz"))
+                .startsWith("HTTP/1.1 400")
+                .contains("application/problem+json");
     }
 
     @Test
@@ -289,5 +301,21 @@ class HostileOrdersIT {
         System.gc();
         Runtime runtime = Runtime.getRuntime();
         return runtime.totalMemory() - runtime.freeMemory();
+    }
+
+    /** Sends a path that Java's HTTP client would refuse. */
+    private String getRaw(String path) throws Exception {
+        try (Socket socket =
+                new Socket(InetAddress.getLoopbackAddress(), URI.create(url).getPort())) {
+            socket.setSoTimeout(30_000);
+            String request =
+                    "GET "
+                            + path
+                            + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nAuthorization: Bearer "
+                            + token
+                            + "\r\n\r\n";
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 }

@@ -92,7 +92,8 @@ class InterruptedOnboardingIT {
                         configuration.kafka(),
                         org.apache.kafka.clients.admin.Admin.create(
                                 Map.copyOf(world.kafka().adminProperties())),
-                        1);
+                        1,
+                        UnwritableEvents.create());
         process = new StewardProcess(world, configuration, ++runs);
     }
 
@@ -144,6 +145,49 @@ class InterruptedOnboardingIT {
                             assertThat(left("one")).isEmpty();
                             assertThat(left("two")).isEmpty();
                         });
+    }
+
+    @Test
+    void each_deletion_is_an_event_and_objects_of_users_stay() throws Exception {
+        process.accept(order("told"));
+        soon().until(() -> isMade("told"));
+        get(world.onQuorum.delete(Manifests.NETWORK_POLICY, "dr-told", "deny-all", null));
+        apply(
+                world.onQuorum,
+                Manifests.NETWORK_POLICY,
+                "{metadata: {name: deny-all, namespace: dr-told}, spec: {podSelector: {}}}");
+        ObjectNode disowned = KubernetesJson.mapper().createObjectNode();
+        disowned.withObject("/metadata/labels").putNull(Manifests.MANAGED_BY);
+        get(world.onQuorum.mergePatch(ResourceKind.NAMESPACE, "", "dr-told", disowned));
+
+        delete("told");
+
+        soon().untilAsserted(
+                        () ->
+                                assertThat(inventory("told"))
+                                        .containsExactly(
+                                                "NetworkPolicy deny-all",
+                                                "Secret dr-kubeconfig",
+                                                "Secret primary-kubeconfig"));
+        soon().untilAsserted(
+                        () ->
+                                assertThat(deletions())
+                                        .contains(
+                                                "Deleted Secret site-recovery/order-told on quorum: the deployment that it requested exists now",
+                                                "Deleted Secret dr-told/kafka-reader on quorum: its deployment is being removed",
+                                                "Deleted ResourceQuota dr-told/site-recovery on quorum",
+                                                "Deleted Kafka topics dr-told.",
+                                                "Deleted Kafka user dr-told.",
+                                                "Deleted Kafka ACLs of dr-told.",
+                                                "-agents on quorum: no deployment uses its site any more")
+                                        .doesNotContain("deny-all"));
+    }
+
+    private String deletions() throws Exception {
+        return get(world.onQuorum.list(ResourceKind.EVENT, PLATFORM, (String) null)).stream()
+                .map(event -> KubernetesJson.tree(event).path("message").asText())
+                .toList()
+                .toString();
     }
 
     /** No control plane runs the deployment here, so its groups are never released. */

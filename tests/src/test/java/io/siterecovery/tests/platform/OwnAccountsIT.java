@@ -92,7 +92,7 @@ class OwnAccountsIT {
                         Duration.ofMinutes(1),
                         "PLAIN",
                         null);
-        access = new KafkaAccess(vertx, connection, 1);
+        access = new KafkaAccess(vertx, connection, 1, UnwritableEvents.create());
     }
 
     @AfterEach

@@ -1,6 +1,7 @@
 package io.siterecovery.tests.platform;
 
 import static io.siterecovery.tests.platform.TwoSites.get;
+import static io.siterecovery.tests.platform.TwoSites.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -14,6 +15,7 @@ import io.siterecovery.platform.KubernetesJson;
 import io.siterecovery.platform.kubernetes.kubeconfig.KubeconfigReader;
 import io.siterecovery.sandbox.kubernetes.KubernetesApiServer;
 import io.siterecovery.sandbox.players.WorkloadPlayers;
+import io.siterecovery.tenants.adapter.DeletionEvents;
 import io.siterecovery.tenants.adapter.SiteLeftovers;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -22,6 +24,7 @@ import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -54,6 +57,23 @@ class SiteLeftoversIT {
                 leaveTraces(site);
                 get(vertx.deployVerticle(removal(site), onVirtualThread()));
                 examine(site);
+                int policies = FencePolicy.of("gone", List.of(), "").size();
+                soon().untilAsserted(
+                                () ->
+                                        assertThat(
+                                                        get(
+                                                                site.list(
+                                                                        ResourceKind.EVENT,
+                                                                        "default",
+                                                                        (String) null)))
+                                                .hasSize(policies)
+                                                .allMatch(
+                                                        event ->
+                                                                KubernetesJson.tree(event)
+                                                                        .path("message")
+                                                                        .asText()
+                                                                        .startsWith(
+                                                                                "Deleted ValidatingAdmissionPolicy")));
                 get(vertx.deployVerticle(removal(site), onVirtualThread()));
             }
         } finally {
@@ -109,7 +129,10 @@ class SiteLeftoversIT {
         return new VerticleBase() {
             @Override
             public Future<?> start() {
-                new SiteLeftovers(site, "gone", List.of("default")).remove(Instant.now());
+                new SiteLeftovers(site, "gone", List.of("default"))
+                        .remove(
+                                Instant.now(),
+                                new DeletionEvents(site, "default", Clock.systemUTC()));
                 return Future.succeededFuture();
             }
         };

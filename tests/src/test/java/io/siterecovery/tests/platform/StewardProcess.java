@@ -7,6 +7,7 @@ import io.siterecovery.platform.KubernetesCluster;
 import io.siterecovery.platform.kubernetes.kubeconfig.KubeconfigReader;
 import io.siterecovery.sandbox.kubernetes.faults.Fault;
 import io.siterecovery.tenants.adapter.AgentHeartbeats;
+import io.siterecovery.tenants.adapter.DeletionEvents;
 import io.siterecovery.tenants.adapter.Inspection;
 import io.siterecovery.tenants.adapter.KafkaAccess;
 import io.siterecovery.tenants.adapter.Quorum;
@@ -96,16 +97,20 @@ final class StewardProcess implements AutoCloseable {
         quorum =
                 KubernetesCluster.of(
                         vertx, "quorum", KubeconfigReader.read(kubeconfig), DEADLINE, null);
+        DeletionEvents deletions =
+                new DeletionEvents(quorum, configuration.onboarding().namespace(), clock);
+        Quorum hub = new Quorum(quorum, deletions);
         kafka =
                 new KafkaAccess(
                         vertx,
                         configuration.kafka(),
                         mortal(Admin.create(Map.copyOf(world.kafka().adminProperties()))),
-                        1);
+                        1,
+                        deletions);
         context = virtualThreads(vertx);
         ClusterChecks checks =
                 new ClusterChecks(
-                        new Quorum(quorum),
+                        hub,
                         new Inspection(vertx, DEADLINE, List.of(), clock),
                         new AgentHeartbeats(world.events.reader()),
                         new AddressRules(List.of(), List.of()),
@@ -114,7 +119,7 @@ final class StewardProcess implements AutoCloseable {
                 new DeploymentReconciler(
                         vertx,
                         context,
-                        quorum,
+                        hub,
                         kafka,
                         checks,
                         configuration,
@@ -175,7 +180,8 @@ final class StewardProcess implements AutoCloseable {
     private Fault judge(String who, String user, String verb, String resource) {
         if (!who.startsWith("steward-")
                 || !KUBERNETES_WRITES.contains(verb)
-                || resource.endsWith("reviews")) {
+                || resource.endsWith("reviews")
+                || resource.equals("events")) {
             return null;
         }
         WriteBudget.Outcome outcome =

@@ -16,6 +16,7 @@ public enum DeletionReason {
     PROTECTION_REMOVED("its ProtectionRequest was deleted or rolled back"),
     MIRROR_ORPHANED("it showed a DRBDVolume that no longer exists"),
     HISTORY_LIMIT("it has ended, and is older than the history that is kept"),
+    GUEST_FROZEN("its guest is frozen, and its group sets shutdown: Quiesce"),
     TEST_ENDED("its test failover is being cleaned up");
 
     private final String explanation;
