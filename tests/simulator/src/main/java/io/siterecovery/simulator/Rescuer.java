@@ -1,11 +1,14 @@
 package io.siterecovery.simulator;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.engine.RandomSource;
 import io.siterecovery.simulator.engine.RunTrace;
 import io.siterecovery.simulator.world.DrbdCommands;
+import io.siterecovery.simulator.world.DrbdResource;
 import io.siterecovery.simulator.world.Group;
 import io.siterecovery.simulator.world.Guest;
 import io.siterecovery.simulator.world.ObjectKey;
@@ -34,6 +37,9 @@ final class Rescuer extends ScheduledActions {
     private static final Pattern COMMAND =
             Pattern.compile(
                     "on (\\S+): drbdadm (primary --force|secondary --force|secondary) ([\\w-]+)");
+
+    private static final Pattern RECONNECT =
+            Pattern.compile("on (\\S+): drbdadm disconnect ([\\w-]+):([\\w-]+)");
 
     private static final Pattern DELETE_VMI =
             Pattern.compile("kubectl delete vmi (\\S+) -n ([\\w-]+)");
@@ -87,6 +93,7 @@ final class Rescuer extends ScheduledActions {
         long since = endSeen.computeIfAbsent(group, _ -> agenda.micros());
         boolean readIt = order.isEmpty() || rehearsed || agenda.micros() - since >= TO_READ;
         if (readIt && !allRun(group)) {
+            order.filter(_ -> !world.agentsAct(group)).ifPresent(this::reconnect);
             order(group, !rehearsed && dice.chance(0.3));
         }
     }
@@ -127,6 +134,20 @@ final class Rescuer extends ScheduledActions {
                 Optional.ofNullable(world.resources().get(resource))
                         .ifPresent(r -> run(r.commands(), verb, r.on(node)));
             }
+        }
+    }
+
+    /** Clears stale out-of-sync counts, as a refusal says. */
+    private void reconnect(Stored refused) {
+        Matcher commands = RECONNECT.matcher(refused.text("status", "message"));
+        while (commands.find()) {
+            String command = commands.group();
+            story.tell("person", () -> command + " && drbdadm connect");
+            DrbdResource disk = requireNonNull(world.resources().get(commands.group(2)));
+            Replica replica = disk.on(commands.group(1));
+            Replica peer = disk.on(commands.group(3));
+            disk.commands().disconnect(replica, peer);
+            disk.commands().connect(replica, peer, false);
         }
     }
 
