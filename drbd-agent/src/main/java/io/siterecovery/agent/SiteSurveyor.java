@@ -76,17 +76,25 @@ final class SiteSurveyor {
         return new SiteSurvey(vms, inUse, noted);
     }
 
-    /** Only members of a group count, because nothing would release a VM with a copied token. */
+    /**
+     * Only members of a group count, because nothing would release a VM with a copied token. A
+     * member needs no token once its group has an active site: it may have been created again while
+     * the control plane could not reach this site.
+     */
     private List<Set<String>> claimsOfProtectedVms() throws IOException, InterruptedException {
         Map<String, Set<String>> members = new HashMap<>();
+        Set<String> managed = new HashSet<>();
         calls.forEach(
                 "/apis/siterecovery.trilio.io/v1alpha1/protectiongroups",
                 group -> {
-                    Set<String> names =
-                            members.computeIfAbsent(
-                                    group.at("/metadata/namespace").asText(), _ -> new HashSet<>());
-                    group.at("/spec/virtualMachines")
-                            .forEach(vm -> names.add(vm.path("name").asText()));
+                    String namespace = group.at("/metadata/namespace").asText();
+                    for (JsonNode vm : group.at("/spec/virtualMachines")) {
+                        String name = vm.path("name").asText();
+                        members.computeIfAbsent(namespace, _ -> new HashSet<>()).add(name);
+                        if (!group.at("/status/activeCluster").asText().isEmpty()) {
+                            managed.add(namespace + "/" + name);
+                        }
+                    }
                 });
         List<Set<String>> claims = new ArrayList<>();
         for (Map.Entry<String, Set<String>> namespace : members.entrySet()) {
@@ -94,7 +102,8 @@ final class SiteSurveyor {
                     "/apis/kubevirt.io/v1/namespaces/" + namespace.getKey() + "/virtualmachines",
                     vm -> {
                         if (namespace.getValue().contains(vm.at("/metadata/name").asText())
-                                && vm.at("/metadata/annotations").has(FENCING_TOKEN)
+                                && (vm.at("/metadata/annotations").has(FENCING_TOKEN)
+                                        || managed.contains(key(vm.path("metadata"))))
                                 && isSetToRun(vm.path("spec"))) {
                             claims.add(claimsOf(namespace.getKey(), vm));
                         }

@@ -273,6 +273,25 @@ class StartupTaintIT {
         await().atMost(TIMEOUT).until(() -> "second".equals(annotation(OPENED_BOOT)));
         awaitTainted(false);
 
+        // A user created the VM again while the control plane could not reach this site.
+        await().atMost(TIMEOUT)
+                .until(() -> annotation("siterecovery.trilio.io/drbd-release").isEmpty());
+        PatchContext merge = PatchContext.of(PatchType.JSON_MERGE);
+        admin.genericKubernetesResources("kubevirt.io/v1", "VirtualMachine")
+                .inNamespace("default")
+                .withName("db")
+                .patch(merge, "{\"metadata\":{\"annotations\":null}}");
+        admin.genericKubernetesResources("siterecovery.trilio.io/v1alpha1", "ProtectionGroup")
+                .inNamespace("default")
+                .withName("db")
+                .subresource("status")
+                .patch(merge, "{\"status\":{\"activeCluster\":\"here\"}}");
+        await().atMost(TIMEOUT).until(() -> annotation(UNRELEASED).isEmpty());
+        reboot("unmarked");
+        await().atMost(TIMEOUT).until(() -> "pvc-1".equals(annotation(UNRELEASED)));
+        annotate("siterecovery.trilio.io/drbd-release", "pvc-1");
+        await().atMost(TIMEOUT).until(() -> "unmarked".equals(annotation(OPENED_BOOT)));
+
         // The neighbour's kubelet is alive, so its note is current and no release is needed.
         admin.nodes()
                 .withName("neighbour")

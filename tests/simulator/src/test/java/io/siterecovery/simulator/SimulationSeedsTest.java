@@ -84,6 +84,11 @@ class SimulationSeedsTest {
     }
 
     @Test
+    void a_returned_site_does_not_start_a_member_that_was_created_again_unseen() {
+        holds(2001738, Trouble.ofRescues());
+    }
+
+    @Test
     void people_are_told_to_type_where_kubevirt_has_put_the_vm() {
         holds(6231, Trouble.ofRescues());
         holds(8426, Trouble.ofRescues());

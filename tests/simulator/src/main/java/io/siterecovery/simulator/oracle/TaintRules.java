@@ -109,8 +109,12 @@ final class TaintRules {
                     world.layout().groups().stream()
                             .filter(group -> ours(group, deployment))
                             .flatMap(group -> group.machines().stream())
-                            .flatMap(m -> m.claims().stream().map(claim -> world.disk(m, claim)))
-                            .anyMatch(disk -> disk.name().equals(resource));
+                            .flatMap(m -> m.claims().stream().map(m::resource))
+                            // A disk that was created again has a suffix.
+                            .anyMatch(
+                                    first ->
+                                            resource.equals(first)
+                                                    || resource.startsWith(first + "-"));
             if (!own && !known.contains(resource)) {
                 found.accept("I8", change.author().who() + " released " + resource);
             }

@@ -193,13 +193,19 @@ final class StartupTaint {
 
     private boolean isProtectedAndSetToRun(Group group, Machine machine) {
         ApiServer server = world.at(site(node));
-        return server.get(ResourceKind.PROTECTION_GROUP, group.namespace(), group.name()).stream()
+        Optional<Stored> definition =
+                server.get(ResourceKind.PROTECTION_GROUP, group.namespace(), group.name());
+        boolean managed =
+                definition
+                        .filter(stored -> !stored.text("status", "activeCluster").isEmpty())
+                        .isPresent();
+        return definition.stream()
                         .flatMap(stored -> stored.at("spec", "virtualMachines").valueStream())
                         .anyMatch(member -> member.path("name").asText().equals(machine.name()))
                 && server.get(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name())
                         .filter(
                                 vm ->
-                                        !vm.annotation(ApiGroups.CLAIM).isEmpty()
+                                        (managed || !vm.annotation(ApiGroups.CLAIM).isEmpty())
                                                 && !Admission.halted(vm.tree()))
                         .isPresent();
     }
