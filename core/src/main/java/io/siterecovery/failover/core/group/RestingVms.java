@@ -211,20 +211,37 @@ record RestingVms(GroupObservation seen) {
                 : Optional.empty();
     }
 
-    /** The change that a VM's annotations still need at the site that does not hold the group. */
-    Optional<Power> toNoteElsewhere(Member member) {
-        Optional<Site> holder =
-                seen.holder()
-                        .filter(_ -> ownership().lock().isEmpty())
-                        .flatMap(seen::site)
-                        .filter(Site::known);
+    /**
+     * The write that renews the fencing token of a VM that cannot be started yet. A halted VM with
+     * the current token and no annotation counts as switched off by its owner, so the write records
+     * that it is not.
+     */
+    Power toRenew(Site site, Member member) {
+        boolean startsLater =
+                areOwned()
+                        && ownership().holder().isAt(site.cluster())
+                        && member.halted()
+                        && !includes(site, member);
+        return startsLater ? Power.KEPT_ON : Power.AS_IT_IS;
+    }
+
+    /**
+     * The change that a VM's annotations still need at a site where it may not run: the standby
+     * site, or the active one if the VM was not recovered there.
+     */
+    Optional<Power> toNoteElsewhere(Site here, Member member) {
+        Optional<Site> other =
+                seen.sites().stream()
+                        .filter(_ -> seen.holder().isPresent() && ownership().lock().isEmpty())
+                        .filter(site -> site.known() && !site.cluster().equals(here.cluster()))
+                        .findFirst();
         Optional<Member> twin =
-                holder.flatMap(site -> named(site, member)).filter(t -> t.vm().isPresent());
+                other.flatMap(site -> named(site, member)).filter(t -> t.vm().isPresent());
         if (twin.isEmpty()) {
             return Optional.empty();
         }
         String noted = note(member, ApiGroups.POWER);
-        if (isFinished(holder.get(), twin.get())) {
+        if (isFinished(other.get(), twin.get())) {
             return noted.equals(FINISHED) ? Optional.empty() : Optional.of(Power.KEPT_FINISHED);
         }
         boolean off =

@@ -110,7 +110,7 @@ final class SiteActions {
             } else if (!isUnder(member, claim)) {
                 // This is also needed after an undo: with the new claim on the VM, a late write of
                 // an older epoch fails and cannot stop the VM.
-                effects.add(patch(site, member, claim, Power.AS_IT_IS));
+                effects.add(patch(site, member, claim, resting.toRenew(site, member)));
             }
         }
         return effects;
@@ -171,7 +171,7 @@ final class SiteActions {
         effects.addAll(halt(site, claim, WaitingVms.NONE));
         for (Member member : ours(site)) {
             VirtualMachineFact vm = member.vm().orElseThrow();
-            resting.toNoteElsewhere(member)
+            resting.toNoteElsewhere(site, member)
                     .filter(_ -> vm.halted() && marked(member, claim))
                     .map(power -> patch(site, member, claim, power))
                     .ifPresent(effects::add);
@@ -206,7 +206,7 @@ final class SiteActions {
                 effects.add(patch(site, member, claim, resting.toStop(member)));
             } else if (!marked(member, claim)
                     || member.claim().filter(c -> missedClose(c, claim)).isPresent()) {
-                effects.add(patch(site, member, claim, Power.AS_IT_IS));
+                effects.add(patch(site, member, claim, resting.toRenew(site, member)));
             }
         }
         return effects;

@@ -67,6 +67,7 @@ class GroupBootOrderTest {
     private Optional<Operation> operation = Optional.empty();
     private String desired = "running";
     private @Nullable String dbReadiness;
+    private @Nullable String vmPower;
 
     GroupBootOrderTest() {
         all(source, Vm.READY);
@@ -120,6 +121,13 @@ class GroupBootOrderTest {
                 .containsExactly("app on " + TARGET, "web on " + TARGET);
         marked = AT_TARGET;
         assertThat(powered(Power.AS_IT_IS)).isEmpty();
+    }
+
+    @Test
+    void waiting_vms_are_not_taken_for_switched_off_by_their_owners() {
+        vmPower = "Owner";
+        granted();
+        assertThat(powered(Power.KEPT_ON)).containsExactly("app on " + TARGET, "web on " + TARGET);
     }
 
     @Test
@@ -247,6 +255,9 @@ class GroupBootOrderTest {
                         desired,
                         null,
                         null,
+                        null,
+                        null,
+                        vmPower,
                         null,
                         null);
         return new GroupObservation(

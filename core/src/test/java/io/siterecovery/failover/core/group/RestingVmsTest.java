@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class RestingVmsTest extends GroupScene {
@@ -176,6 +177,23 @@ class RestingVmsTest extends GroupScene {
         assertThat(actions())
                 .as("what was seen at Close counts, not what was noted before")
                 .anyMatch(e -> e instanceof PatchVm p && p.power() == Power.START);
+    }
+
+    @Test
+    void a_vm_that_was_not_recovered_at_first_is_not_taken_for_switched_off() {
+        vmPower = "Owner";
+        settled();
+        source.known = false;
+        Ownership partial = CLOSED.grant(TARGET, Set.of("vm")).release().settled();
+        ownership = Optional.of(partial);
+        target.fenced(partial);
+        target.apply(only(PatchVm.class));
+        target.marked(partial);
+        assertThat(actions()).isEmpty();
+
+        ownership = Optional.of(AT_TARGET);
+        target.fencedBy = Optional.empty();
+        assertThat(only(PatchVm.class).power()).isEqualTo(Power.START);
     }
 
     @Test
