@@ -22,16 +22,25 @@ import java.util.TreeSet;
 record ManualReleases(World world, RunTrace story, Author person) {
 
     void releaseUnprotectedDisks() {
+        releaseDisks(false);
+    }
+
+    /** The same, by an administrator who has made sure that the other site is off. */
+    void releaseAfterSiteLoss() {
+        releaseDisks(true);
+    }
+
+    private void releaseDisks(boolean siteLost) {
         for (String site : List.of(World.EAST, World.WEST)) {
             ApiServer server = world.at(site);
             server.list(ResourceKind.NODE, null)
                     .filter(node -> !node.annotation(ApiGroups.DRBD_UNRELEASED).isEmpty())
                     .toList()
-                    .forEach(node -> release(server, node));
+                    .forEach(node -> release(server, node, siteLost));
         }
     }
 
-    private void release(ApiServer server, Stored node) {
+    private void release(ApiServer server, Stored node, boolean siteLost) {
         Set<String> awaited = names(node, ApiGroups.DRBD_UNRELEASED);
         Set<String> released = names(node, ApiGroups.DRBD_RELEASE);
         List<String> disks =
@@ -39,7 +48,11 @@ record ManualReleases(World world, RunTrace story, Author person) {
                         .flatMap(
                                 group ->
                                         group.machines().stream()
-                                                .filter(vm -> mayRelease(server, group, vm)))
+                                                .filter(
+                                                        vm ->
+                                                                mayRelease(
+                                                                        server, group, vm,
+                                                                        siteLost)))
                         .flatMap(vm -> vm.claims().stream().map(pvc -> world.disk(vm, pvc).name()))
                         .filter(awaited::contains)
                         .toList();
@@ -54,7 +67,7 @@ record ManualReleases(World world, RunTrace story, Author person) {
         }
     }
 
-    private boolean mayRelease(ApiServer site, Group group, Machine vm) {
+    private boolean mayRelease(ApiServer site, Group group, Machine vm, boolean siteLost) {
         if (!isListed(group, vm)) {
             return isHalted(site, vm);
         }
@@ -68,8 +81,9 @@ record ManualReleases(World world, RunTrace story, Author person) {
                                 ownership ->
                                         ownership.at("spec", "holder", "unclaimed").asBoolean())
                         .isPresent()
-                && isHalted(world.at(other), vm)
-                && world.kubeVirt(other).guest(vm).isEmpty();
+                && ((siteLost && world.at(other).isOff())
+                        || (isHalted(world.at(other), vm)
+                                && world.kubeVirt(other).guest(vm).isEmpty()));
     }
 
     private boolean isListed(Group group, Machine vm) {

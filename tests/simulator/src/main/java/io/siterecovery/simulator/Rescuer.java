@@ -83,6 +83,9 @@ final class Rescuer extends ScheduledActions {
                                 type(f);
                             }
                             placeAgain(f);
+                            if (f.text("status", "message").contains("kubectl describe node ")) {
+                                new ManualReleases(world, story, PERSON).releaseAfterSiteLoss();
+                            }
                         });
         Optional<Stored> order = Optional.ofNullable(last.get(group)).flatMap(key -> find(key));
         if (order.isPresent() && order.get().text("status", "state").isEmpty()) {

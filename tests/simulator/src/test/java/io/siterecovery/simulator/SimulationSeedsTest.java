@@ -89,6 +89,11 @@ class SimulationSeedsTest {
     }
 
     @Test
+    void a_failover_names_the_closed_node_that_it_waits_for() {
+        holds(3000316, Trouble.ofRescues());
+    }
+
+    @Test
     void people_are_told_to_type_where_kubevirt_has_put_the_vm() {
         holds(6231, Trouble.ofRescues());
         holds(8426, Trouble.ofRescues());

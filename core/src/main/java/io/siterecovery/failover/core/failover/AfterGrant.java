@@ -117,7 +117,8 @@ final class AfterGrant {
                                     plan.target(),
                                     seen.target().notUp(plan.group()),
                                     remainingTaints(s),
-                                    NextStep.onAnotherHost(plan, seen),
+                                    NextStep.onAnotherHost(plan, seen)
+                                            + NextStep.closedNode(seen.target()),
                                     plan.target()),
                             false));
         }

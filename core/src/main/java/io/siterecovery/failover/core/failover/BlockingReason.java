@@ -44,7 +44,8 @@ public final class BlockingReason {
             case StartingVms s ->
                     namesOfVmsNot(Power.UP, seen.target())
                             + manualAction(PendingCommands.toStart(s, seen))
-                            + NextStep.onAnotherHost(s.plan(), seen);
+                            + NextStep.onAnotherHost(s.plan(), seen)
+                            + NextStep.closedNode(seen.target());
             case RollingBack _ -> namesOfVmsNot(Power.UP, seen.source());
             case Proving s -> {
                 Proving late = new Proving(s.plan(), s.proofFrom(), Instant.MIN);

@@ -113,6 +113,18 @@ public final class NextStep {
         return steps.toString();
     }
 
+    /** For VMs that may be waiting for a rebooted node. Empty if the site has no closed node. */
+    static String closedNode(Observation.Side site) {
+        return site.closedNodes().stream()
+                .sorted()
+                .findFirst()
+                .map(
+                        node ->
+                                "; node %s takes no new VMs until its disks are released. To see why, run: kubectl describe node %s"
+                                        .formatted(node, node))
+                .orElse("");
+    }
+
     private static String emergency(
             String namespace, String where, GroupId group, ClusterId to, String more) {
         return """

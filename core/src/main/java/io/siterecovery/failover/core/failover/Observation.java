@@ -55,13 +55,25 @@ public record Observation(
      * @param lost neither the API server nor anything else at the site answers, for certain
      * @param unproven VMs that the Grant does not cover, and that may run at the silent other site.
      *     They are not started, and {@code vms} does not contain them
+     * @param closedNodes nodes that take no new pods until their disks are released
      */
     public record Side(
-            boolean reachable, List<Vm> vms, Meant meant, boolean lost, List<String> unproven) {
+            boolean reachable,
+            List<Vm> vms,
+            Meant meant,
+            boolean lost,
+            List<String> unproven,
+            Set<String> closedNodes) {
 
         public Side {
             vms = List.copyOf(vms);
             unproven = List.copyOf(unproven);
+            closedNodes = Set.copyOf(closedNodes);
+        }
+
+        public Side(
+                boolean reachable, List<Vm> vms, Meant meant, boolean lost, List<String> unproven) {
+            this(reachable, vms, meant, lost, unproven, Set.of());
         }
 
         public Side(boolean reachable, List<Vm> vms, Meant meant, boolean lost) {
@@ -80,7 +92,8 @@ public record Observation(
                             vms.stream().filter(vm -> !names.contains(vm.name())).toList(),
                             meant,
                             lost,
-                            unproven.stream().filter(vm -> !names.contains(vm)).toList());
+                            unproven.stream().filter(vm -> !names.contains(vm)).toList(),
+                            closedNodes);
         }
 
         Side withoutHosts(Set<String> hosts) {
@@ -89,7 +102,8 @@ public record Observation(
                     vms.stream().map(vm -> vm.without(hosts)).toList(),
                     meant,
                     lost,
-                    unproven);
+                    unproven,
+                    closedNodes);
         }
 
         /** VMs that have no definition at this site, as far as is known. */
@@ -102,7 +116,7 @@ public record Observation(
 
         /** The same site, marked as lost, so that no step waits for it. */
         public Side asLost() {
-            return new Side(reachable, vms, meant, true, unproven);
+            return new Side(reachable, vms, meant, true, unproven, closedNodes);
         }
 
         /**

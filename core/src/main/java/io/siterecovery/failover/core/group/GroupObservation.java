@@ -336,7 +336,8 @@ public record GroupObservation(
                         .toList(),
                 meant(site),
                 false,
-                unproven);
+                unproven,
+                site.unreleasedNodes());
     }
 
     /**

@@ -92,6 +92,15 @@ class AfterGrantTest extends FailoverScene {
         assertThat(BlockingReason.of(starting, world.observe(), "prod")).isEqualTo("not yet: vm");
     }
 
+    @Test
+    void a_closed_node_of_the_target_is_named() {
+        Side open = startingOn("n2");
+        world.target = new Side(true, open.vms(), open.meant(), false, List.of(), Set.of("n2"));
+        assertThat(BlockingReason.of(new StartingVms(plan(), LATER), world.observe(), "prod"))
+                .startsWith("not yet: vm; node n2 takes no new VMs")
+                .endsWith("kubectl describe node n2");
+    }
+
     private static Side startingOn(String host) {
         return new Side(
                 true,
