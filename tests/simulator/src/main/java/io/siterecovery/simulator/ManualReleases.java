@@ -81,9 +81,16 @@ record ManualReleases(World world, RunTrace story, Author person) {
                                 ownership ->
                                         ownership.at("spec", "holder", "unclaimed").asBoolean())
                         .isPresent()
-                && ((siteLost && world.at(other).isOff())
+                && ((siteLost && isDown(other, vm))
                         || (isHalted(world.at(other), vm)
                                 && world.kubeVirt(other).guest(vm).isEmpty()));
+    }
+
+    /** Whether no node of the site can use the VM's disks. Its API server may still answer. */
+    private boolean isDown(String site, Machine vm) {
+        return vm.claims().stream()
+                .flatMap(pvc -> world.disk(vm, pvc).replicas().stream())
+                .noneMatch(replica -> replica.site().equals(site) && replica.isUp());
     }
 
     private boolean isListed(Group group, Machine vm) {
