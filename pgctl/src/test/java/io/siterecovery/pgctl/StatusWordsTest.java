@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 class StatusWordsTest {
 
     private static final List<Path> SOURCES =
-            List.of(Path.of("src/main/java"), Path.of("../failover-verticles/src/main/java"));
+            List.of(
+                    Path.of("src/main/java"),
+                    Path.of("../core/src/main/java"),
+                    Path.of("../failover-verticles/src/main/java"));
 
     /** The sources of site statuses, readiness reasons, VM states, sync states and findings. */
     private static final Pattern FILES =

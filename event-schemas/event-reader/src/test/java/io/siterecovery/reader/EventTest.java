@@ -149,8 +149,7 @@ class EventTest {
 
     private static byte[] golden(EventType type) throws IOException {
         return Files.readAllBytes(
-                Path.of("..", "src", "test", "resources", "golden")
-                        .resolve(type.type() + ".json"));
+                Path.of("..", "src", "test", "resources", "golden").resolve(type.type() + ".json"));
     }
 
     private static byte[] utf8(String text) {
