@@ -6,8 +6,11 @@ import org.junit.platform.suite.api.IncludeClassNamePatterns;
 import org.junit.platform.suite.api.SelectPackages;
 import org.junit.platform.suite.api.Suite;
 
-/** End-to-end tests in which something fails, in one process, so that they share one world. */
-@Suite
+/**
+ * End-to-end tests in which something fails, in one process, so that they share one world. None of
+ * them is in the first tier, where this suite is empty.
+ */
+@Suite(failIfNoTests = false)
 @ConfigurationParameter(
         key = ClassOrderer.DEFAULT_ORDER_PROPERTY_NAME,
         value = "org.junit.jupiter.api.ClassOrderer$OrderAnnotation")
@@ -16,5 +19,5 @@ import org.junit.platform.suite.api.Suite;
 class AllTroublesE2E {
 
     static final String TROUBLES =
-            ".*\\.(Asleep|Automatic|Emergency|Interruptions|KilledProtection|KilledRehearsal|Protection|Rehearsal|ReleasedWorld|SecondFault|Stuck|Taints|Takeover|Troubled|TwoClusters)E2E";
+            ".*\\.(Automatic|Emergency|Interruptions|KilledProtection|KilledRehearsal|Protection|Rehearsal|ReleasedWorld|SecondFault|Stuck|Taints|Takeover|Troubled|TwoClusters)E2E";
 }
