@@ -94,6 +94,11 @@ class SimulationSeedsTest {
     }
 
     @Test
+    void new_disks_that_are_reported_just_after_the_start_are_too_late() {
+        holds(4000243, Trouble.ofRescues());
+    }
+
+    @Test
     void people_are_told_to_type_where_kubevirt_has_put_the_vm() {
         holds(6231, Trouble.ofRescues());
         holds(8426, Trouble.ofRescues());

@@ -8,7 +8,9 @@ import io.siterecovery.simulator.world.Machine;
 import io.siterecovery.simulator.world.ObjectKey;
 import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
@@ -22,6 +24,9 @@ final class DiskRules {
     private final StoredState truth;
     private final BiConsumer<String, String> found;
 
+    /** VMs that the control plane last started when it knew none of their new disks. */
+    private final Set<Machine> startedUninformed = new HashSet<>();
+
     DiskRules(World world, StoredState truth, BiConsumer<String, String> found) {
         this.world = world;
         this.truth = truth;
@@ -33,6 +38,7 @@ final class DiskRules {
      * and claims and volumes of disks that no VM has any more.
      */
     void landed(Change change) {
+        noteStart(change);
         Stored gone = change.before();
         if (!change.author().ours() || change.now() != null || gone == null) {
             return;
@@ -49,6 +55,39 @@ final class DiskRules {
         if (kept && !copyOfOneThatLeft) {
             found.accept("I12", change.author().who() + " deleted " + change.key());
         }
+    }
+
+    /** A report that arrives between this write and the start of the guest is too late. */
+    private void noteStart(Change change) {
+        Stored before = change.before();
+        Stored now = change.now();
+        if (!world.disksWereRemade()
+                || !change.author().ours()
+                || !change.key().kind().equals(ResourceKind.VIRTUAL_MACHINE)
+                || before == null
+                || now == null
+                || !WriteRules.halted(before)
+                || WriteRules.halted(now)) {
+            return;
+        }
+        world.layout().groups().stream()
+                .flatMap(group -> group.machines().stream())
+                .filter(
+                        m ->
+                                m.namespace().equals(change.key().namespace())
+                                        && m.name().equals(change.key().name()))
+                .forEach(
+                        m -> {
+                            if (m.claims().stream()
+                                    .allMatch(
+                                            c ->
+                                                    truth.toldDisk(m, c)
+                                                            .equals(world.firstDisk(m, c)))) {
+                                startedUninformed.add(m);
+                            } else {
+                                startedUninformed.remove(m);
+                            }
+                        });
     }
 
     private boolean hasLeft(ObjectKey key) {
@@ -96,9 +135,12 @@ final class DiskRules {
         if (guest.isEmpty()) {
             return;
         }
-        if (machine.claims().stream()
-                .allMatch(
-                        claim -> truth.toldDisk(machine, claim).equals(guest.get().disk(claim)))) {
+        if (startedUninformed.remove(machine)
+                || machine.claims().stream()
+                        .allMatch(
+                                claim ->
+                                        truth.toldDisk(machine, claim)
+                                                .equals(guest.get().disk(claim)))) {
             world.keepsFirstDisks(machine);
         } else {
             found.accept("Disk", guest.get() + " runs with a disk from before");
