@@ -14,7 +14,7 @@
     <module>core</module>
     <module>platform</module>
     <module>drbd-agent</module>
-    <!-- Early, because its tests wait more than they work. -->
+    <!-- Listed early because its tests mostly wait. -->
     <module>sandbox</module>
     <module>cluster-watchers</module>
     <module>failover-verticles</module>
@@ -29,14 +29,13 @@
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- The same sources give the same jars, and so the same images. -->
+    <!-- Makes jars, and therefore images, reproducible. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
     <vertx.version>5.1.6</vertx.version>
     <micrometer.version>1.17.2</micrometer.version>
     <kafka.version>4.3.1</kafka.version>
     <fabric8.version>7.9.0</fabric8.version>
-    <josdk.version>5.2.3</josdk.version>
     <jackson.version>2.21.5</jackson.version>
     <netty.version>4.2.17.Final</netty.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -64,11 +63,11 @@
     <integration.tests>essential &amp; !full</integration.tests>
     <!-- JaCoCo's agent, in the profile "coverage". -->
     <coverage.agent/>
-    <!-- Where classes go; -Plint has a folder of its own. -->
+    <!-- The class output directory. -Plint uses a separate one. -->
     <output.folder>target</output.folder>
-    <!-- Tests start a hundred JVMs, which load only classes that javac has made. -->
+    <!-- Tests start about a hundred JVMs, which load only classes compiled by javac. -->
     <quick.start>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</quick.start>
-    <!-- Page faults are dear in virtual machines. Only Linux knows this option, and may refuse it. -->
+    <!-- Page faults are expensive in virtual machines. This option is Linux-only and may be rejected. -->
     <huge.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</huge.pages>
   </properties>
 
@@ -89,7 +88,7 @@
       <dependency><groupId>io.siterecovery</groupId><artifactId>pgctl</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.siterecovery</groupId><artifactId>sandbox</artifactId><version>${project.version}</version></dependency>
 
-      <!-- Pins that must win over the BOMs below stand before them. -->
+      <!-- Pinned versions come first, so that they override the BOMs below. -->
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>${snakeyaml.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
@@ -106,7 +105,6 @@
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-server</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-raft</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>io.fabric8</groupId><artifactId>crd-generator-api-v2</artifactId><version>${fabric8.version}</version></dependency>
-      <dependency><groupId>io.javaoperatorsdk</groupId><artifactId>operator-framework-core</artifactId><version>${josdk.version}</version></dependency>
       <dependency><groupId>dev.cel</groupId><artifactId>cel</artifactId><version>${cel.version}</version></dependency>
       <dependency><groupId>com.bucket4j</groupId><artifactId>bucket4j_jdk17-core</artifactId><version>${bucket4j.version}</version></dependency>
       <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>${caffeine.version}</version></dependency>
@@ -145,7 +143,7 @@
         <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><artifactId>maven-site-plugin</artifactId><version>3.21.0</version></plugin>
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
-        <!-- The bill of materials of an image goes into its folder of libraries. -->
+        <!-- Writes an image's SBOM to its library directory. -->
         <plugin>
           <groupId>org.cyclonedx</groupId>
           <artifactId>cyclonedx-maven-plugin</artifactId>
@@ -166,8 +164,8 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.16.0</version>
           <configuration>
-            <!-- Maven's own process compiles if it runs on JDK 25: .mvn/jvm.config has the options
-                 for that. Otherwise the toolchain's javac is started, with those that begin with -J. -->
+            <!-- On JDK 25, Maven compiles in its own process with the options in .mvn/jvm.config.
+                 Otherwise it forks the toolchain's javac with the -J options. -->
             <showWarnings>true</showWarnings>
             <compilerArgs>
               <arg>-Xlint:all,-path,-serial,-this-escape,-processing,-requires-automatic,-classfile</arg>
@@ -192,7 +190,7 @@
           <configuration>
             <trimStackTrace>false</trimStackTrace>
             <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED -Dkeystore.pkcs12.keyPbeIterationCount=1 ${quick.start} ${huge.pages} @{coverage.agent}</argLine>
-            <!-- Most processes of tests end before early compilation has paid off. -->
+            <!-- Most test processes exit before early JIT compilation pays off. -->
             <environmentVariables><SITE_RECOVERY_JAVA_OPTIONS>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=1 ${quick.start}</SITE_RECOVERY_JAVA_OPTIONS></environmentVariables>
             <groups>${integration.tests}</groups>
             <includes>
@@ -250,7 +248,7 @@
         <integration.tests>!essential &amp; !full</integration.tests>
       </properties>
     </profile>
-    <!-- A test that is named with -Dtest or -Dit.test runs whatever its tier. -->
+    <!-- A test named with -Dtest or -Dit.test runs regardless of its tier. -->
     <profile>
       <id>named</id>
       <activation><property><name>test</name></property></activation>
@@ -267,7 +265,7 @@
         <integration.tests>any() | none()</integration.tests>
       </properties>
     </profile>
-    <!-- Writes target/site/jacoco/index.html in each module. Runs of several tiers add up. -->
+    <!-- Writes target/site/jacoco/index.html in each module. Coverage accumulates across tiers. -->
     <profile>
       <id>coverage</id>
       <build>
@@ -290,7 +288,7 @@
       </build>
     </profile>
     <!-- `mvn test-compile -Plint`: ErrorProne and NullAway, which take eight times as long as javac.
-         The output has a folder of its own, so that classes of other builds are not skipped. -->
+         Uses a separate output directory, so that already compiled classes are not skipped. -->
     <profile>
       <id>lint</id>
       <properties><output.folder>target/lint</output.folder></properties>

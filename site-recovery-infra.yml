@@ -1,4 +1,4 @@
 ---
-# The playbook that the product documents name.
+# Entry point at the path that the product documentation uses.
 - name: Install Site Recovery
   ansible.builtin.import_playbook: ansible/site-recovery-infra.yml

@@ -18,9 +18,9 @@
     - name: Check the settings
       ansible.builtin.include_tasks: tasks/settings.yml
 
-    - name: Report that no cluster is named
+    - name: Report a missing target_cluster
       ansible.builtin.set_fact:
-        findings: "{{ findings + ['target_cluster is missing: add --extra-vars target_cluster=NAME, with its kubeconfig in ~/.kube/config-NAME'] }}"
+        findings: "{{ findings + ['target_cluster is missing: add --extra-vars target_cluster=NAME and save its kubeconfig as ~/.kube/config-NAME'] }}"
       when: not target_cluster
 
     - name: Inspect the cluster
@@ -30,7 +30,7 @@
         cluster_role: "{{ target_role }}"
       when: target_cluster | length > 0
 
-    - name: Read the values of the present installation
+    - name: Read the values of the installed release
       kubernetes.core.helm_info:
         binary_path: "{{ helm_path }}"
         kubeconfig: "{{ kubeconfigs[target_role] }}"
@@ -39,8 +39,8 @@
       register: installed
       when: findings | length == 0
 
-    # Helm forgets values that an upgrade does not repeat.
-    - name: Keep them
+    # Helm resets any value that an upgrade does not pass again.
+    - name: Preserve the installed values
       ansible.builtin.set_fact:
         present_values: "{{ present }}"
         image_registry: "{{ image_registry | default((present.global | default({})).imageRegistry | default(''), true) }}"
@@ -53,18 +53,18 @@
         kafka: "{{ present.kafka | default({}) }}"
       when: installed.status is defined
 
-    - name: Inspect Kafka's settings
+    - name: Check the Kafka settings
       ansible.builtin.include_tasks: tasks/kafka.yml
       when: target_role == 'quorum'
 
-    - name: Stop if something is missing
+    - name: Stop if a check failed
       ansible.builtin.include_tasks: tasks/stop-on-findings.yml
 
     - name: Install the control plane
       ansible.builtin.include_tasks: tasks/quorum.yml
       when: target_role == 'quorum'
 
-    - name: Install what the site needs
+    - name: Install the workload cluster components
       ansible.builtin.include_tasks: tasks/site.yml
       vars:
         cluster: "{{ target_cluster }}"

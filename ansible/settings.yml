@@ -1,28 +1,28 @@
 ---
-# What both playbooks read. Change any of it with -e name=value, or with -e @your-file.yml.
+# Settings for both playbooks. Override them with -e name=value or -e @your-file.yml.
 
 # Clusters. The kubeconfig of a cluster is ~/.kube/config-<name>.
 primary_cluster: ""
 dr_cluster: ""
-# With drbd-operator it may be left out: then the control plane runs on the DR cluster.
+# Optional with drbd-operator. If empty, the control plane runs on the DR cluster.
 quorum_cluster: ""
-# linstor; or drbd-operator, for VMs on disks of any storage class.
+# linstor, or drbd-operator for VMs on disks of any storage class.
 deployment_model: linstor
 
-# The deployment that is ordered, and its namespaces; without any it has all of both sites.
+# The deployment to create and the namespaces it protects. If the list is empty, it covers all namespaces at both sites.
 deployment: prod
 deployment_namespaces: []
-# With drbd-operator: the storage class at the DR cluster for each one at the primary, {fast: fast-dr}, and where DRBD
-# listens at each cluster, HOST:PORT with a port from 7000 to 7999. Without them, create the DRBDReplicationPolicy yourself.
+# With drbd-operator: a map from primary to DR storage classes, such as {fast: fast-dr}, and each cluster's DRBD endpoint
+# as HOST:PORT, with a port from 7000 to 7999. If you leave these empty, create the DRBDReplicationPolicy yourself.
 storage_classes: {}
 primary_endpoint: ""
 dr_endpoint: ""
 # Who runs the DRBD commands of a recovery. Agent: the node agents, which then run as root with NET_ADMIN and SYS_ADMIN.
-# Manual: an administrator. Empty: Agent for what is newly installed; an existing site or deployment is not changed.
+# Manual: an administrator. Empty: Agent for new installations; existing sites and deployments keep their setting.
 drbd_actions: ""
-# Ranges where the API servers of the sites may be; without any: everywhere but this cluster.
+# CIDR ranges allowed for the sites' API servers. If empty, any address outside this cluster is allowed.
 allowed_cidrs: []
-# true: makes new tokens for the control plane on both sites.
+# Set to true to issue new control plane tokens at both sites.
 renew_credentials: false
 
 # Kafka, which runs outside both sites.
@@ -31,19 +31,19 @@ kafka_bootstrap_servers: ""
 kafka_security_protocol: SASL_SSL
 # SCRAM-SHA-512, SCRAM-SHA-256 or PLAIN.
 kafka_sasl_mechanism: SCRAM-SHA-512
-# The Secret with the brokers' certificate authority (key ca.crt), on the quorum cluster; the sites get a copy.
+# Secret on the quorum cluster with the brokers' CA certificate (key ca.crt). It is copied to both sites.
 kafka_ca_secret: ""
 
 image_registry: ""
 platform_namespace: site-recovery
 helm_binary: helm
-# More values for the charts.
+# Additional chart values.
 site_recovery_values: {}
 drbd_agent_values: {}
-# Seconds to wait for the tenant-manager, once all is installed.
+# Seconds to wait for the tenant-manager after installation.
 wait_seconds: 300
 
-# The charts' bindings, and the only account of each.
+# The charts' ClusterRoleBindings, each with its only ServiceAccount.
 accounts:
   quorum:
     siterecovery-control-plane-quorum: siterecovery-control-plane

@@ -1,8 +1,8 @@
 ---
-# Installs Site Recovery on a quorum cluster and two sites, and orders a deployment of them:
+# Installs Site Recovery on a quorum cluster and two sites, and creates a deployment for them:
 #   ansible-playbook site-recovery-infra.yml -e deployment_model=linstor -e primary_cluster=cluster1 \
 #     -e dr_cluster=cluster2 -e quorum_cluster=cluster3 -e kafka_bootstrap_servers=HOST:PORT
-# settings.yml has all settings. --check --diff shows what would change. A second run changes nothing.
+# See settings.yml for all settings. Use --check --diff to preview changes. The playbook is idempotent.
 - name: Install Site Recovery
   hosts: localhost
   connection: local
@@ -11,7 +11,7 @@
   vars:
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
     ansible_pipelining: true
-    # The DR cluster has both charts then, each in a namespace of its own.
+    # With two clusters, the DR cluster gets both charts, in separate namespaces.
     two_clusters: "{{ deployment_model == 'drbd-operator' and quorum_cluster in ['', dr_cluster] }}"
     namespaces:
       quorum: "{{ platform_namespace }}"
@@ -25,12 +25,12 @@
     - name: Check the settings
       ansible.builtin.include_tasks: tasks/settings.yml
 
-    - name: Report clusters that are not named
+    - name: Report missing cluster names
       ansible.builtin.set_fact:
         findings: "{{ findings + missing }}"
       vars:
-        say: '\1_cluster is missing: add -e \1_cluster=NAME, with its kubeconfig in ~/.kube/config-NAME'
-        third: '\1. With LINSTOR two sites are not enough; the third cluster runs no VMs, and one machine is enough for it'
+        say: '\1_cluster is missing: add -e \1_cluster=NAME and save its kubeconfig as ~/.kube/config-NAME'
+        third: '\1. LINSTOR requires a third cluster in addition to the two sites. It runs no VMs, so a single node is enough'
         unnamed: "{{ clusters | selectattr('name', 'equalto', '') | map(attribute='role') | list }}"
         roles: "{{ unnamed | difference(['quorum'] if two_clusters else []) }}"
         missing: "{{ roles | map('regex_replace', '^(.*)$', say) | map('regex_replace', '^(quorum.*)$', third) | list }}"
@@ -43,16 +43,16 @@
       loop: "{{ clusters | rejectattr('name', 'equalto', '') | list }}"
       loop_control: {loop_var: site, label: "{{ site.name }}"}
 
-    - name: Inspect Kafka's settings
+    - name: Check the Kafka settings
       ansible.builtin.include_tasks: tasks/kafka.yml
 
-    - name: Stop if something is missing
+    - name: Stop if a check failed
       ansible.builtin.include_tasks: tasks/stop-on-findings.yml
 
     - name: Install the control plane
       ansible.builtin.include_tasks: tasks/quorum.yml
 
-    - name: Install what the sites need
+    - name: Install the workload cluster components
       ansible.builtin.include_tasks: tasks/site.yml
       vars:
         cluster: "{{ site.name }}"
@@ -60,10 +60,10 @@
       loop: "{{ clusters[1:] }}"
       loop_control: {loop_var: site, label: "{{ site.name }}"}
 
-    - name: Order the deployment
+    - name: Create the deployment
       ansible.builtin.include_tasks: tasks/deployment.yml
 
-    - name: Tell the DRBD Operator how to replicate
+    - name: Configure DRBD Operator replication
       ansible.builtin.include_tasks: tasks/replication.yml
       when: deployment_model == 'drbd-operator'
 

@@ -1,17 +1,17 @@
-# Sourced by the launchers: answers --help, finds a JDK and kubectl, builds what is out of date.
+# Sourced by the launchers: handles --help, finds a JDK and kubectl, and rebuilds outdated modules.
 # Sets $java; expects $root.
 
 readonly jdk_version=25
 readonly kubectl_minor=28
 
-# Prints the help that the arguments of program $1 ask for, and ends; returns if they ask for none.
-# bin/help has a page for each program and subcommand, written by the programs themselves: see HelpIT.
+# Prints the help page of program $1 and exits if the arguments request help. Otherwise returns.
+# bin/help has a generated page for each program and subcommand: see docs/contributing.md.
 answer_help() {
     local page=$root/bin/help/$1 word asked=
     shift
     if [ "${1:-}" = help ] && [ -e "$page-help.txt" ] && [[ ${2:-} != -* ]]; then
         shift
-        # The program says that there is no such subcommand.
+        # Let the program report the unknown subcommand.
         [ $# -eq 0 ] || [ -e "$page-$1.txt" ] || return 0
         asked=yes
     fi
@@ -42,7 +42,7 @@ jdk_major() {
     fi
 }
 
-# Exports JAVA_HOME and sets $java, or says what to install.
+# Exports JAVA_HOME and sets $java, or exits with installation instructions.
 find_jdk() {
     local candidate candidates=()
     [ -n "${JAVA_HOME:-}" ] && candidates+=("$JAVA_HOME")
@@ -61,31 +61,31 @@ find_jdk() {
             return
         fi
     done
-    die "JDK $jdk_version is needed and was not found: not in JAVA_HOME, not on the PATH, not in /usr/lib/jvm and the like." \
+    die "JDK $jdk_version is required but was not found in JAVA_HOME, on the PATH or in standard locations such as /usr/lib/jvm." \
         "Install one (Eclipse Temurin: the package temurin-$jdk_version-jdk; Debian: openjdk-$jdk_version-jdk) or set JAVA_HOME."
 }
 
-# Page faults and misses of the TLB are dear in virtual machines. Only Linux knows the option.
+# Page faults and TLB misses are expensive in virtual machines. The option exists only on Linux.
 huge_pages() {
     [ "$(uname)" != Linux ] || echo -XX:+UseTransparentHugePages -Xlog:pagesize=off
 }
 
 need_kubectl() {
     command -v kubectl >/dev/null 2>&1 ||
-        die "kubectl 1.$kubectl_minor or later is needed on the PATH and was not found." \
+        die "kubectl 1.$kubectl_minor or later is required but was not found on the PATH." \
             "Install it: https://kubernetes.io/docs/tasks/tools/"
     local version
     version=$(kubectl version --client -o json 2>/dev/null |
         sed -n 's/.*"gitVersion": *"v\([0-9]*\.[0-9]*\).*/\1/p' | head -n 1)
-    [[ $version == *.* ]] || die "kubectl on the PATH does not tell its version: $(command -v kubectl)"
+    [[ $version == *.* ]] || die "cannot determine the version of $(command -v kubectl)"
     if [ "${version%.*}" -lt 1 ] || { [ "${version%.*}" -eq 1 ] && [ "${version#*.}" -lt $kubectl_minor ]; }; then
-        die "kubectl 1.$kubectl_minor or later is needed; $(command -v kubectl) is $version."
+        die "kubectl 1.$kubectl_minor or later is required, but $(command -v kubectl) is version $version."
     fi
 }
 
 need_maven() {
     command -v mvn >/dev/null 2>&1 ||
-        die "Maven 3.8.7 or later is needed to build and was not found on the PATH." \
+        die "Maven 3.8.7 or later is required for the build but was not found on the PATH." \
             "Install it (Debian: apt-get install maven)."
 }
 
@@ -108,10 +108,10 @@ build() {
     mkdir -p "$root/target"
     exec 9>"$root/target/build.lock"
     if command -v flock >/dev/null 2>&1 && ! flock -n 9; then
-        echo "waiting for another build of this folder"
+        echo "waiting for another build in this directory to finish"
         flock 9
     fi
-    # Whoever held the lock may have built what we want.
+    # The previous lock holder may already have built these modules.
     local wanted=("${stale[@]}")
     stale=()
     for module in "${wanted[@]}"; do
@@ -125,16 +125,16 @@ run_build() {
     local modules log=$root/target/build.log module
     modules=$(IFS=,; echo "$*")
     touch "$root/target/build.started"
-    echo "building $modules (the first time, Maven also downloads libraries)"
+    echo "building $modules (the first build also downloads dependencies)"
     for module in "$@"; do
-        # A library that is no longer wanted must not stay on the class path.
+        # Drop removed dependencies from the class path.
         rm -rf "$root/$module/target/lib"
     done
     if ! (cd "$root" && mvn -B -ntp -Dmaven.test.skip=true -Dcyclonedx.skip -Dpgctl.image.skip -Dpage.optional=true -pl "$modules" -am package) 2>&1 </dev/null 9>&- |
         tee "$log" | { grep --line-buffered -E '^\[INFO\] Building .*:: .*\[[0-9]+/[0-9]+\]' || true; } |
         sed -u 's/^.*Building Site Recovery[: ]*\(.*\) [^ ]*SNAPSHOT *\(\[.*\]\)$/  \2 \1/'; then
         grep -E '^\[ERROR\]|BUILD FAILURE' "$log" | head -n 30 >&2
-        die "the build failed; all of its output is in $log"
+        die "the build failed; see $log for the full output"
     fi
     for module in "$@"; do
         touch -r "$root/target/build.started" "$root/$module/target/lib/.built"

@@ -4,7 +4,7 @@
   <parent><groupId>io.siterecovery</groupId><artifactId>site-recovery</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>cluster-watchers</artifactId>
   <name>Site Recovery :: cluster-watchers</name>
-  <description>Informers on a tenant's clusters, projections to Kafka, reachability, the router of DRBD state</description>
+  <description>Watches a tenant's clusters, publishes their state and reachability to Kafka, and routes DRBD state</description>
   <dependencies>
     <dependency><groupId>io.siterecovery</groupId><artifactId>platform</artifactId></dependency>
     <dependency><groupId>io.vertx</groupId><artifactId>vertx-junit5</artifactId><scope>test</scope></dependency>

@@ -4,7 +4,7 @@
   <parent><groupId>io.siterecovery</groupId><artifactId>site-recovery</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>core</artifactId>
   <name>Site Recovery :: core</name>
-  <description>Every decision of the control plane, as pure functions</description>
+  <description>The control plane's decision logic, as pure functions</description>
   <dependencies>
     <dependency><groupId>io.siterecovery</groupId><artifactId>event-schemas</artifactId></dependency>
     <dependency><groupId>io.siterecovery</groupId><artifactId>resource-model</artifactId></dependency>

@@ -1,4 +1,4 @@
-# Makes kustomize rename the VMs in ProtectionGroups as well (namePrefix, nameSuffix). In your kustomization.yaml:
+# Makes kustomize apply namePrefix and nameSuffix to the VM names in ProtectionGroups. Add to your kustomization.yaml:
 #   configurations: [kustomize-names.yaml]
 nameReference:
   - kind: VirtualMachine

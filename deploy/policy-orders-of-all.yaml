@@ -1,11 +1,11 @@
-# For Kubernetes 1.36 or later, beside policy-orders.yaml: names the user in every Failover and TestFailover that does not do so
-# itself, such as one of kubectl apply. Apply it to each cluster on which people create them.
+# Optional addition to policy-orders.yaml, for Kubernetes 1.36 or later. Records the requester on every Failover and TestFailover
+# that has no ordered-by annotation, such as one created with kubectl apply. Apply it to each cluster where users create them.
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingAdmissionPolicy
 metadata:
   name: ordered-by.siterecovery.trilio.io
 spec:
-  # No failover waits for its name.
+  # A failure of this policy must never block a failover.
   failurePolicy: Ignore
   reinvocationPolicy: Never
   matchConstraints:

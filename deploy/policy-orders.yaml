@@ -1,5 +1,5 @@
-# For the quorum cluster, Kubernetes 1.30 or later. The annotation ordered-by of a Failover or TestFailover may only name the
-# user who creates it, so that records show who ordered it. Site Recovery has the same policy on workload clusters.
+# For the quorum cluster, Kubernetes 1.30 or later. The ordered-by annotation of a Failover or TestFailover must name the user
+# who creates it, so that the recorded requester can be trusted. Site Recovery has the same policy on workload clusters.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -37,7 +37,7 @@ spec:
         oldObject == null ? request.userInfo.username :
         has(oldObject.metadata.annotations) && 'siterecovery.trilio.io/ordered-by' in oldObject.metadata.annotations
         ? oldObject.metadata.annotations['siterecovery.trilio.io/ordered-by'] : ''
-    # Tools that restore backups write the names of others. Such an order does not count as given by them.
+    # Backup tools restore objects that name other users. Those users are not recorded as the requester.
     - name: restored
       expression: >-
         oldObject == null &&
@@ -47,7 +47,7 @@ spec:
       reason: Forbidden
       messageExpression: >-
         'annotation siterecovery.trilio.io/ordered-by names ' + variables.named + ', but you are '
-        + request.userInfo.username + '; leave it out, or as it was'
+        + request.userInfo.username + '; omit it or leave it unchanged'
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

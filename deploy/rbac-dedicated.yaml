@@ -1,6 +1,6 @@
-# Rights of a dedicated control plane, which runs one deployment, on the quorum cluster. The tenant-manager binds this role
-# in the deployment's namespace to the ServiceAccount siterecovery-control-plane. It also closes that namespace to the
-# network: only pods with the label app.kubernetes.io/component: control-plane may open connections.
+# Permissions on the quorum cluster for a dedicated control plane, which runs one deployment. The tenant-manager binds this role
+# to the siterecovery-control-plane ServiceAccount in the deployment's namespace. It also isolates that namespace on the
+# network: only pods labeled app.kubernetes.io/component: control-plane can open connections.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -39,7 +39,7 @@ rules:
   - apiGroups: [siterecovery.trilio.io]
     resources: [testfailovers/status]
     verbs: [patch]
-  # The storage model DRBD Operator.
+  # For the DRBD Operator storage model.
   - apiGroups: [siterecovery.trilio.io]
     resources: [protectionrequests, drbdreplicationpolicies]
     verbs: [get, list, watch, create, patch, delete]
@@ -62,8 +62,8 @@ rules:
     resources: [events]
     verbs: [create]
 ---
-# Cluster-wide it may only read which deployments exist and which namespaces each has, because no two deployments may have
-# the same namespace.
+# Cluster-wide, it can only read which deployments exist and which namespaces each protects, because two deployments must not
+# protect the same namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -75,13 +75,13 @@ rules:
   - apiGroups: [siterecovery.trilio.io]
     resources: [protectionzones]
     verbs: [list, watch]
-  # Whether the API server refuses a Failover that names another user than its author.
+  # Checks whether the API server rejects a Failover that names another user as its requester.
   - apiGroups: [admissionregistration.k8s.io]
     resources: [validatingadmissionpolicies, validatingadmissionpolicybindings]
     resourceNames: [ordered-by.siterecovery.trilio.io]
     verbs: [get]
-  # LINSTOR's controller, for test failovers. Another name or port of its service has to be added here, as the ProtectionZone
-  # names it in spec.linstor.
+  # The LINSTOR controller, for test failovers. If spec.linstor of the ProtectionZone specifies a different service name or
+  # port, add it here.
   - apiGroups: [""]
     resources: [services/proxy]
     resourceNames: ["linstor-controller:3370"]

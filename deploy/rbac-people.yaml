@@ -1,5 +1,5 @@
-# Roles for people and their tools. Bind viewer, operator and tenant-admin with a RoleBinding in dr-<deployment>: they then
-# apply to that deployment only. Bind platform-admin with a ClusterRoleBinding.
+# Roles for users and their tools. Bind viewer, operator and tenant-admin with a RoleBinding in dr-<deployment>, which limits
+# them to that deployment. Bind platform-admin with a ClusterRoleBinding.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -38,7 +38,7 @@ rules:
   - apiGroups: [""]
     resources: [events]
     verbs: [get, list, watch]
-  # Order, cancel and delete Failovers and TestFailovers.
+  # Create, cancel and delete Failovers and TestFailovers.
   - apiGroups: [siterecovery.trilio.io]
     resources: [failovers, testfailovers]
     verbs: [create, patch, update, delete]

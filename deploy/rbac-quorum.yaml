@@ -1,5 +1,5 @@
-# What the control plane may do on the quorum cluster. Name and namespace of the ServiceAccount are examples.
-# Grant write access to GroupOwnerships to no other account: they decide on which site VMs run.
+# Permissions of the control plane on the quorum cluster. The ServiceAccount's name and namespace are examples.
+# Do not give any other account write access to GroupOwnerships: they determine the site where VMs run.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -15,7 +15,7 @@ rules:
   - apiGroups: [""]
     resources: [namespaces]
     verbs: [get, list, watch]
-  # Kubeconfigs of the sites. list, watch: of these names only, to notice changes.
+  # The sites' kubeconfigs. list, watch: limited to these names, to detect changes.
   - apiGroups: [""]
     resources: [secrets]
     resourceNames: [primary-kubeconfig, dr-kubeconfig]
@@ -25,7 +25,7 @@ rules:
     resources: [secrets]
     resourceNames: [linstor-credentials]
     verbs: [get]
-  # delete: when a group that never moved is deleted, or when the deployment is removed.
+  # delete: when a group that has never failed over is deleted, or when the deployment is removed.
   - apiGroups: [siterecovery.trilio.io]
     resources: [groupownerships]
     verbs: [get, list, watch, create, patch, delete]
@@ -51,7 +51,7 @@ rules:
   - apiGroups: [siterecovery.trilio.io]
     resources: [testfailovers/status]
     verbs: [patch]
-  # The storage model DRBD Operator.
+  # For the DRBD Operator storage model.
   - apiGroups: [siterecovery.trilio.io]
     resources: [protectionrequests, drbdreplicationpolicies]
     verbs: [get, list, watch, create, patch, delete]
@@ -67,8 +67,8 @@ rules:
   - apiGroups: [drbd.io]
     resources: [drbdvolumes/status, drbdioprotectionrequests/status, drbdioreplicationpolicies/status]
     verbs: [patch]
-  # LINSTOR's controller, for test failovers. Another name or port of its service has to be added here, as the ProtectionZone
-  # names it in spec.linstor.
+  # The LINSTOR controller, for test failovers. If spec.linstor of the ProtectionZone specifies a different service name or
+  # port, add it here.
   - apiGroups: [""]
     resources: [services/proxy]
     resourceNames: ["linstor-controller:3370"]
@@ -80,7 +80,7 @@ rules:
   - apiGroups: [""]
     resources: [events]
     verbs: [create]
-  # Whether the API server refuses a Failover that names another user than its author.
+  # Checks whether the API server rejects a Failover that names another user as its requester.
   - apiGroups: [admissionregistration.k8s.io]
     resources: [validatingadmissionpolicies, validatingadmissionpolicybindings]
     resourceNames: [ordered-by.siterecovery.trilio.io]

@@ -1,5 +1,5 @@
-# Rights of the tenant-manager on the quorum cluster. Name and namespace of the ServiceAccount are examples. The namespace
-# must be the one in SITE_RECOVERY_NAMESPACE.
+# Permissions of the tenant-manager on the quorum cluster. The ServiceAccount's name and namespace are examples. The namespace
+# must match SITE_RECOVERY_NAMESPACE.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -23,7 +23,7 @@ rules:
     resources: [secrets]
     resourceNames: [primary-kubeconfig, dr-kubeconfig, kafka-controller, kafka-reader]
     verbs: [get, patch, delete]
-  # Of these names only, to notice changes.
+  # Limited to these names, to detect changes.
   - apiGroups: [""]
     resources: [secrets]
     resourceNames: [primary-kubeconfig, dr-kubeconfig]
@@ -37,7 +37,7 @@ rules:
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [rolebindings]
     verbs: [get, create, patch, delete]
-  # Binds this role for dedicated control planes without having its rights.
+  # Binds this role for dedicated control planes without holding its permissions.
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [clusterroles]
     resourceNames: [siterecovery-control-plane-dedicated]
@@ -76,7 +76,7 @@ subjects:
     name: siterecovery-tenant-manager
     namespace: site-recovery
 ---
-# Secrets of orders that are being carried out, and the node agents' credentials.
+# Secrets for onboarding requests in progress, and the node agents' credentials.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

@@ -1,4 +1,4 @@
-# Rights of the control plane on a workload cluster. The deployment's kubeconfig for this cluster uses this ServiceAccount.
+# Permissions of the control plane on a workload cluster. The deployment's kubeconfig for this cluster uses this ServiceAccount.
 # Its name and namespace are examples. Deployments that share a cluster need one ServiceAccount each.
 apiVersion: v1
 kind: ServiceAccount
@@ -6,7 +6,7 @@ metadata:
   name: siterecovery-control-plane
   namespace: site-recovery
   annotations:
-    # A deployment's kubeconfig has a token of this account, which would end with it.
+    # Deleting this account would invalidate the token in the deployment's kubeconfig.
     helm.sh/resource-policy: keep
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -19,7 +19,7 @@ rules:
     resources: [namespaces]
     resourceNames: [kube-system]
     verbs: [get]
-  # Marks, stops and starts VMs, and copies VMs and their disks' definitions to the other site. delete: only of its own
+  # Marks, stops and starts VMs, and syncs VMs and their storage resources to the other site. delete: used only on its own
   # copies, when a VM leaves its group or a copy has to be replaced.
   - apiGroups: [kubevirt.io]
     resources: [virtualmachines]
@@ -27,8 +27,8 @@ rules:
   - apiGroups: [""]
     resources: [persistentvolumeclaims, persistentvolumes]
     verbs: [get, list, watch, create, patch, delete]
-  # Objects that VMs refer to are copied, too. The content is read only if a protected VM refers to the object; of all others
-  # only metadata is read. Without the rule for Secrets everything else works, and the condition Synced names the missing ones.
+  # Objects that VMs refer to are synced too. Content is read only if a protected VM refers to the object; otherwise only
+  # metadata is read. Without the rule for Secrets everything else works, and the Synced condition lists the missing Secrets.
   - apiGroups: [""]
     resources: [secrets]
     verbs: [get, list, watch, create, patch, delete]
@@ -48,29 +48,29 @@ rules:
   - apiGroups: [apps]
     resources: [controllerrevisions]
     verbs: [get, list, watch, create, patch, delete]
-  # Never copied. Read to check whether the class that a VM names exists.
+  # Never synced. Read to check that the class a VM refers to exists.
   - apiGroups: [scheduling.k8s.io]
     resources: [priorityclasses]
     verbs: [get, list, watch]
   - apiGroups: [kubevirt.io]
     resources: [virtualmachineinstances]
     verbs: [list, watch]
-  # Read before a VM that was switched off is started again: it may have been migrated to another cluster.
+  # Read before a stopped VM is restarted, because it may have been migrated to another cluster.
   - apiGroups: [kubevirt.io]
     resources: [virtualmachineinstancemigrations]
     verbs: [list]
-  # Compared with the sizes of VMs, so that it is known before a move whether they may start.
+  # Compared with VM sizes before a failover, to check that the VMs will be allowed to start.
   - apiGroups: [""]
     resources: [resourcequotas, limitranges]
     verbs: [list]
-  # delete: powers off VMs of a group with shutdown: Quiesce. Without it they shut down.
+  # delete: powers off the VMs of a group with shutdown: Quiesce. Without it, they shut down gracefully.
   - apiGroups: [""]
     resources: [pods]
     verbs: [list, watch, delete]
   - apiGroups: [subresources.kubevirt.io]
     resources: [virtualmachineinstances/freeze, virtualmachineinstances/unfreeze]
     verbs: [update]
-  # Starts VMs with runStrategy: Manual. Without it they have Always until they run.
+  # Starts VMs with runStrategy: Manual. Without it, they are set to Always until they are running.
   - apiGroups: [subresources.kubevirt.io]
     resources: [virtualmachines/start]
     verbs: [update]
@@ -81,12 +81,12 @@ rules:
   - apiGroups: [storage.k8s.io]
     resources: [storageclasses, volumeattachments]
     verbs: [list, watch]
-  # patch: removes DRBD's taints from nodes of the target (taintPolicy: Remove), and lets nodes of a site that returned open.
+  # patch: removes DRBD's taints from target nodes (taintPolicy: Remove), and releases the nodes of a site that has come back.
   - apiGroups: [""]
     resources: [nodes]
     verbs: [get, list, watch, patch]
-  # ConfigMaps that VMs refer to, and the fence. get is needed for all, because an API server refuses a binding of an
-  # admission policy to parameters that its author may not read.
+  # ConfigMaps that VMs refer to, and the fence. get cannot be limited by name, because the API server rejects an admission
+  # policy binding whose author cannot read its parameters.
   - apiGroups: [""]
     resources: [configmaps]
     verbs: [get, list, watch, create, patch, delete]
@@ -106,11 +106,11 @@ rules:
   - apiGroups: [dr.linstor.io]
     resources: [drlinstorprotectiongroups/status, drlinstorfailovers/status]
     verbs: [patch]
-  # The storage model DRBD Operator: what the operator has to do with each disk.
+  # For the DRBD Operator storage model: the desired state of each disk.
   - apiGroups: [drbd.io]
     resources: [drbdvolumes]
     verbs: [get, list, watch, create, patch, delete]
-  # Test failovers with the storage model DRBD Operator copy disks by VolumeSnapshots.
+  # With the DRBD Operator storage model, test failovers copy disks through VolumeSnapshots.
   - apiGroups: [snapshot.storage.k8s.io]
     resources: [volumesnapshots]
     verbs: [get, list, create, delete]
@@ -133,8 +133,8 @@ rules:
   - apiGroups: [""]
     resources: [events]
     verbs: [create]
-  # Test failovers. Copies of VMs live in a namespace that is made for the test and deleted with it. The account can delete
-  # namespaces of these names only: add yours, if you name another one as testNamespace.
+  # Test failovers. The test VMs run in a namespace that is created for the test and deleted afterwards. The account can delete
+  # only the namespaces listed here, so if you set a different testNamespace, add it.
   - apiGroups: [siterecovery.trilio.io]
     resources: [testfailovers]
     verbs: [get, list, watch, patch, delete]
@@ -148,11 +148,11 @@ rules:
     resources: [namespaces]
     resourceNames: [dr-test-isolated]
     verbs: [get, delete]
-  # list: finds other policies that would open the test's namespace.
+  # list: finds other policies that would break the isolation of the test namespace.
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
     verbs: [list, create]
-  # Runs the isolation check, and verification.probes[] beside the copies.
+  # Runs the isolation check and verification.probes[] next to the test VMs.
   - apiGroups: [batch]
     resources: [jobs]
     verbs: [get, create]

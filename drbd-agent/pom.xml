@@ -4,12 +4,13 @@
   <parent><groupId>io.siterecovery</groupId><artifactId>site-recovery</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>drbd-agent</artifactId>
   <name>Site Recovery :: drbd-agent</name>
-  <description>The node agent: drbdsetup events2 to typed state to Kafka</description>
+  <description>The node agent, which parses drbdsetup events2 and publishes DRBD state to Kafka</description>
   <dependencies>
+    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-okhttp</artifactId></dependency>
     <dependency><groupId>io.siterecovery</groupId><artifactId>event-schemas</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
-    <!-- The process's own; whoever has agents in a JVM of theirs logs as they like. -->
+    <!-- Only for the standalone process. Applications that embed the agent choose their own logger. -->
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><scope>runtime</scope><optional>true</optional></dependency>
   </dependencies>
   <build>

@@ -4,7 +4,7 @@
   <parent><groupId>io.siterecovery</groupId><artifactId>site-recovery</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>failover-verticles</artifactId>
   <name>Site Recovery :: failover-verticles</name>
-  <description>A tenant's verticle set: the view, protection groups, failovers, requests</description>
+  <description>Per-tenant verticles that maintain the view and reconcile protection groups, failovers and requests</description>
   <dependencies>
     <dependency><groupId>io.siterecovery</groupId><artifactId>core</artifactId></dependency>
     <dependency><groupId>io.siterecovery</groupId><artifactId>core</artifactId><type>test-jar</type><scope>test</scope></dependency>

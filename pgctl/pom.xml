@@ -4,19 +4,22 @@
   <parent><groupId>io.siterecovery</groupId><artifactId>site-recovery</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>pgctl</artifactId>
   <name>Site Recovery :: pgctl</name>
-  <description>The command line: shows, checks and moves groups of VMs</description>
+  <description>The CLI that inspects, validates and fails over groups of VMs</description>
   <properties>
     <pgctl.image.skip>false</pgctl.image.skip>
   </properties>
   <dependencies>
     <dependency><groupId>io.siterecovery</groupId><artifactId>resource-model</artifactId></dependency>
+    <!-- Pulls in kubernetes-client-api. For the choice of transport, see docs/adr/0046-fabric8-in-pgctl.md -->
+    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-okhttp</artifactId></dependency>
     <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
   </dependencies>
   <build>
     <resources>
-      <!-- What pgctl explain says, and the rights that pgctl kubeconfig gives. -->
-      <resource><directory>${project.basedir}/../docs</directory><includes><include>runbook.md</include></includes></resource>
+      <resource><directory>src/main/resources</directory></resource>
+      <!-- The text for pgctl explain, and the permissions for pgctl kubeconfig. -->
+      <resource><directory>${project.basedir}/../docs</directory><includes><include>runbook.md</include><include>status.md</include></includes></resource>
       <resource><directory>${project.basedir}/../deploy</directory><includes><include>rbac-workload.yaml</include></includes></resource>
     </resources>
     <plugins>
@@ -42,7 +45,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- target/image: pgctl with a Java runtime of its own. It is made again only if a class has changed. -->
+      <!-- target/image: pgctl with a bundled Java runtime. Rebuilt only when a class changes. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>

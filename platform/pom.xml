@@ -4,16 +4,15 @@
   <parent><groupId>io.siterecovery</groupId><artifactId>site-recovery</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>platform</artifactId>
   <name>Site Recovery :: platform</name>
-  <description>Start-up, configuration, Kafka in and out, the Kubernetes adapter, health, metrics</description>
+  <description>Startup, configuration, Kafka and Kubernetes clients, health checks and metrics</description>
   <dependencies>
     <dependency><groupId>io.siterecovery</groupId><artifactId>event-schemas</artifactId></dependency>
     <dependency><groupId>io.siterecovery</groupId><artifactId>resource-model</artifactId></dependency>
     <dependency><groupId>io.vertx</groupId><artifactId>vertx-core</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope>
-      <exclusions><exclusion><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId></exclusion></exclusions></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-aarch_64</classifier><scope>runtime</scope>
-      <exclusions><exclusion><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>io.vertx</groupId><artifactId>vertx-web</artifactId></dependency>
+    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-client</artifactId>
+      <exclusions><exclusion><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-vertx</artifactId></exclusion></exclusions></dependency>
+    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-vertx-5</artifactId></dependency>
     <dependency><groupId>io.vertx</groupId><artifactId>vertx-kafka-client</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>io.vertx</groupId><artifactId>vertx-micrometer-metrics</artifactId></dependency>
@@ -32,7 +31,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <!-- These wait more than they work, and all other modules wait for them. -->
+        <!-- These tests mostly wait, and all other modules wait for them. -->
         <configuration><forkCount>2</forkCount></configuration>
       </plugin>
     </plugins>

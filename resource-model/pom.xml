@@ -4,7 +4,7 @@
   <parent><groupId>io.siterecovery</groupId><artifactId>site-recovery</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>resource-model</artifactId>
   <name>Site Recovery :: resource-model</name>
-  <description>The custom resources as Java and the CRD YAML generated from them</description>
+  <description>Java types for the custom resources, and the CRDs generated from them</description>
   <dependencies>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-core</artifactId></dependency>

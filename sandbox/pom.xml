@@ -4,7 +4,7 @@
   <parent><groupId>io.siterecovery</groupId><artifactId>site-recovery</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>sandbox</artifactId>
   <name>Site Recovery :: sandbox</name>
-  <description>An embedded world: Kubernetes API, Kafka, KubeVirt, CSI and DRBD players</description>
+  <description>A local test environment with embedded Kubernetes API servers and Kafka, and simulated KubeVirt, CSI and DRBD</description>
   <dependencies>
     <dependency><groupId>io.siterecovery</groupId><artifactId>platform</artifactId></dependency>
     <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-client</artifactId>
@@ -29,7 +29,7 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- These wait more than they work, and share nothing. -->
+          <!-- These tests mostly wait, and share no state. -->
           <forkCount>4</forkCount>
         </configuration>
       </plugin>

@@ -4,15 +4,15 @@
   <parent><groupId>io.siterecovery</groupId><artifactId>site-recovery</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>site-manager</artifactId>
   <name>Site Recovery :: site-manager</name>
-  <description>Web page that shows and orders failovers, and its server</description>
+  <description>The web console for monitoring and starting failovers, and its server</description>
   <properties>
-    <!-- Whether the build goes on without the page if npm cannot install its libraries. -->
+    <!-- Whether to continue without the console if npm cannot install its dependencies. -->
     <page.optional>${settings.offline}</page.optional>
   </properties>
   <dependencies>
     <dependency><groupId>io.siterecovery</groupId><artifactId>platform</artifactId></dependency>
     <dependency><groupId>no.nav.security</groupId><artifactId>mock-oauth2-server</artifactId><version>3.0.3</version><scope>test</scope></dependency>
-    <!-- The issuer above asks for older ones than its own libraries need. -->
+    <!-- mock-oauth2-server declares older Kotlin versions than its own dependencies need. -->
     <dependency><groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-stdlib</artifactId><version>2.2.21</version><scope>test</scope></dependency>
     <dependency><groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-reflect</artifactId><version>2.2.21</version><scope>test</scope></dependency>
   </dependencies>

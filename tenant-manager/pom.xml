@@ -4,7 +4,7 @@
   <parent><groupId>io.siterecovery</groupId><artifactId>site-recovery</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>tenant-manager</artifactId>
   <name>Site Recovery :: tenant-manager</name>
-  <description>Onboarding API; provisions, checks, rotates and removes deployments</description>
+  <description>The onboarding API, which provisions, validates and removes deployments and rotates their credentials</description>
   <dependencies>
     <dependency><groupId>io.siterecovery</groupId><artifactId>platform</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>

@@ -4,7 +4,7 @@
   <parent><groupId>io.siterecovery</groupId><artifactId>site-recovery</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>tests</artifactId>
   <name>Site Recovery :: tests</name>
-  <description>Scenarios across modules: architecture rules, end to end, benchmarks</description>
+  <description>Cross-module tests: architecture rules, end-to-end tests and benchmarks</description>
   <dependencies>
     <dependency><groupId>io.siterecovery</groupId><artifactId>sandbox</artifactId></dependency>
     <dependency><groupId>io.siterecovery</groupId><artifactId>event-reader</artifactId></dependency>
@@ -13,7 +13,7 @@
     <dependency><groupId>io.siterecovery</groupId><artifactId>tenant-manager</artifactId></dependency>
     <dependency><groupId>io.siterecovery</groupId><artifactId>site-manager</artifactId></dependency>
     <dependency><groupId>io.siterecovery</groupId><artifactId>pgctl</artifactId></dependency>
-    <!-- Started as a process of its own: its class path must stand before a test runs. -->
+    <!-- Runs as a separate process, so its class path must be built before the tests run. -->
     <dependency><groupId>io.siterecovery</groupId><artifactId>control-plane</artifactId><version>${project.version}</version><type>pom</type><scope>runtime</scope></dependency>
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-suite</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers-kafka</artifactId><scope>test</scope></dependency>
@@ -23,16 +23,13 @@
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>compile</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>compile</scope></dependency>
-    <!-- What bin/bench groups is compared with. -->
-    <dependency><groupId>io.javaoperatorsdk</groupId><artifactId>operator-framework-core</artifactId>
-      <exclusions><exclusion><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-vertx</artifactId></exclusion></exclusions></dependency>
   </dependencies>
   <build>
     <plugins>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- Two worlds for all end-to-end tests, side by side. -->
+          <!-- The end-to-end tests share two sandboxes that run in parallel. -->
           <forkCount>2</forkCount>
           <runOrder>alphabetical</runOrder>
           <includes>

@@ -1,6 +1,6 @@
 ---
-# Stores a kubeconfig with the rights of the control plane, if there is none. In: site, kubeconfigs.
-- name: "Look for the kubeconfig of the control plane: {{ site.name }}"
+# Creates the control plane's kubeconfig for a site, unless it exists. In: site, kubeconfigs.
+- name: "Check for an existing control plane kubeconfig: {{ site.name }}"
   kubernetes.core.k8s_info:
     kubeconfig: "{{ kubeconfigs.quorum }}"
     kind: Secret
@@ -8,11 +8,11 @@
     namespace: "dr-{{ deployment }}"
   register: stored
 
-- name: "Make a kubeconfig for the control plane: {{ site.name }}"
+- name: "Create a kubeconfig for the control plane: {{ site.name }}"
   when: (stored.resources | length == 0 or renew_credentials | bool) and not ansible_check_mode
   block:
-    # The chart has created the account and its rights.
-    - name: "Make a token: {{ site.name }}"
+    # The chart has already created the ServiceAccount and its RBAC rules.
+    - name: "Create a token: {{ site.name }}"
       ansible.builtin.command:
         argv:
           - "{{ playbook_dir }}/../deploy/make-kubeconfig"
@@ -26,9 +26,9 @@
       failed_when: false
       no_log: true
 
-    - name: "Say why there is none: {{ site.name }}"
+    - name: "Fail if the token could not be created: {{ site.name }}"
       ansible.builtin.fail:
-        msg: "{{ site.name }} gives the control plane no access: {{ made.stderr }}"
+        msg: "Cannot create a control plane kubeconfig for {{ site.name }}: {{ made.stderr }}"
       when: made.rc != 0
 
     - name: "Store the kubeconfig: {{ site.name }}"

@@ -1,7 +1,7 @@
 ---
-# Lets Helm take over objects of the chart that were applied by hand, as the definitions often are.
+# Lets Helm adopt chart objects that were applied manually, which is common for CRDs.
 # In: kubeconfig, release, release_namespace, chart, release_values.
-- name: Look for the release
+- name: Check for an existing release
   kubernetes.core.helm_info:
     binary_path: "{{ helm_path }}"
     kubeconfig: "{{ kubeconfig }}"
@@ -9,7 +9,7 @@
     release_namespace: "{{ release_namespace }}"
   register: present
 
-- name: Adopt what was applied by hand
+- name: Adopt manually applied objects
   when: present.status is not defined and not ansible_check_mode
   block:
     - name: Render the chart
@@ -27,8 +27,8 @@
       register: rendered
       changed_when: false
 
-    # Objects that do not exist are errors here, and none for us.
-    - name: Mark what exists as Helm's
+    # kubectl reports an error for each object that does not exist yet, which is expected.
+    - name: Mark existing objects as managed by Helm
       ansible.builtin.command:
         argv: "{{ ['kubectl', '--kubeconfig', kubeconfig] + item + ['--overwrite', '-f', '-'] }}"
         stdin: "{{ rendered.stdout }}"

@@ -1,6 +1,6 @@
 ---
-# Copies what a site's node agents need for Kafka to the site. In: site, kubeconfigs.
-- name: "Read the certificate authority of the brokers: {{ site.name }}"
+# Copies the node agents' Kafka credential and CA certificate to a site. In: site, kubeconfigs.
+- name: "Read the brokers' CA certificate: {{ site.name }}"
   kubernetes.core.k8s_info:
     kubeconfig: "{{ kubeconfigs.quorum }}"
     kind: Secret
@@ -9,7 +9,7 @@
   register: authority
   when: kafka_ca_secret | length > 0
 
-- name: "Store the certificate authority of the brokers: {{ site.name }}"
+- name: "Store the brokers' CA certificate: {{ site.name }}"
   kubernetes.core.k8s:
     kubeconfig: "{{ kubeconfigs[site.role] }}"
     definition:
@@ -25,14 +25,14 @@
   failed_when: copied is failed and not (ansible_check_mode and copied.msg is search('not found'))
   when: authority.resources | default([]) | length > 0
 
-- name: "Read which physical cluster it is: {{ site.name }}"
+- name: "Read the cluster ID: {{ site.name }}"
   kubernetes.core.k8s_info:
     kubeconfig: "{{ kubeconfigs[site.role] }}"
     kind: Namespace
     name: kube-system
   register: system
 
-- name: "Wait until the tenant-manager has made the agents' credential: {{ site.name }}"
+- name: "Wait for the tenant-manager to create the agents' credential: {{ site.name }}"
   kubernetes.core.k8s_info:
     kubeconfig: "{{ kubeconfigs.quorum }}"
     kind: Secret
@@ -45,14 +45,14 @@
   failed_when: false
   no_log: true
 
-- name: "Say what the credential waits for: {{ site.name }}"
+- name: "Fail if the credential was not created: {{ site.name }}"
   ansible.builtin.fail:
     msg: >-
-      The tenant-manager has made no credential for the agents of {{ site.name }}. It says why:
+      The tenant-manager has not created a credential for the agents on {{ site.name }}. Check its logs:
       kubectl --kubeconfig {{ kubeconfigs.quorum }} -n {{ platform_namespace }} logs deployment/tenant-manager
   when: credential.resources | length == 0 and not ansible_check_mode
 
-- name: "Store the credential of its agents: {{ site.name }}"
+- name: "Store the agents' credential: {{ site.name }}"
   no_log: true
   kubernetes.core.k8s:
     kubeconfig: "{{ kubeconfigs[site.role] }}"

@@ -1,6 +1,6 @@
 ---
 # Installs or upgrades one chart. In: kubeconfig, release, release_namespace, release_values.
-- name: Take over what was applied by hand
+- name: Prepare existing objects for Helm
   ansible.builtin.include_tasks: adopt.yml
 
 - name: Install the chart {{ release }}

@@ -1,6 +1,6 @@
 ---
-# Orders the deployment by objects on the quorum cluster, as docs/gitops.md describes.
-- name: Make the namespace of the deployment
+# Creates the deployment declaratively on the quorum cluster, as described in docs/gitops.md.
+- name: Create the deployment's namespace
   kubernetes.core.k8s:
     kubeconfig: "{{ kubeconfigs.quorum }}"
     definition:
@@ -14,7 +14,7 @@
           {{ ({'siterecovery.trilio.io/allowed-cidrs': allowed_cidrs | join(',')} if allowed_cidrs else {})
           | combine({'siterecovery.trilio.io/platform-site': 'true'} if two_clusters else {}) }}
 
-- name: Give the control plane its access to both sites
+- name: Give the control plane access to both sites
   ansible.builtin.include_tasks: access.yml
   loop:
     - {role: primary, name: "{{ primary_cluster }}"}
@@ -23,7 +23,7 @@
     loop_var: site
     label: "{{ site.name }}"
 
-- name: Look for the deployment
+- name: Check for an existing ProtectionZone
   kubernetes.core.k8s_info:
     kubeconfig: "{{ kubeconfigs.quorum }}"
     api_version: siterecovery.trilio.io/v1alpha1
@@ -32,7 +32,7 @@
     namespace: "dr-{{ deployment }}"
   register: existing_zone
 
-- name: Order the deployment
+- name: Apply the ProtectionZone
   kubernetes.core.k8s:
     kubeconfig: "{{ kubeconfigs.quorum }}"
     definition:
@@ -44,9 +44,9 @@
       spec: >-
         {{ spec | combine({'namespaces': deployment_namespaces} if deployment_namespaces else {})
         | combine({'drbdActions': drbd_actions or 'Agent'} if drbd_actions or not existing_zone.resources else {}) }}
-  register: ordered
-  # Before the first installation, --check finds neither the definition nor the namespace.
-  failed_when: ordered is failed and not (ansible_check_mode and ordered.msg is search('exact match|not found'))
+  register: applied
+  # Before the first installation, --check finds neither the CRD nor the namespace.
+  failed_when: applied is failed and not (ansible_check_mode and applied.msg is search('exact match|not found'))
   vars:
     spec:
       primary: {name: "{{ primary_cluster }}"}

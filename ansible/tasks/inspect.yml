@@ -1,13 +1,13 @@
 ---
-# Looks at one cluster and changes nothing. In: cluster, cluster_role. Out: findings, kubeconfigs.
-- name: "Remember its kubeconfig: {{ cluster }}"
+# Checks one cluster without changing it. In: cluster, cluster_role. Out: findings, kubeconfigs.
+- name: "Locate the kubeconfig: {{ cluster }}"
   ansible.builtin.set_fact:
     kubeconfigs: "{{ kubeconfigs | default({}) | combine({cluster_role: path}) }}"
     findings: "{{ findings | default([]) }}"
   vars:
     path: "{{ ('~/.kube/config-' ~ cluster) | expanduser }}"
 
-- name: "Read its version: {{ cluster }}"
+- name: "Read the Kubernetes version: {{ cluster }}"
   ansible.builtin.command:
     argv: [kubectl, --kubeconfig, "{{ kubeconfigs[cluster_role] }}", --request-timeout=10s, get, --raw, /version]
   register: version
@@ -15,25 +15,25 @@
   failed_when: false
   check_mode: false
 
-- name: "Report that it does not answer: {{ cluster }}"
+- name: "Report an unreachable cluster: {{ cluster }}"
   ansible.builtin.set_fact:
-    findings: "{{ findings + [cluster ~ ' does not answer with the kubeconfig ' ~ kubeconfigs[cluster_role] ~ ': ' ~ reason] }}"
+    findings: "{{ findings + [cluster ~ ' is unreachable with kubeconfig ' ~ kubeconfigs[cluster_role] ~ ': ' ~ reason] }}"
   vars:
     reason: "{{ (version.stderr | default('kubectl is missing', true)).splitlines() | last | default('') }}"
   when: version.rc | default(1) != 0
 
-- name: "Read what it has: {{ cluster }}"
+- name: "Check the prerequisites: {{ cluster }}"
   when: version.rc | default(1) == 0
   block:
-    - name: "Report that its Kubernetes is too old: {{ cluster }}"
+    - name: "Report an unsupported Kubernetes version: {{ cluster }}"
       ansible.builtin.set_fact:
-        findings: "{{ findings + [cluster ~ ' has Kubernetes 1.' ~ minor ~ '; Site Recovery needs 1.28 or later'] }}"
+        findings: "{{ findings + [cluster ~ ' runs Kubernetes 1.' ~ minor ~ '; Site Recovery requires 1.28 or later'] }}"
       vars:
         minor: "{{ (version.stdout | from_json).minor | regex_replace('[^0-9].*', '') }}"
       when: minor | int < 28
 
-    # The charts would take the rights from these accounts, and a running deployment with them.
-    - name: "Look for accounts of others in our bindings: {{ cluster }}"
+    # The charts would revoke these accounts' permissions, which would break a running deployment.
+    - name: "List ClusterRoleBindings: {{ cluster }}"
       ansible.builtin.command:
         argv:
           - kubectl
@@ -45,14 +45,14 @@
       changed_when: false
       check_mode: false
 
-    - name: "Report accounts that would lose their rights: {{ cluster }}"
+    - name: "Report accounts that would lose their permissions: {{ cluster }}"
       ansible.builtin.set_fact:
         findings: "{{ findings + [say] }}"
       vars:
         say: >-
-          The ClusterRoleBinding {{ item.metadata.name }} on {{ cluster }} gives rights to
-          {{ item.subjects | map(attribute='name') | join(', ') }}, which the chart would take away:
-          bind them by a binding of another name, and delete this one
+          ClusterRoleBinding {{ item.metadata.name }} on {{ cluster }} grants permissions to
+          {{ item.subjects | map(attribute='name') | join(', ') }}, and the chart would revoke them.
+          Recreate the binding under a different name and delete this one
         ours: "{{ accounts['quorum' if cluster_role == 'quorum' else 'site'] }}"
       loop: "{{ (bindings.stdout | from_json)['items'] | selectattr('metadata.name', 'in', ours) | list }}"
       loop_control: {label: "{{ item.metadata.name }}"}
@@ -60,7 +60,7 @@
         item.subjects | default([]) | map(attribute='name') | list != [ours[item.metadata.name]]
         or item.subjects[0].namespace | default('') != namespaces[cluster_role]
 
-    - name: "Look for our charts under other names: {{ cluster }}"
+    - name: "List Helm releases: {{ cluster }}"
       ansible.builtin.command:
         argv: ["{{ helm_path }}", "--kubeconfig={{ kubeconfigs[cluster_role] }}", list, --all-namespaces, --output=json]
       register: releases
@@ -68,35 +68,35 @@
       check_mode: false
       when: helm_path | length > 0
 
-    # Both releases would own the same objects, and to uninstall the old one would delete them.
-    - name: "Report releases that would be installed twice: {{ cluster }}"
+    # Both releases would own the same objects, so uninstalling the old one would delete them.
+    - name: "Report conflicting releases: {{ cluster }}"
       ansible.builtin.set_fact:
         findings: "{{ findings + [say] }}"
       vars:
         say: >-
-          {{ cluster }} has the chart {{ item.chart }} already, as the release {{ item.name }} in the namespace
-          {{ item.namespace }}: upgrade that one with helm, or uninstall it first; groups and VMs stay
+          Chart {{ item.chart }} is already installed on {{ cluster }} as release {{ item.name }} in namespace
+          {{ item.namespace }}. Upgrade that release with helm, or uninstall it first; groups and VMs are kept
         ours: "{{ 'site-recovery' if cluster_role == 'quorum' else 'drbd-agent' }}"
       loop: "{{ releases.stdout | default('[]', true) | from_json | selectattr('chart', 'match', ours ~ '-') | list }}"
       loop_control: {label: "{{ item.name }}"}
       when: item.namespace != namespaces[cluster_role] or item.name != ours
 
-    - name: "List its kinds: {{ cluster }}"
+    - name: "List CRDs: {{ cluster }}"
       ansible.builtin.command:
         argv: [kubectl, --kubeconfig, "{{ kubeconfigs[cluster_role] }}", get, customresourcedefinitions, -o, name]
       register: kinds
       changed_when: false
       check_mode: false
 
-    - name: "Look for what a site needs: {{ cluster }}"
+    - name: "Check the workload cluster prerequisites: {{ cluster }}"
       when: cluster_role != 'quorum'
       block:
         - name: "Report that KubeVirt is missing: {{ cluster }}"
           ansible.builtin.set_fact:
-            findings: "{{ findings + [cluster ~ ' has no KubeVirt: install it, or OpenShift Virtualization, first'] }}"
+            findings: "{{ findings + ['KubeVirt is not installed on ' ~ cluster ~ ': install KubeVirt or OpenShift Virtualization first'] }}"
           when: "'virtualmachines.kubevirt.io' not in kinds.stdout"
 
-        - name: "List its storage classes: {{ cluster }}"
+        - name: "List storage classes: {{ cluster }}"
           ansible.builtin.command:
             argv:
               - kubectl
@@ -108,15 +108,15 @@
           changed_when: false
           check_mode: false
 
-        - name: "Report storage classes that are missing: {{ cluster }}"
+        - name: "Report missing storage classes: {{ cluster }}"
           ansible.builtin.set_fact:
             findings: "{{ findings + wanted | difference(names) | map('regex_replace', '^(.*)$', say) | list }}"
           vars:
             names: "{{ classes.stdout_lines | map('split') | map('first') | list }}"
             wanted: "{{ storage_classes.keys() | list if cluster_role == 'primary' else storage_classes.values() | list }}"
-            say: '{{ cluster }} has no storage class \1, which storage_classes names'
+            say: 'Storage class \1 is listed in storage_classes but does not exist on {{ cluster }}'
           when: storage_classes is mapping and cluster_role in ['primary', 'dr']
 
-        - name: "Look for LINSTOR: {{ cluster }}"
+        - name: "Check LINSTOR: {{ cluster }}"
           ansible.builtin.include_tasks: linstor.yml
           when: deployment_model == 'linstor'

@@ -1,11 +1,11 @@
 ---
-# Kafka is asked for, not brought. In: kubeconfigs.quorum.
-- name: Report that the address of Kafka is missing
+# Checks the Kafka settings. The playbook does not install Kafka. In: kubeconfigs.quorum.
+- name: Report a missing Kafka address
   ansible.builtin.set_fact:
-    findings: "{{ findings + ['kafka_bootstrap_servers is missing: add -e kafka_bootstrap_servers=HOST:PORT of a Kafka outside both sites'] }}"
+    findings: "{{ findings + ['kafka_bootstrap_servers is missing: add -e kafka_bootstrap_servers=HOST:PORT for a Kafka cluster outside both sites'] }}"
   when: not kafka_bootstrap_servers
 
-- name: Look for the Secrets with the Kafka users
+- name: Check for the Kafka user Secrets
   ansible.builtin.command:
     argv: [kubectl, --kubeconfig, "{{ kubeconfigs.quorum }}", --request-timeout=10s, -n, "{{ platform_namespace }}", get, secret, "{{ item }}-kafka", -o, name]
   register: users
@@ -20,7 +20,7 @@
     findings: "{{ findings + [say] }}"
   vars:
     say: >-
-      The Secret {{ item.item }}-kafka is missing: kubectl --kubeconfig {{ kubeconfigs.quorum }} -n {{ platform_namespace }}
+      Secret {{ item.item }}-kafka is missing. Create it: kubectl --kubeconfig {{ kubeconfigs.quorum }} -n {{ platform_namespace }}
       create secret generic {{ item.item }}-kafka {{ entries }}
     entries: >-
       {{ '--from-file=user.crt --from-file=user.key' if kafka_security_protocol == 'SSL'
@@ -28,7 +28,7 @@
   loop: "{{ users.results | default([]) | selectattr('rc', 'defined') | rejectattr('rc', 'equalto', 0) | selectattr('stderr', 'search', 'NotFound') | list }}"
   loop_control: {label: "{{ item.item }}"}
 
-- name: Look for the certificate authority of the brokers
+- name: Check for the brokers' CA certificate
   ansible.builtin.command:
     argv: [kubectl, --kubeconfig, "{{ kubeconfigs.quorum }}", --request-timeout=10s,
            -n, "{{ platform_namespace }}", get, secret, "{{ kafka_ca_secret }}", -o, name]
@@ -38,11 +38,11 @@
   check_mode: false
   when: kubeconfigs.quorum is defined and kafka_ca_secret | length > 0
 
-- name: Report that it is missing
+- name: Report a missing CA certificate
   ansible.builtin.set_fact:
     findings: "{{ findings + [say] }}"
   vars:
     say: >-
-      The Secret {{ kafka_ca_secret }}, which kafka_ca_secret names, is missing: kubectl --kubeconfig {{ kubeconfigs.quorum }}
+      Secret {{ kafka_ca_secret }} (kafka_ca_secret) is missing. Create it: kubectl --kubeconfig {{ kubeconfigs.quorum }}
       -n {{ platform_namespace }} create secret generic {{ kafka_ca_secret }} --from-file=ca.crt
   when: authority.rc | default(0) != 0 and 'NotFound' in authority.stderr

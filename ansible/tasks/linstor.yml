@@ -1,15 +1,15 @@
 ---
-# Looks for LINSTOR on one site. In: cluster, cluster_role, kubeconfigs, classes. Out: findings.
+# Checks LINSTOR at one site. In: cluster, cluster_role, kubeconfigs, classes. Out: findings.
 - name: "Report that LINSTOR is missing: {{ cluster }}"
   ansible.builtin.set_fact:
     findings: "{{ findings + [say] }}"
   vars:
     say: >-
-      {{ cluster }} has no storage class of linstor.csi.linbit.com: install Piraeus or LINBIT SDS first;
-      or add -e deployment_model=drbd-operator, if the DRBD Operator replicates its disks
+      {{ cluster }} has no storage class with provisioner linstor.csi.linbit.com. Install Piraeus or LINBIT SDS first,
+      or add -e deployment_model=drbd-operator if the DRBD Operator replicates its disks
   when: "'linstor.csi.linbit.com' not in classes.stdout"
 
-- name: "Look for LINSTOR's controller: {{ cluster }}"
+- name: "Find the LINSTOR controller: {{ cluster }}"
   ansible.builtin.command:
     argv:
       - kubectl
@@ -23,14 +23,14 @@
   changed_when: false
   check_mode: false
 
-- name: "Warn that LINSTOR's controller is lost with the site: {{ cluster }}"
+- name: "Warn if the LINSTOR controller runs at this site: {{ cluster }}"
   ansible.builtin.debug:
     msg: >-
-      WARNING: LINSTOR's controller runs in {{ cluster }}. If that site is lost, no VM gets its disks at the
-      other one: run it outside both sites (docs/install.md, LINSTOR)
+      WARNING: The LINSTOR controller runs on {{ cluster }}. If that site fails, VMs cannot attach their disks at the
+      other site. Run the controller outside both sites (see docs/install.md, LINSTOR)
   when: linstor_controller.stdout | length > 0
 
-- name: "Look for LINSTOR's satellites: {{ cluster }}"
+- name: "Find the LINSTOR satellites: {{ cluster }}"
   ansible.builtin.command:
     argv:
       - kubectl
@@ -44,11 +44,11 @@
   changed_when: false
   check_mode: false
 
-- name: "Warn of satellites that cannot start beside our agents: {{ cluster }}"
+- name: "Warn if the satellites do not tolerate the startup taint: {{ cluster }}"
   ansible.builtin.debug:
     msg: >-
-      WARNING: LINSTOR's satellites in {{ cluster }} do not tolerate the taint siterecovery.trilio.io/not-ready, with which the
-      node agents close a node until DRBD is connected: add it to spec.tolerations of the LinstorCluster (docs/install.md, LINSTOR)
+      WARNING: The LINSTOR satellites on {{ cluster }} do not tolerate the taint siterecovery.trilio.io/not-ready, which the
+      node agents set until DRBD is connected. Add it to spec.tolerations of the LinstorCluster (see docs/install.md, LINSTOR)
   vars:
     satellites: "{{ (linstor_satellites.stdout | from_json)['items'] }}"
     tolerated: "{{ satellites | map(attribute='spec.tolerations', default=[]) | flatten | selectattr('operator', 'defined') | list }}"

@@ -7,7 +7,9 @@
     release: site-recovery
     release_namespace: "{{ platform_namespace }}"
     chart: "{{ playbook_dir }}/../helm/site-recovery"
-    release_values: "{{ present_values | default({}) | combine(values, site_recovery_values, recursive=true) }}"
+    release_values: "{{ present_values | default({}) | combine(values, model_values, site_recovery_values, recursive=true) }}"
+    # The product documents select the pods by a different label in each model.
+    model_values: "{{ {'controlPlane': {'appLabel': 'protection-controller'}} if deployment_model == 'drbd-operator' else {} }}"
     values:
       global: {imageRegistry: "{{ image_registry }}"}
       kafka:
@@ -16,7 +18,7 @@
         saslMechanism: "{{ kafka_sasl_mechanism }}"
         caSecret: "{{ kafka_ca_secret }}"
 
-- name: Wait until its pods are ready
+- name: Wait for the pods to become ready
   ansible.builtin.command:
     argv:
       - kubectl
@@ -32,10 +34,10 @@
   failed_when: false
   when: not ansible_check_mode
 
-- name: Say where to look if they are not
+- name: Fail if the pods are not ready
   ansible.builtin.fail:
     msg: >-
-      The pods of {{ item.item }} are not ready after {{ wait_seconds }} s. They say why:
+      The {{ item.item }} pods are not ready after {{ wait_seconds }} s. To find the cause, run:
       kubectl --kubeconfig {{ kubeconfigs.quorum }} -n {{ platform_namespace }} describe pods -l app.kubernetes.io/name={{ item.item }};
       kubectl --kubeconfig {{ kubeconfigs.quorum }} -n {{ platform_namespace }} logs deployment/{{ item.item }}.
       Then run this playbook again

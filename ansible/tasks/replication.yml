@@ -1,6 +1,6 @@
 ---
-# Tells the DRBD Operator how to replicate the disks of the deployment. In: kubeconfigs.quorum.
-- name: Order how disks are replicated
+# Configures how the DRBD Operator replicates the deployment's disks. In: kubeconfigs.quorum.
+- name: Apply the DRBDReplicationPolicy
   kubernetes.core.k8s:
     kubeconfig: "{{ kubeconfigs.quorum }}"
     definition:
@@ -13,14 +13,14 @@
         storageClassMappings: "{{ storage_classes | dict2items(key_name='primaryStorageClass', value_name='drStorageClass') }}"
         primaryCluster: {name: "{{ primary_cluster }}", replicationEndpoint: "{{ primary_endpoint }}"}
         drCluster: {name: "{{ dr_cluster }}", replicationEndpoint: "{{ dr_endpoint }}"}
-  register: ordered
-  # As for the deployment itself.
-  failed_when: ordered is failed and not (ansible_check_mode and ordered.msg is search('exact match|not found'))
+  register: applied
+  # Before the first installation, --check finds neither the CRD nor the namespace.
+  failed_when: applied is failed and not (ansible_check_mode and applied.msg is search('exact match|not found'))
   when: storage_classes | length > 0
 
-- name: Say what is left to do
+- name: Show the next step
   ansible.builtin.debug:
     msg: >-
-      Before VMs can be protected, create a DRBDReplicationPolicy in dr-{{ deployment }} on {{ quorum_cluster }}, or run this
-      again with storage_classes, primary_endpoint and dr_endpoint (docs/drbd-operator.md)
+      Before you can protect VMs, create a DRBDReplicationPolicy in dr-{{ deployment }} on {{ quorum_cluster }}, or run this
+      playbook again with storage_classes, primary_endpoint and dr_endpoint (see docs/drbd-operator.md)
   when: storage_classes | length == 0

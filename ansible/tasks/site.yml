@@ -1,6 +1,6 @@
 ---
-# Installs or repairs what a workload cluster needs. In: cluster, cluster_role, kubeconfigs, present_values.
-- name: Install what a site needs
+# Installs or repairs the components on a workload cluster. In: cluster, cluster_role, kubeconfigs, present_values.
+- name: Install the node agents, CRDs and RBAC rules
   ansible.builtin.include_tasks: chart.yml
   vars:
     kubeconfig: "{{ kubeconfigs[cluster_role] }}"
@@ -16,5 +16,5 @@
       clusterName: "{{ cluster }}"
       global: {imageRegistry: "{{ image_registry }}"}
       kafka: {caSecret: "{{ kafka_ca_secret }}"}
-      # A definition belongs to one release: on a cluster with both charts, to the other one.
+      # Only one release can own a CRD. On a cluster with both charts, that is site-recovery.
       crds: {install: "{{ (kept.crds | default({})).install | default(not (two_clusters and cluster_role == 'dr')) }}"}

@@ -1,11 +1,11 @@
 ---
-# One finding on each line, which a failure would not have.
-- name: Say what is missing
+# debug prints one finding per line, which fail does not.
+- name: List the failed checks
   ansible.builtin.debug:
     msg: "{{ findings | unique }}"
   when: findings | length > 0
 
-- name: Stop before anything changes
+- name: Stop before making changes
   ansible.builtin.fail:
-    msg: "Nothing was changed. What is missing is listed above, one thing on each line: correct it and run this again."
+    msg: "Nothing was changed. Fix the problems listed above and run the playbook again."
   when: findings | length > 0

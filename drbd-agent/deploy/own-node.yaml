@@ -1,4 +1,4 @@
-# Restricts each agent to its own Node. Needs Kubernetes 1.32 or later, where the token of a pod names the pod's node.
+# Restricts each agent to its own Node. Requires Kubernetes 1.32 or later, where a pod's token identifies its node.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -22,7 +22,7 @@ spec:
   validations:
     - expression: variables.node == request.name
       reason: Forbidden
-      message: a drbd-agent writes its own node only
+      message: a drbd-agent can only modify its own node
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

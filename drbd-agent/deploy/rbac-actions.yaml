@@ -1,4 +1,4 @@
-# Additional rights of a node agent with DRBD_ACTIONS=on. The namespace is an example.
+# Additional permissions for a node agent with DRBD_ACTIONS=on. The namespace is an example.
 # Before it runs a command, the agent confirms that the volume belongs to the deployment that requested it.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

@@ -1,13 +1,13 @@
-# Rights of the node agent in its own cluster. The namespace is an example.
+# Permissions of the node agent in its own cluster. The namespace is an example.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: drbd-agent
   namespace: site-recovery
 ---
-# get: reads its own Node, and checks whether the Node of a silent agent still exists, and which peers are in this cluster.
-# list: after a reboot, which disks are in use on other nodes.
-# patch: taint and annotations of its own Node. RBAC cannot restrict this to the own Node; own-node.yaml does.
+# get: reads its own Node, checks whether an unreachable agent's Node still exists, and finds the peers in this cluster.
+# list: after a reboot, finds the disks that are in use on other nodes.
+# patch: sets the taint and annotations of its own Node. RBAC cannot limit this to one Node; own-node.yaml does.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

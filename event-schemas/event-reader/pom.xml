@@ -4,12 +4,12 @@
   <parent><groupId>io.siterecovery</groupId><artifactId>site-recovery</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../../pom.xml</relativePath></parent>
   <artifactId>event-reader</artifactId>
   <name>Site Recovery :: event-reader</name>
-  <description>An example consumer: prints the event stream of a deployment</description>
+  <description>An example consumer that prints the event stream of a deployment</description>
   <dependencies>
     <dependency><groupId>io.siterecovery</groupId><artifactId>event-schemas</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
-    <!-- The process's own; whoever uses it in a JVM of theirs logs as they like. -->
+    <!-- Only for the standalone process. Applications that embed the reader choose their own logger. -->
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><scope>runtime</scope><optional>true</optional></dependency>
   </dependencies>
   <build>

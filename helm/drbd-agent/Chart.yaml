@@ -1,6 +1,6 @@
 apiVersion: v2
 name: drbd-agent
-description: Node agent, custom resources and rights of Site Recovery, for each workload cluster
+description: Site Recovery node agent, CRDs and RBAC rules. Install on each workload cluster.
 type: application
 version: 0.1.6
 appVersion: 0.1.0-SNAPSHOT

@@ -1,4 +1,4 @@
-# values.schema.json describes each value; README.md has them as a table.
+# See README.md or values.schema.json for a description of each value.
 global:
   imageRegistry: ""
 imagePullSecrets: []

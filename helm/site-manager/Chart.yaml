@@ -1,6 +1,6 @@
 apiVersion: v2
 name: site-manager
-description: Web page of Site Recovery, for the quorum cluster
+description: Site Manager, the Site Recovery web console. Install on the quorum cluster.
 type: application
 version: 0.1.3
 appVersion: 0.1.0-SNAPSHOT

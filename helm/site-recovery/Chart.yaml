@@ -1,6 +1,6 @@
 apiVersion: v2
 name: site-recovery
-description: Control plane and onboarding API of Site Recovery, for the quorum cluster
+description: Site Recovery control plane and onboarding API. Install on the quorum cluster.
 type: application
 version: 0.1.5
 appVersion: 0.1.0-SNAPSHOT

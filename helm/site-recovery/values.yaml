@@ -1,4 +1,4 @@
-# values.schema.json describes each value; README.md has them as a table.
+# See README.md or values.schema.json for a description of each value.
 global:
   imageRegistry: ""
 imagePullSecrets: []
@@ -28,6 +28,7 @@ controlPlane:
   memory: 1792Mi
   cpu: 500m
   manyDeployments: false
+  appLabel: failover-controller
   kafkaSecret: control-plane-kafka
   image:
     repository: site-recovery/control-plane

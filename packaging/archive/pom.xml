@@ -5,8 +5,8 @@
   <artifactId>archive</artifactId>
   <packaging>pom</packaging>
   <name>Site Recovery :: archive</name>
-  <description>One archive with all commands, charts and manuals</description>
-  <!-- Modules are built side by side: this one waits for all others, which tests and the simulator depend on. -->
+  <description>The release archive with all commands, charts and documentation</description>
+  <!-- Modules build in parallel. Depending on tests and the simulator makes this one wait for all others. -->
   <dependencies>
     <dependency><groupId>io.siterecovery</groupId><artifactId>simulator</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.siterecovery</groupId><artifactId>tests</artifactId><version>${project.version}</version></dependency>
@@ -24,7 +24,7 @@
             <goals><goal>exec</goal></goals>
             <configuration>
               <executable>${project.basedir}/make</executable>
-              <!-- 3: there is no web page and so no archive, which a developer's build does not need. -->
+              <!-- Exit code 3: the console was not built, so there is no archive. Development builds do not need one. -->
               <successCodes><successCode>0</successCode><successCode>3</successCode></successCodes>
             </configuration>
           </execution>

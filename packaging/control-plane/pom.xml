@@ -5,7 +5,7 @@
   <artifactId>control-plane</artifactId>
   <packaging>pom</packaging>
   <name>Site Recovery :: control-plane</name>
-  <description>The class path of the control plane: the platform with the service modules it finds</description>
+  <description>The control plane's class path: the platform and the service modules that it loads</description>
   <dependencies>
     <dependency><groupId>io.siterecovery</groupId><artifactId>platform</artifactId></dependency>
     <dependency><groupId>io.siterecovery</groupId><artifactId>cluster-watchers</artifactId></dependency>

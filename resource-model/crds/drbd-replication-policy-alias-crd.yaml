@@ -40,7 +40,7 @@ spec:
       priority: 1
     schema:
       openAPIV3Schema:
-        description: Another name of DRBDReplicationPolicy.siterecovery.trilio.io.
+        description: Alias of DRBDReplicationPolicy.siterecovery.trilio.io.
         type: object
         required:
         - spec
@@ -56,29 +56,29 @@ spec:
                 type: string
                 maxLength: 253
           spec:
-            description: What is wished.
+            description: Desired state.
             type: object
             properties:
               drbdProtocol:
-                description: "C: a write is confirmed when both clusters have it. A: when the primary has it; the last writes may be lost with it."
+                description: "DRBD replication protocol. C (synchronous): a write is acknowledged once both clusters have it. A (asynchronous): a write is acknowledged once the primary has it, so recent writes can be lost if the primary fails."
                 type: string
                 enum:
                 - C
                 - A
                 default: C
               storageClassMappings:
-                description: The storage class at the DR cluster for each one at the primary.
+                description: Maps each storage class on the primary cluster to one on the DR cluster.
                 type: array
                 items:
                   type: object
                   properties:
                     primaryStorageClass:
-                      description: Name of the class at the primary.
+                      description: Storage class on the primary cluster.
                       type: string
                       pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
                       maxLength: 253
                     drStorageClass:
-                      description: Name of the class at the DR cluster.
+                      description: Storage class on the DR cluster.
                       type: string
                       pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
                       maxLength: 253
@@ -91,40 +91,40 @@ spec:
                 x-kubernetes-list-map-keys:
                 - primaryStorageClass
               primaryCluster:
-                description: The cluster on which the VMs run.
+                description: The cluster where the VMs run.
                 type: object
                 properties:
                   name:
-                    description: "Name of the cluster, as in the ProtectionZone."
+                    description: "Name of the cluster, as defined in the ProtectionZone."
                     type: string
                     minLength: 1
                     maxLength: 253
                   replicationEndpoint:
-                    description: "<host>:<port>, with a port from 7000 to 7999."
+                    description: "DRBD replication address as <host>:<port>, with a port from 7000 to 7999."
                     type: string
                     maxLength: 260
                     x-kubernetes-validations:
                     - rule: "self.matches('^([A-Za-z0-9.-]+|\\\\[[0-9A-Fa-f:.]+\\\\]):7[0-9]{3}$')"
-                      message: "replicationEndpoint must be <host>:<port> with a port from 7000 to 7999, the range that DRBD uses; for example 10.0.0.1:7000"
+                      message: "replicationEndpoint must be <host>:<port> with a port from 7000 to 7999, for example 10.0.0.1:7000"
                 required:
                 - name
                 - replicationEndpoint
               drCluster:
-                description: The cluster that gets the copies.
+                description: The cluster that disks are replicated to.
                 type: object
                 properties:
                   name:
-                    description: "Name of the cluster, as in the ProtectionZone."
+                    description: "Name of the cluster, as defined in the ProtectionZone."
                     type: string
                     minLength: 1
                     maxLength: 253
                   replicationEndpoint:
-                    description: "<host>:<port>, with a port from 7000 to 7999."
+                    description: "DRBD replication address as <host>:<port>, with a port from 7000 to 7999."
                     type: string
                     maxLength: 260
                     x-kubernetes-validations:
                     - rule: "self.matches('^([A-Za-z0-9.-]+|\\\\[[0-9A-Fa-f:.]+\\\\]):7[0-9]{3}$')"
-                      message: "replicationEndpoint must be <host>:<port> with a port from 7000 to 7999, the range that DRBD uses; for example 10.0.0.1:7000"
+                      message: "replicationEndpoint must be <host>:<port> with a port from 7000 to 7999, for example 10.0.0.1:7000"
                 required:
                 - name
                 - replicationEndpoint
@@ -136,51 +136,51 @@ spec:
             - rule: self.primaryCluster.name != self.drCluster.name
               message: primaryCluster and drCluster must be two different clusters
           status:
-            description: What was seen.
+            description: Most recently observed state.
             type: object
             properties:
               state:
-                description: Whether ProtectionRequests can use it.
+                description: Active if ProtectionRequests can use this policy; Failed if it is invalid.
                 type: string
                 enum:
                 - Active
                 - Failed
               observedGeneration:
-                description: The generation of the policy that was looked at.
+                description: The metadata.generation that this status is based on.
                 type: integer
                 format: int64
               conditions:
-                description: "The fault, and the remedy."
+                description: "Validation result, including how to fix any errors."
                 type: array
                 items:
                   type: object
                   properties:
                     type:
-                      description: What the condition is about.
+                      description: Type of the condition.
                       type: string
                       minLength: 1
                       maxLength: 316
                     status:
-                      description: Whether it holds.
+                      description: "Status of the condition: True, False or Unknown."
                       type: string
                       enum:
                       - "True"
                       - "False"
                       - Unknown
                     reason:
-                      description: "The reason in one word, for programs."
+                      description: "Machine-readable reason for the status, in CamelCase."
                       type: string
                       maxLength: 1024
                     message:
-                      description: "The observation, its consequence and the remedy."
+                      description: "Human-readable details, including the next step if action is required."
                       type: string
                       maxLength: 32768
                     lastTransitionTime:
-                      description: When the condition last began or ceased to hold.
+                      description: Time when the status last changed.
                       type: string
                       format: date-time
                     observedGeneration:
-                      description: The generation of the object that was looked at.
+                      description: The metadata.generation that this condition is based on.
                       type: integer
                       format: int64
                   required:

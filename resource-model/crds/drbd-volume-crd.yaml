@@ -51,7 +51,7 @@ spec:
       priority: 1
     schema:
       openAPIV3Schema:
-        description: "One disk that the DRBD Operator replicates. Site Recovery writes the spec, the operator the status."
+        description: "DRBDVolume is one disk replicated by the DRBD Operator. Site Recovery manages the spec, and the DRBD Operator reports the status."
         type: object
         required:
         - spec
@@ -67,74 +67,74 @@ spec:
                 type: string
                 maxLength: 253
           spec:
-            description: What is wished.
+            description: Desired state.
             type: object
             properties:
               sourcePVC:
-                description: The claim with the data; only on the cluster where the VM runs.
+                description: PVC to copy the initial data from. Set only on the cluster where the VM runs.
                 type: string
                 maxLength: 253
               sizeBytes:
-                description: "Size of the disk, equal on both clusters."
+                description: Size of the disk in bytes. Must be the same on both clusters.
                 type: integer
                 format: int64
                 minimum: 1
               volumeMode:
-                description: As in a PersistentVolumeClaim.
+                description: "Volume mode of the disk, as in a PersistentVolumeClaim."
                 type: string
                 enum:
                 - Block
                 - Filesystem
                 default: Block
               storageClassName:
-                description: Storage class on this cluster for the disk under DRBD.
+                description: Storage class of the backing PVC on this cluster.
                 type: string
                 maxLength: 253
               protocol:
-                description: DRBD's protocol.
+                description: "DRBD replication protocol: C (synchronous) or A (asynchronous)."
                 type: string
                 enum:
                 - C
                 - A
                 default: C
               role:
-                description: "Primary: the VM runs here, or will. Secondary: the copy is here."
+                description: Primary on the cluster where the VM runs or will run; Secondary on the cluster that receives its writes.
                 type: string
                 enum:
                 - Primary
                 - Secondary
               peer:
-                description: The other cluster.
+                description: The peer cluster.
                 type: object
                 properties:
                   cluster:
-                    description: Name of the cluster.
+                    description: Name of the peer cluster.
                     type: string
                     maxLength: 253
                   endpoint:
-                    description: "Where DRBD listens there: <host>:<port>."
+                    description: "DRBD replication address of the peer, as <host>:<port>."
                     type: string
                     maxLength: 260
                 required:
                 - cluster
                 - endpoint
               cutover:
-                description: "True: the VM is stopped; take over its last writes and open the frontend claim. False: no VM may use the frontend claim."
+                description: "Set to true once the VM is stopped, to copy its last writes and make the frontend PVC available. While false, no VM may use the frontend PVC."
                 type: boolean
                 default: false
             required:
             - sizeBytes
             - role
           status:
-            description: What was seen.
+            description: Most recently observed state.
             type: object
             properties:
               observedGeneration:
-                description: The generation of the spec that this status answers.
+                description: The metadata.generation that this status is based on.
                 type: integer
                 format: int64
               phase:
-                description: "Synced: both clusters have a full copy, which may lack the last writes. Ready: the frontend claim has everything, and a VM may use it."
+                description: "Current phase. Synced: the initial sync is complete, but the latest writes may be missing. Ready: the frontend PVC has all data and a VM can use it."
                 type: string
                 enum:
                 - Pending
@@ -144,39 +144,39 @@ spec:
                 - Ready
                 - Failed
               message:
-                description: The reason why the operator waits or has failed.
+                description: Why the volume is waiting or has failed.
                 type: string
                 maxLength: 4096
               drbdResource:
-                description: "Name of the DRBD resource, as drbdsetup prints it."
+                description: "Name of the DRBD resource, as shown by drbdsetup."
                 type: string
                 maxLength: 253
               frontendPVC:
-                description: The claim through which a VM writes to DRBD; of the same name on both clusters.
+                description: PVC through which the VM writes to DRBD. It has the same name on both clusters.
                 type: string
                 maxLength: 253
               backingPVC:
-                description: The claim with the disk under DRBD; without DRBD an ordinary disk.
+                description: PVC that stores the data underneath DRBD. It can be used as a regular disk once replication is removed.
                 type: string
                 maxLength: 253
               nodeName:
-                description: The node with the replica.
+                description: Node that hosts the replica.
                 type: string
                 maxLength: 253
               role:
-                description: DRBD's role of the replica.
+                description: DRBD role of the replica.
                 type: string
                 maxLength: 63
               diskState:
-                description: DRBD's state of the disk.
+                description: DRBD disk state.
                 type: string
                 maxLength: 63
               connection:
-                description: DRBD's state of the connection.
+                description: DRBD connection state.
                 type: string
                 maxLength: 63
               outOfSyncBytes:
-                description: What is left to copy.
+                description: Bytes that remain to be synced.
                 type: integer
                 format: int64
                 minimum: 0

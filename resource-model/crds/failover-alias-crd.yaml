@@ -52,7 +52,7 @@ spec:
       priority: 1
     schema:
       openAPIV3Schema:
-        description: Another name of Failover.siterecovery.trilio.io.
+        description: Alias of Failover.siterecovery.trilio.io.
         type: object
         required:
         - spec
@@ -68,56 +68,56 @@ spec:
                 type: string
                 maxLength: 253
           spec:
-            description: What is wished.
+            description: Desired state.
             type: object
             properties:
               protectionGroup:
-                description: Name of the ProtectionGroup to move.
+                description: Name of the ProtectionGroup to fail over.
                 type: string
                 pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
                 maxLength: 253
               protectionGroupNamespace:
-                description: Namespace of the ProtectionGroup; needed only where its name alone is ambiguous. On a workload cluster it can only be the Failover's own.
+                description: "Namespace of the ProtectionGroup. Required only if the name is ambiguous. On a workload cluster, it must be the namespace of the Failover."
                 type: string
                 pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
                 maxLength: 63
               targetCluster:
-                description: "The cluster on which the VMs run afterwards: the name or an alias of a cluster, or primary, dr, primary-cluster, dr-cluster."
+                description: "Cluster to fail over to: a cluster name or alias, or one of primary, dr, primary-cluster and dr-cluster."
                 type: string
                 minLength: 1
                 maxLength: 253
               failoverType:
-                description: "planned: both sites answer, and the target has all data. emergency: the source may be lost; status.dataLoss says what the move costs."
+                description: "Type of failover. planned: requires both sites to be reachable and the target to have all data. emergency: works even if the source is down; status.dataLoss reports any data loss."
                 type: string
                 enum:
                 - planned
                 - emergency
                 default: planned
               force:
-                description: "Confirms that the lost site, or each silent host of it, is off: it runs nothing of the group and cannot write any more. Power the site or the host off first, or cut its storage network. An emergency needs this confirmation where DRBD proves nothing. With it, DRBD's taints are also removed from nodes where other groups of this deployment have VMs, and silent hosts of the target are ignored if another host has all data. Condition SafetyOverridden records what was ignored."
+                description: "Confirms that the unreachable site, or each of its unreachable hosts, runs none of the group's VMs and can no longer write. Power it off or disconnect its storage network first. An emergency failover requires this confirmation when DRBD cannot verify it. Also allows removing DRBD taints from nodes that run VMs of other groups in this deployment, and ignoring unreachable target hosts if another host has all data. The SafetyOverridden condition records the overridden checks."
                 type: boolean
                 default: false
               reason:
-                description: "The reason, for the audit trail."
+                description: "Reason for the failover, recorded for auditing."
                 type: string
                 maxLength: 1024
               dryRun:
-                description: "Only report what would happen, or why it would be refused. Nothing is changed; status.result begins with DryRun."
+                description: "Reports what would happen, or why the failover would be rejected, without changing anything. status.result then starts with DryRun."
                 type: boolean
                 default: false
               cancel:
-                description: Give the group back to the source. Possible until the target is granted the group (condition Granted). May be set later.
+                description: "Set to true to cancel the failover and roll back to the source. Can be set after creation, and takes effect only until ownership is transferred to the target (the Granted condition)."
                 type: boolean
                 default: false
               partial:
-                description: "Whether a planned failover may leave VMs behind that cannot move: Refuse moves all of them or none. Allow moves the others, and those are held stopped on both sites until another order moves them. An emergency always does so."
+                description: "What a planned failover does if some VMs cannot fail over. Refuse: fail over all VMs or none. Allow: fail over the others, and keep the remaining VMs stopped at both sites until another failover recovers them. An emergency failover always behaves as Allow."
                 type: string
                 enum:
                 - Refuse
                 - Allow
                 default: Refuse
               reprotect:
-                description: "Reconnects DRBD replicas that are StandAlone, instead of failing the group over. targetCluster must be the group's active site, whose data is kept. Requires drbdActions: Agent. Takes effect only if it is set when the Failover is created; force and failoverType are ignored."
+                description: "Reconnects StandAlone DRBD replicas instead of failing over. targetCluster must be the group's active site, whose data is kept. Requires drbdActions: Agent. Must be set when the Failover is created; force and failoverType are ignored."
                 type: object
                 properties:
                   discard:
@@ -135,33 +135,33 @@ spec:
             - targetCluster
             x-kubernetes-validations:
             - rule: self.protectionGroup == oldSelf.protectionGroup
-              message: "protectionGroup is immutable: make another Failover"
+              message: "protectionGroup is immutable: create a new Failover"
             - rule: has(self.protectionGroupNamespace) == has(oldSelf.protectionGroupNamespace) && (!has(self.protectionGroupNamespace) || self.protectionGroupNamespace == oldSelf.protectionGroupNamespace)
-              message: "protectionGroupNamespace is immutable: make another Failover"
+              message: "protectionGroupNamespace is immutable: create a new Failover"
             - rule: self.targetCluster == oldSelf.targetCluster
-              message: "targetCluster is immutable: make another Failover"
+              message: "targetCluster is immutable: create a new Failover"
             - rule: self.failoverType == oldSelf.failoverType
-              message: "failoverType is immutable: make another Failover"
+              message: "failoverType is immutable: create a new Failover"
             - rule: self.force == oldSelf.force
-              message: "force is immutable: make another Failover"
+              message: "force is immutable: create a new Failover"
             - rule: has(self.reason) == has(oldSelf.reason) && (!has(self.reason) || self.reason == oldSelf.reason)
-              message: "reason is immutable: make another Failover"
+              message: "reason is immutable: create a new Failover"
             - rule: self.dryRun == oldSelf.dryRun
-              message: "dryRun is immutable: make another Failover"
+              message: "dryRun is immutable: create a new Failover"
             - rule: "(has(self.partial) ? self.partial : 'Refuse') == (has(oldSelf.partial) ? oldSelf.partial : 'Refuse')"
-              message: "partial is immutable: make another Failover"
+              message: "partial is immutable: create a new Failover"
             - rule: self.cancel || !oldSelf.cancel
-              message: "cancel cannot be taken back: make another Failover"
+              message: "cancel cannot be unset: create a new Failover"
           status:
-            description: What was seen.
+            description: Most recently observed state.
             type: object
             properties:
               observedGeneration:
-                description: The generation of the object that was looked at.
+                description: The metadata.generation that this status is based on.
                 type: integer
                 format: int64
               phase:
-                description: How far the move has come.
+                description: Current phase of the failover.
                 type: string
                 enum:
                 - Pending
@@ -171,7 +171,7 @@ spec:
                 - Failed
                 default: Pending
               status:
-                description: "Whether the order waits, runs, or has ended."
+                description: "Overall progress: Pending, InProgress, Completed or Failed."
                 type: string
                 enum:
                 - Pending
@@ -180,13 +180,13 @@ spec:
                 - Failed
                 default: Pending
               state:
-                description: How it ended; absent before. Programs wait for this field.
+                description: "Final state, unset until the failover finishes. Scripts should wait for this field."
                 type: string
                 enum:
                 - Completed
                 - Failed
               step:
-                description: What is being done now; absent at the end.
+                description: "Current step, unset once the failover finishes. Closing fences the source, Proving verifies replication, Granting transfers ownership, and AwaitingOperator means that manual action is required."
                 type: string
                 enum:
                 - CheckingSafety
@@ -199,64 +199,64 @@ spec:
                 - StartingVMs
                 - RollingBack
               message:
-                description: "The present state, the remedy, and the observations."
+                description: "Human-readable status, including the next step and supporting details."
                 type: string
                 maxLength: 32768
               startedAt:
-                description: When the work began.
+                description: Time when the failover started.
                 type: string
                 format: date-time
               finishedAt:
-                description: When it ended.
+                description: Time when the failover finished.
                 type: string
                 format: date-time
               durations:
-                description: Seconds spent in each step.
+                description: "Duration of each step, in seconds."
                 type: object
                 additionalProperties:
                   type: number
                   format: double
                 maxProperties: 32
               sourceCluster:
-                description: The cluster the VMs leave.
+                description: Name of the source cluster.
                 type: string
                 maxLength: 253
               targetCluster:
-                description: "The cluster the VMs go to, by its name."
+                description: Name of the target cluster.
                 type: string
                 maxLength: 253
               virtualMachines:
-                description: "The VMs of the group, each with its state."
+                description: Progress of each VM in the group.
                 type: array
                 items:
                   type: object
                   properties:
                     name:
-                      description: The VM's name.
+                      description: Name of the VM.
                       type: string
                       maxLength: 253
                     cluster:
-                      description: Where it was seen.
+                      description: Cluster where the VM was observed.
                       type: string
                       maxLength: 253
                     state:
-                      description: What was seen of it.
+                      description: Observed state of the VM.
                       type: string
                       maxLength: 63
                     seconds:
-                      description: Seconds from the order to stop or start until it was seen done.
+                      description: Seconds that the VM took to stop or start.
                       type: number
                       format: double
                     reason:
-                      description: "The reason why the VM is left behind, and the remedy."
+                      description: "Why the VM was not recovered, and how to fix it."
                       type: string
                       maxLength: 2048
                     forecast:
-                      description: What the failover would do with the VM. Only a dry run has it.
+                      description: Predicted outcome for the VM. Set only for a dry run.
                       type: object
                       properties:
                         outcome:
-                          description: "Ready: it fails over. NeedsConfirmation: it fails over only with force: true. Blocked: force does not help. AtTarget: nothing is left to do."
+                          description: "Ready: the VM can fail over. NeedsConfirmation: it can fail over only with force: true. Blocked: it cannot fail over, even with force. AtTarget: it is already at the target."
                           type: string
                           enum:
                           - Ready
@@ -264,14 +264,14 @@ spec:
                           - Blocked
                           - AtTarget
                         from:
-                          description: The site that it would leave.
+                          description: Site that the VM would fail over from.
                           type: string
                           maxLength: 253
                         staysOff:
-                          description: "True if it is not started, because its owner switched it off or it has finished."
+                          description: "True if the VM would not be started, because its owner stopped it or it has run to completion."
                           type: boolean
                         warning:
-                          description: What to know before confirming.
+                          description: Warning to review before confirming the failover.
                           type: string
                           maxLength: 1024
                       required:
@@ -286,27 +286,27 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
               dataLoss:
-                description: What the move cost in data.
+                description: Data loss caused by the failover.
                 type: object
                 properties:
                   verdict:
-                    description: Whether writes may be missing on the target.
+                    description: Whether writes may be missing at the target.
                     type: string
                     enum:
                     - NoLoss
                     - Lossy
                     - Unknown
                   bytes:
-                    description: At most so many bytes.
+                    description: "Upper bound of the data loss, in bytes."
                     type: integer
                     format: int64
                     minimum: 0
                   since:
-                    description: The last moment when all was in sync.
+                    description: Time when all volumes were last in sync.
                     type: string
                     format: date-time
                   volumes:
-                    description: The volumes concerned.
+                    description: Affected volumes.
                     type: array
                     items:
                       type: string
@@ -314,27 +314,27 @@ spec:
                 required:
                 - verdict
               operation:
-                description: The state from which the control plane continues after a restart.
+                description: Internal state that the control plane uses to resume after a restart.
                 type: object
                 properties:
                   group:
-                    description: The group as <namespace>/<name>.
+                    description: "The ProtectionGroup, as <namespace>/<name>."
                     type: string
                   stepSince:
-                    description: When the present step began.
+                    description: Time when the current step started.
                     type: string
                     format: date-time
                   deadline:
-                    description: When the present step gives up.
+                    description: Time when the current step times out.
                     type: string
                     format: date-time
                   closedEpoch:
-                    description: The ownership epoch that closing the group made.
+                    description: Ownership epoch in which the source was fenced.
                     type: integer
                     format: int64
                     minimum: 0
                   proofFrom:
-                    description: "Per site id: only agents' records at or beyond this offset of the site's topic prove anything."
+                    description: "For each site ID, the first offset in the site's topic from which node agent reports count for verifying replication."
                     type: object
                     additionalProperties:
                       type: integer
@@ -342,13 +342,13 @@ spec:
                       minimum: 0
                     maxProperties: 16
                   commands:
-                    description: "Commands that a person has to type, one line per node."
+                    description: "Commands that an administrator must run, one line per node."
                     type: array
                     items:
                       type: string
                     maxItems: 4096
                   rule:
-                    description: "The rule of the proof: P planned, R the source answers, Q DRBD's quorum, F a person's confirmation."
+                    description: "Rule used to verify replication. P: planned failover. R: the source is reachable. Q: DRBD quorum. F: confirmed by the user."
                     type: string
                     enum:
                     - P
@@ -356,54 +356,54 @@ spec:
                     - Q
                     - F
                   taints:
-                    description: What is being done about DRBD's taints on the target's nodes.
+                    description: Progress of removing DRBD taints from the target's nodes.
                     type: object
                     properties:
                       until:
-                        description: When it is given up.
+                        description: Time when taint removal times out.
                         type: string
                         format: date-time
                       removed:
-                        description: "Taints that are removed, as <key> on <node>."
+                        description: "Taints being removed, as <key> on <node>."
                         type: array
                         items:
                           type: string
                         maxItems: 4096
                       despite:
-                        description: Groups that have VMs there and were ignored.
+                        description: Other groups with VMs on the tainted nodes that were ignored.
                         type: array
                         items:
                           type: string
                         maxItems: 4096
                       waitsFor:
-                        description: What is waited for first.
+                        description: What taint removal is waiting for.
                         type: string
                         maxLength: 32768
                   waiting:
-                    description: VMs whose turn to start had not come when the deadline began.
+                    description: VMs that were still waiting on the boot order when the deadline was set.
                     type: array
                     items:
                       type: string
                     maxItems: 256
                   refusalReason:
-                    description: Reason of what ended or undid the operation.
+                    description: Reason why the failover failed or was rolled back.
                     type: string
                   refusalMessage:
-                    description: Message of what ended or undid the operation.
+                    description: Message explaining why the failover failed or was rolled back.
                     type: string
                     maxLength: 32768
                   leftBehind:
-                    description: VMs that do not come along.
+                    description: VMs that this failover does not recover.
                     type: array
                     items:
                       type: object
                       properties:
                         name:
-                          description: The VM's name.
+                          description: Name of the VM.
                           type: string
                           maxLength: 253
                         reason:
-                          description: The reason and the remedy.
+                          description: "Why the VM is not recovered, and how to fix it."
                           type: string
                           maxLength: 2048
                       required:
@@ -414,59 +414,59 @@ spec:
                     x-kubernetes-list-map-keys:
                     - name
                   refusalNext:
-                    description: What to do about it.
+                    description: Suggested next step after the failure.
                     type: string
                     maxLength: 32768
                   refusalSeen:
-                    description: "The observations behind the verdict, one fact each."
+                    description: "Observations that led to the failure, one per entry."
                     type: array
                     items:
                       type: string
                     maxItems: 16
                   passedOver:
-                    description: What was wrong with hosts of the target that the order's force passed over.
+                    description: Problems on target hosts that were overridden with force.
                     type: array
                     items:
                       type: string
                     maxItems: 256
                   recalled:
-                    description: VMs that were left behind before and follow the others now.
+                    description: VMs that an earlier failover did not recover and that this one includes.
                     type: array
                     items:
                       type: string
                     maxItems: 256
               conditions:
-                description: The conditions that were reached or refused.
+                description: Conditions of the failover.
                 type: array
                 items:
                   type: object
                   properties:
                     type:
-                      description: What the condition is about.
+                      description: Type of the condition.
                       type: string
                       minLength: 1
                       maxLength: 316
                     status:
-                      description: Whether it holds.
+                      description: "Status of the condition: True, False or Unknown."
                       type: string
                       enum:
                       - "True"
                       - "False"
                       - Unknown
                     reason:
-                      description: "The reason in one word, for programs."
+                      description: "Machine-readable reason for the status, in CamelCase."
                       type: string
                       maxLength: 1024
                     message:
-                      description: "The observation, its consequence and the remedy."
+                      description: "Human-readable details, including the next step if action is required."
                       type: string
                       maxLength: 32768
                     lastTransitionTime:
-                      description: When the condition last began or ceased to hold.
+                      description: Time when the status last changed.
                       type: string
                       format: date-time
                     observedGeneration:
-                      description: The generation of the object that was looked at.
+                      description: The metadata.generation that this condition is based on.
                       type: integer
                       format: int64
                   required:
@@ -479,11 +479,11 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
               result:
-                description: "The result in a few words: Moved, the reason of the failure, or the finding of a dry run. Absent until the end."
+                description: "Short result: Moved on success, otherwise the failure reason or the dry-run outcome. Unset until the failover finishes."
                 type: string
                 maxLength: 128
               orderedBy:
-                description: "The user who ordered it, as the API server of the cluster names that user. Absent if no API server guarantees it."
+                description: "User who requested the failover, as authenticated by the cluster's API server. Unset if the name could not be verified."
                 type: string
                 maxLength: 1024
     storage: true

@@ -34,7 +34,7 @@ spec:
       jsonPath: .metadata.creationTimestamp
     schema:
       openAPIV3Schema:
-        description: "The site that may run a ProtectionGroup, and the group's lock. Only Site Recovery writes it."
+        description: GroupOwnership records the active site of a ProtectionGroup and holds its failover lock. Managed by Site Recovery.
         type: object
         required:
         - spec
@@ -50,11 +50,11 @@ spec:
                 type: string
                 maxLength: 253
           spec:
-            description: What is wished.
+            description: Desired state.
             type: object
             properties:
               namespace:
-                description: The VMs' namespace.
+                description: Namespace of the ProtectionGroup and its VMs.
                 type: string
                 pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
                 maxLength: 63
@@ -62,7 +62,7 @@ spec:
                 - rule: self == oldSelf
                   message: namespace is immutable
               group:
-                description: The ProtectionGroup's name.
+                description: Name of the ProtectionGroup.
                 type: string
                 pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
                 maxLength: 253
@@ -70,25 +70,25 @@ spec:
                 - rule: self == oldSelf
                   message: group is immutable
               holder:
-                description: Who may run the group.
+                description: The site that owns the group and may run its VMs.
                 type: object
                 properties:
                   at:
-                    description: The cluster that may run the group.
+                    description: The active cluster.
                     type: string
                     minLength: 1
                     maxLength: 253
                   moving:
-                    description: "Set while the group moves: neither site may start it."
+                    description: Set while the group is failing over. Neither site may start its VMs.
                     type: object
                     properties:
                       from:
-                        description: The cluster it leaves.
+                        description: Source cluster.
                         type: string
                         minLength: 1
                         maxLength: 253
                       to:
-                        description: The cluster it goes to.
+                        description: Target cluster.
                         type: string
                         minLength: 1
                         maxLength: 253
@@ -96,29 +96,29 @@ spec:
                     - from
                     - to
                   unclaimed:
-                    description: Set until the VMs were seen running on exactly one site.
+                    description: Set until the VMs are observed running at exactly one site.
                     type: boolean
                 x-kubernetes-validations:
                 - rule: "(has(self.at) ? 1 : 0) + (has(self.moving) ? 1 : 0) + (has(self.unclaimed) ? 1 : 0) == 1"
                   message: "exactly one of at, moving and unclaimed must be set"
                 - rule: '!has(self.unclaimed) || self.unclaimed'
-                  message: unclaimed is either true or absent
+                  message: unclaimed must be true or unset
               epoch:
-                description: Number of holder changes. It never decreases.
+                description: Ownership epoch. It increases with every change of holder.
                 type: integer
                 format: int64
                 minimum: 0
               operation:
-                description: "Uid of the running Failover: the lock. Absent when none runs."
+                description: UID of the Failover that holds the lock. Unset if no failover is in progress.
                 type: string
                 minLength: 1
                 maxLength: 128
               operationName:
-                description: The running Failover as <namespace>/<name>.
+                description: "The Failover that holds the lock, as <namespace>/<name>."
                 type: string
                 maxLength: 506
               instance:
-                description: The instance of the control plane that acts for the group.
+                description: Control plane instance that manages the group.
                 type: object
                 properties:
                   id:
@@ -127,7 +127,7 @@ spec:
                     minLength: 1
                     maxLength: 253
                   term:
-                    description: Number of times that an instance took the group over.
+                    description: Number of times that an instance has taken over the group.
                     type: integer
                     format: int64
                     minimum: 0
@@ -135,21 +135,21 @@ spec:
                 - id
                 - term
               history:
-                description: "The last Failovers carried out, oldest first."
+                description: "Most recent Failovers, oldest first."
                 type: array
                 items:
                   type: object
                   properties:
                     origin:
-                      description: "Where it was ordered: <cluster>/<namespace>."
+                      description: "Where the Failover was created, as <cluster>/<namespace>."
                       type: string
                       maxLength: 506
                     name:
-                      description: Its name.
+                      description: Name of the Failover.
                       type: string
                       maxLength: 253
                     uid:
-                      description: Its uid.
+                      description: UID of the Failover.
                       type: string
                       maxLength: 128
                   required:
@@ -158,13 +158,13 @@ spec:
                   - uid
                 maxItems: 200
               meant:
-                description: "The desired state of the VMs at the site that holds the group. It is stored here until the group's object at that site has it, and then absent."
+                description: Pending desired state of the VMs at the active site. Cleared once it has been written to the ProtectionGroup at that site.
                 type: string
                 enum:
                 - running
                 - stopped
               leftBehind:
-                description: VMs that were left behind when the group was moved here. They are held stopped on every cluster until another failover moves them.
+                description: VMs that were not recovered by a failover. They stay stopped at both sites until another failover recovers them.
                 type: array
                 items:
                   type: string
@@ -176,9 +176,9 @@ spec:
             - epoch
             x-kubernetes-validations:
             - rule: self.epoch >= oldSelf.epoch
-              message: epoch never goes back
+              message: epoch must not decrease
             - rule: self.holder == oldSelf.holder || self.epoch > oldSelf.epoch
-              message: a new holder needs a higher epoch
+              message: epoch must increase when holder changes
             - rule: '!has(self.instance) || !has(oldSelf.instance) || self.instance.term >= oldSelf.instance.term'
-              message: instance.term never goes back
+              message: instance.term must not decrease
     storage: true

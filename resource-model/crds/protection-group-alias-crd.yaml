@@ -57,7 +57,7 @@ spec:
       priority: 1
     schema:
       openAPIV3Schema:
-        description: Another name of ProtectionGroup.siterecovery.trilio.io.
+        description: Alias of ProtectionGroup.siterecovery.trilio.io.
         type: object
         required:
         - spec
@@ -73,34 +73,34 @@ spec:
                 type: string
                 maxLength: 120
           spec:
-            description: What is wished.
+            description: Desired state.
             type: object
             properties:
               virtualMachines:
-                description: "The VMs that are protected and moved together; all in one namespace, at most 256."
+                description: "VMs that are protected and fail over together. They must be in the same namespace. Maximum: 256."
                 type: array
                 items:
                   type: object
                   properties:
                     name:
-                      description: The VM's name.
+                      description: Name of the VM.
                       type: string
                       pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
                       maxLength: 253
                     namespace:
-                      description: "The VM's namespace; absent: the group's own."
+                      description: Namespace of the VM. Defaults to the namespace of the ProtectionGroup.
                       type: string
                       pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
                       maxLength: 63
                     bootGroup:
-                      description: Groups start in the order 1 to 5 and stop in the order 5 to 1.
+                      description: Boot group of the VM. Boot groups start in order from 1 to 5 and stop in reverse order.
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 5
                       default: 3
                     dependsOn:
-                      description: VMs of this group that must be ready before this one starts.
+                      description: VMs in this group that must be ready before this VM starts.
                       type: array
                       items:
                         type: string
@@ -109,13 +109,13 @@ spec:
                       maxItems: 32
                       x-kubernetes-list-type: set
                     readiness:
-                      description: "The condition for the start of VMs that depend on this one. Ready, also if it is absent: its own probes succeed. GuestAgent: the agent in its guest answers."
+                      description: "When this VM counts as ready, so that dependent VMs can start. Ready (default): its readiness probe succeeds. GuestAgent: its guest agent is connected."
                       type: string
                       enum:
                       - Ready
                       - GuestAgent
                     startTimeoutSeconds:
-                      description: "Seconds that this VM may take to start in a failover; absent: VM_START_TIMEOUT. VMs whose turn it is at the same time have as long as the slowest of them."
+                      description: Seconds that this VM may take to start during a failover. Defaults to VM_START_TIMEOUT. VMs that start together share the longest of their timeouts.
                       type: integer
                       format: int32
                       minimum: 1
@@ -128,121 +128,121 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
               desiredState:
-                description: "The power state of the VMs. It applies to all of them: a VM that is stopped by hand is started again, unless vmPower is Owner. On the site that does not hold the group, VMs always stay stopped."
+                description: "Desired power state of all VMs in the group. A VM that is stopped manually is restarted, unless vmPower is Owner. At the standby site, VMs always stay stopped."
                 type: string
                 enum:
                 - running
                 - stopped
                 default: running
               replicationPolicy:
-                description: How the volumes are replicated.
+                description: Replication settings for the group's volumes.
                 type: object
                 properties:
                   type:
-                    description: "synchronous: a write is acknowledged when both sites have it. asynchronous: when the active one has it."
+                    description: "Replication mode to report in the status; it does not configure DRBD. synchronous: a write is acknowledged once both sites have it. asynchronous: a write is acknowledged once the active site has it."
                     type: string
                     enum:
                     - synchronous
                     - asynchronous
                     default: synchronous
                   remoteCluster:
-                    description: The cluster that the replicas live on.
+                    description: Cluster that the volumes are replicated to. Informational only.
                     type: string
                     minLength: 1
                     maxLength: 253
               paused:
-                description: "Do not start or stop VMs for desiredState, and copy no definitions. On the site that does not hold the group VMs are stopped all the same."
+                description: Suspends enforcing desiredState and syncing resources to the standby site. VMs at the standby site are still kept stopped.
                 type: boolean
                 default: false
               priority:
-                description: "When many groups fail over to a cluster at once, those with a low number are served first. 1 is the most important."
+                description: "Failover priority when several groups fail over to a cluster at the same time, from 1 (highest) to 5 (lowest)."
                 type: integer
                 format: int32
                 minimum: 1
                 maximum: 5
                 default: 3
               driftPolicy:
-                description: "What to do when a copied definition at the other site was changed there: Mend it, or only Report it in condition Synced."
+                description: "What to do when a synced resource is changed at the standby site. Mend: revert the change. Report: only report it in the Synced condition."
                 type: string
                 enum:
                 - Mend
                 - Report
                 default: Mend
               vmPower:
-                description: "The owner of the VMs' power state. Group, also if it is absent: desiredState holds for all of them. Owner: a VM that its owner stops stays off, is protected, and moves without being started."
+                description: "Who controls the power state of the VMs. Group (default): desiredState applies to all VMs. Owner: a VM that its owner stops stays stopped; it remains protected and fails over without being started."
                 type: string
                 enum:
                 - Group
                 - Owner
               testSchedule:
-                description: "When the control plane tests a failover of the group at the other site; absent: only TestFailovers that users create."
+                description: "Schedule for automatic test failovers. If unset, tests run only when you create a TestFailover."
                 type: object
                 properties:
                   cron:
-                    description: "Minute, hour, day of the month, month and day of the week, as cron reads them: 0 3 1 * * is three o'clock on the first of each month."
+                    description: "Schedule in cron format: minute, hour, day of the month, month and day of the week. For example, 0 3 1 * * runs at 03:00 on the first day of each month."
                     type: string
                     maxLength: 120
                     x-kubernetes-validations:
                     - rule: "self.matches('^[-0-9A-Za-z*/,]+( +[-0-9A-Za-z*/,]+){4}$')"
                       message: "cron must have five fields: minute, hour, day of the month, month and day of the week; for example 0 3 1 * *"
                   timeZone:
-                    description: "The time zone of the expression, for example Europe/Berlin."
+                    description: "Time zone of the schedule, for example Europe/Berlin."
                     type: string
                     pattern: "^[A-Za-z][-+A-Za-z0-9_/]*$"
                     maxLength: 64
                     default: UTC
                   window:
-                    description: "How long after that time the test may begin, for example 2h. It begins when no failover and no other test of the deployment runs."
+                    description: "How long after the scheduled time the test may still start, for example 2h. A test waits while a failover or another test is running in the deployment."
                     type: string
                     minLength: 2
                     maxLength: 15
                     default: 2h
                     x-kubernetes-validations:
                     - rule: "self.matches('^([0-9]{1,4}h)?([0-9]{1,4}m)?([0-9]{1,4}s)?$')"
-                      message: "window must be a time such as 2h, 90m or 1h30m"
+                      message: "window must be a duration such as 2h, 90m or 1h30m"
                   keep:
-                    description: "How many of its TestFailovers are kept, with their reports."
+                    description: Number of finished scheduled TestFailovers to keep.
                     type: integer
                     format: int32
                     minimum: 1
                     maximum: 30
                     default: 3
                   testNamespace:
-                    description: As in a TestFailover.
+                    description: Namespace for the test VMs. See spec.testNamespace of TestFailover.
                     type: string
                     pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
                     maxLength: 63
                     default: dr-test-isolated
                   verification:
-                    description: As in a TestFailover.
+                    description: Checks to run on the test VMs. See spec.verification of TestFailover.
                     type: object
                     properties:
                       dataConsistency:
-                        description: Whether the guest agent of each VM that has one in production must answer and show mounted file systems.
+                        description: Requires the guest agent to respond and report mounted file systems in each VM that runs one in production.
                         type: boolean
                         default: true
                       probes:
-                        description: Checks of the applications in the copies. Jobs in the test's namespace run them when all VMs work.
+                        description: Application checks. They run as Jobs in the test namespace after all VMs have passed verification.
                         type: array
                         items:
                           type: object
                           properties:
                             name:
-                              description: "Name of the probe, for the report."
+                              description: "Name of the probe, shown in the report."
                               type: string
                               pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
                               maxLength: 40
                             vm:
-                              description: The VM whose copy is asked.
+                              description: Name of the VM to probe. Required for tcp and http probes.
                               type: string
                               pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
                               maxLength: 253
                             tcp:
-                              description: Succeeds when the port is open.
+                              description: Succeeds if a TCP connection to the port can be opened.
                               type: object
                               properties:
                                 port:
-                                  description: The port.
+                                  description: Port to connect to.
                                   type: integer
                                   format: int32
                                   minimum: 1
@@ -250,23 +250,23 @@ spec:
                               required:
                               - port
                             http:
-                              description: Succeeds when a GET is answered with the wanted status.
+                              description: Succeeds if an HTTP GET request returns the expected status.
                               type: object
                               properties:
                                 port:
-                                  description: The port.
+                                  description: Port to connect to.
                                   type: integer
                                   format: int32
                                   minimum: 1
                                   maximum: 65535
                                 path:
-                                  description: "The path, with its query."
+                                  description: "Request path, including any query string."
                                   type: string
                                   pattern: "^/[!-~]*$"
                                   maxLength: 1024
                                   default: /
                                 status:
-                                  description: "The wanted status; absent: 200 to 399."
+                                  description: "Expected HTTP status code. If unset, any code from 200 to 399 succeeds."
                                   type: integer
                                   format: int32
                                   minimum: 100
@@ -274,11 +274,11 @@ spec:
                               required:
                               - port
                             exec:
-                              description: Succeeds when the command ends with 0.
+                              description: Succeeds if the command exits with code 0.
                               type: object
                               properties:
                                 command:
-                                  description: The program and its arguments. No shell reads them.
+                                  description: Command and arguments. The command is not run in a shell.
                                   type: array
                                   items:
                                     type: string
@@ -289,12 +289,12 @@ spec:
                               required:
                               - command
                             image:
-                              description: "The container's image. For tcp and http it needs bash and timeout; absent: docker.io/library/bash:5.2."
+                              description: "Container image for the probe. Required for exec probes. For tcp and http probes, it must include bash and timeout, and defaults to docker.io/library/bash:5.2."
                               type: string
                               minLength: 1
                               maxLength: 512
                             timeoutSeconds:
-                              description: How long the probe may take. tcp and http try again until then.
+                              description: Timeout in seconds. tcp and http probes retry until it expires.
                               type: integer
                               format: int32
                               minimum: 1
@@ -304,9 +304,9 @@ spec:
                           - name
                           x-kubernetes-validations:
                           - rule: "[has(self.tcp), has(self.http), has(self.exec)].filter(one, one).size() == 1"
-                            message: "a probe has one of tcp, http and exec"
+                            message: "a probe must set exactly one of tcp, http and exec"
                           - rule: "has(self.exec) ? has(self.image) : has(self.vm)"
-                            message: tcp and http need vm; exec needs image
+                            message: tcp and http probes require vm; exec probes require image
                         maxItems: 16
                         x-kubernetes-list-type: map
                         x-kubernetes-list-map-keys:
@@ -314,7 +314,7 @@ spec:
                 required:
                 - cron
               shutdown:
-                description: "The way to stop VMs in a planned failover. Guest, also if it is absent: each guest shuts down. Quiesce: its guest agent freezes the file systems, and the VM is powered off. Its applications are not told to stop. A VM whose agent does not answer shuts down."
+                description: "How VMs are stopped in a planned failover. Guest (default): each guest shuts down normally. Quiesce: the guest agent freezes the file systems and the VM is powered off, without stopping its applications first. A VM whose guest agent does not respond shuts down normally."
                 type: string
                 enum:
                 - Guest
@@ -322,32 +322,32 @@ spec:
             required:
             - virtualMachines
           status:
-            description: What was seen.
+            description: Most recently observed state.
             type: object
             properties:
               observedGeneration:
-                description: The generation of the object that was looked at.
+                description: The metadata.generation that this status is based on.
                 type: integer
                 format: int64
               state:
-                description: "Active when the group passed validation. Failed when not: condition ValidationFailed lists what to correct."
+                description: "Active if the group passed validation. If Failed, the ValidationFailed condition lists the errors."
                 type: string
                 enum:
                 - Active
                 - Failed
               vmCount:
-                description: VMs that passed validation.
+                description: Number of VMs that passed validation.
                 type: integer
                 format: int32
                 minimum: 0
               replication:
-                description: How the volumes are replicated.
+                description: Replication mode of the group's volumes.
                 type: string
                 enum:
                 - synchronous
                 - asynchronous
               currentState:
-                description: "The power state of the VMs on this cluster; mixed: some of them run; unknown: the cluster has not reported it."
+                description: "Power state of the VMs on this cluster. mixed: some VMs are running, starting or stopping. unknown: the cluster has not reported all VMs."
                 type: string
                 enum:
                 - running
@@ -356,14 +356,14 @@ spec:
                 - unknown
                 default: unknown
               replicationHealth:
-                description: "Healthy: every volume is complete on both sites and connected. Unknown: not all of that was seen lately."
+                description: "Replication health. Healthy: every volume is up to date and connected at both sites. Degraded: a problem was reported. Unknown: recent reports are missing."
                 type: string
                 enum:
                 - Healthy
                 - Degraded
                 - Unknown
               syncState:
-                description: Whether the other site has all the data.
+                description: Whether the standby site has all data.
                 type: string
                 enum:
                 - InSync
@@ -377,71 +377,71 @@ spec:
                   type: string
                 maxItems: 256
               activeCluster:
-                description: The cluster that may run the group.
+                description: "The active cluster, which owns the group and may run its VMs."
                 type: string
                 maxLength: 253
               ownershipEpoch:
-                description: Changes of the group's holder so far.
+                description: Ownership epoch. It increases with every change of ownership.
                 type: integer
                 format: int64
                 minimum: 0
               virtualMachines:
-                description: "The VMs of the group, each with its state."
+                description: Status of each VM in the group.
                 type: array
                 items:
                   type: object
                   properties:
                     name:
-                      description: The VM's name.
+                      description: Name of the VM.
                       type: string
                       maxLength: 253
                     state:
-                      description: What was seen of the VM.
+                      description: Observed state of the VM.
                       type: string
                       maxLength: 63
                     reason:
-                      description: "The reason, if the state is not the desired one."
+                      description: Why the VM is not in its desired state.
                       type: string
                       maxLength: 1024
                     volumes:
-                      description: "Its volumes, one by one."
+                      description: Replication status of each volume of the VM.
                       type: array
                       items:
                         type: object
                         properties:
                           pvc:
-                            description: The PersistentVolumeClaim's name.
+                            description: Name of the PVC.
                             type: string
                             maxLength: 253
                           drbdResource:
-                            description: The DRBD resource that holds it.
+                            description: DRBD resource that backs the PVC.
                             type: string
                             maxLength: 253
                           volume:
-                            description: The volume's number in that resource.
+                            description: Volume number within the DRBD resource.
                             type: integer
                             format: int32
                             minimum: 0
                             maximum: 65535
                           localDisk:
-                            description: "Disk state on this site, in DRBD's words."
+                            description: DRBD disk state at this site.
                             type: string
                             maxLength: 63
                           peerDisk:
-                            description: "Disk state on the other site, in DRBD's words."
+                            description: DRBD disk state at the other site.
                             type: string
                             maxLength: 63
                           replication:
-                            description: "Replication state, in DRBD's words."
+                            description: DRBD replication state.
                             type: string
                             maxLength: 63
                           outOfSyncBytes:
-                            description: "Bytes the other site lacks, rounded up to a power of two."
+                            description: "Bytes that are out of sync, rounded up to a power of two."
                             type: integer
                             format: int64
                             minimum: 0
                           since:
-                            description: When this state began.
+                            description: Time when the volume entered this state.
                             type: string
                             format: date-time
                         required:
@@ -451,35 +451,35 @@ spec:
                       x-kubernetes-list-map-keys:
                       - pvc
                     divergence:
-                      description: "Set after a split brain: what the VM wrote that the active site does not have."
+                      description: "Set after a split brain: data that the VM wrote and the active site does not have."
                       type: object
                       properties:
                         cluster:
-                          description: The cluster that has these writes.
+                          description: Cluster that has the diverged data.
                           type: string
                           maxLength: 253
                         bytes:
-                          description: Size of the changed blocks. Absent if DRBD did not report it.
+                          description: Size of the diverged blocks in bytes. Unset if DRBD did not report it.
                           type: integer
                           format: int64
                           minimum: 0
                         since:
-                          description: The writes were made after this time. Absent if unknown.
+                          description: The diverged data was written after this time. Unset if unknown.
                           type: string
                           format: date-time
                         until:
-                          description: The writes were made before this time. Absent while the VM can still write.
+                          description: The diverged data was written before this time. Unset while the VM can still write.
                           type: string
                           format: date-time
                         nodes:
-                          description: The nodes that have these writes.
+                          description: Nodes that have the diverged data.
                           type: array
                           items:
                             type: string
                             maxLength: 253
                           maxItems: 256
                         ids:
-                          description: "To approve discarding the writes, list these ids in spec.reprotect.discard of a Failover. They change with each further write."
+                          description: "To approve discarding the diverged data, list these IDs in spec.reprotect.discard of a Failover. They change with every further write."
                           type: array
                           items:
                             type: string
@@ -497,55 +497,55 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
               dataAtRisk:
-                description: What a loss of the active site would cost now.
+                description: Data that would be lost if the active site failed now.
                 type: object
                 properties:
                   bytes:
-                    description: "An upper bound in bytes. If unknown is true, only what was measured so far."
+                    description: "Upper bound of the data at risk, in bytes. If unknown is true, only the amount measured so far."
                     type: integer
                     format: int64
                     minimum: 0
                   since:
-                    description: The last time at which all volumes are known to have been in sync.
+                    description: Time when all volumes were last known to be in sync.
                     type: string
                     format: date-time
                   unknown:
-                    description: True if no upper bound is known; 0 bytes then does not mean no loss.
+                    description: "True if no upper bound is known. In that case, 0 bytes does not mean that no data is at risk."
                     type: boolean
                 required:
                 - bytes
               conditions:
-                description: The group's conditions.
+                description: Conditions of the group.
                 type: array
                 items:
                   type: object
                   properties:
                     type:
-                      description: What the condition is about.
+                      description: Type of the condition.
                       type: string
                       minLength: 1
                       maxLength: 316
                     status:
-                      description: Whether it holds.
+                      description: "Status of the condition: True, False or Unknown."
                       type: string
                       enum:
                       - "True"
                       - "False"
                       - Unknown
                     reason:
-                      description: "The reason in one word, for programs."
+                      description: "Machine-readable reason for the status, in CamelCase."
                       type: string
                       maxLength: 1024
                     message:
-                      description: "The observation, its consequence and the remedy."
+                      description: "Human-readable details, including the next step if action is required."
                       type: string
                       maxLength: 32768
                     lastTransitionTime:
-                      description: When the condition last began or ceased to hold.
+                      description: Time when the status last changed.
                       type: string
                       format: date-time
                     observedGeneration:
-                      description: The generation of the object that was looked at.
+                      description: The metadata.generation that this condition is based on.
                       type: integer
                       format: int64
                   required:
@@ -558,33 +558,33 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
               lastTest:
-                description: The last test failover with a result.
+                description: The most recent conclusive test failover.
                 type: object
                 properties:
                   name:
-                    description: "The TestFailover: cluster, namespace and name."
+                    description: "Cluster, namespace and name of the TestFailover."
                     type: string
                     maxLength: 400
                   result:
-                    description: How it ended.
+                    description: Result of the test.
                     type: string
                     enum:
                     - Succeeded
                     - Failed
                   finishedAt:
-                    description: When it ended.
+                    description: Time when the test finished.
                     type: string
                     format: date-time
                   provenAt:
-                    description: When a test last showed that copies of all VMs work.
+                    description: Time of the last successful test.
                     type: string
                     format: date-time
                   message:
-                    description: Its message.
+                    description: Status message of the test.
                     type: string
                     maxLength: 4096
                   recoverySeconds:
-                    description: Seconds until all copies ran; of the last test that showed it.
+                    description: "Seconds until all test VMs were running, from the last test that measured it."
                     type: integer
                     format: int64
                 required:
@@ -592,22 +592,22 @@ spec:
                 - result
                 - finishedAt
               pastDataAtRisk:
-                description: "History of the data at risk in the last day, the oldest entry first. Each entry holds until the next one."
+                description: "History of dataAtRisk over the last day, oldest first. Each entry applies until the next one."
                 type: array
                 items:
                   type: object
                   properties:
                     at:
-                      description: When it began.
+                      description: Time from which this entry applies.
                       type: string
                       format: date-time
                     bytes:
-                      description: "An upper bound in bytes. If unknown is true, only what was measured so far."
+                      description: "Upper bound of the data at risk, in bytes. If unknown is true, only the amount measured so far."
                       type: integer
                       format: int64
                       minimum: 0
                     unknown:
-                      description: True if no upper bound is known; 0 bytes then does not mean no loss.
+                      description: "True if no upper bound is known. In that case, 0 bytes does not mean that no data is at risk."
                       type: boolean
                   required:
                   - at

@@ -40,7 +40,7 @@ spec:
       priority: 1
     schema:
       openAPIV3Schema:
-        description: Replicates the disks of one VM with the DRBD Operator. To delete it takes the VM back to ordinary disks.
+        description: ProtectionRequest replicates the disks of one VM with the DRBD Operator. Deleting it returns the VM to unreplicated disks.
         type: object
         required:
         - spec
@@ -56,7 +56,7 @@ spec:
                 type: string
                 maxLength: 253
           spec:
-            description: What is wished.
+            description: Desired state.
             type: object
             properties:
               vmName:
@@ -72,7 +72,7 @@ spec:
                 minLength: 1
                 maxLength: 63
               sourceCluster:
-                description: "The cluster on which the VM runs, as the DRBDReplicationPolicy calls it."
+                description: "Cluster where the VM runs, as named in the DRBDReplicationPolicy."
                 type: string
                 minLength: 1
                 maxLength: 253
@@ -82,13 +82,13 @@ spec:
             - sourceCluster
             x-kubernetes-validations:
             - rule: self == oldSelf
-              message: "a ProtectionRequest is immutable: delete it, which takes the VM back to ordinary disks, and make another one"
+              message: "spec is immutable: delete this ProtectionRequest, which returns the VM to unreplicated disks, and create a new one"
           status:
-            description: What was seen.
+            description: Most recently observed state.
             type: object
             properties:
               phase:
-                description: How far the VM's protection is.
+                description: Current phase of protecting the VM.
                 type: string
                 enum:
                 - Pending
@@ -100,11 +100,11 @@ spec:
                 - Protected
                 - Failed
               message:
-                description: "The observation, and the remedy."
+                description: "Human-readable status, including the next step if action is required."
                 type: string
                 maxLength: 4096
               step:
-                description: What is done with the VM in this phase.
+                description: Current step within the phase.
                 type: string
                 enum:
                 - StoppingVM
@@ -116,37 +116,37 @@ spec:
                 - Returning
                 - Removing
               since:
-                description: "When the present phase or step began, or the copy last made progress."
+                description: "Time when the current phase or step started, or when the sync last made progress."
                 type: string
                 format: date-time
               cluster:
-                description: The cluster on which the VM runs.
+                description: Cluster where the VM runs.
                 type: string
                 maxLength: 253
               stoppedGeneration:
-                description: The VM's generation when it was seen stopped. A later one may have written.
+                description: The VM's metadata.generation when it was observed stopped. A later generation means that it may have written since.
                 type: integer
                 format: int64
               observedGeneration:
-                description: The generation of the request that was looked at.
+                description: The metadata.generation that this status is based on.
                 type: integer
                 format: int64
               disks:
-                description: The disks of the VM.
+                description: Disks of the VM.
                 type: array
                 items:
                   type: object
                   properties:
                     claim:
-                      description: The claim before protection.
+                      description: "The original PVC, which the VM used before it was protected."
                       type: string
                       maxLength: 253
                     volume:
-                      description: Name of its DRBDVolume on both clusters.
+                      description: Name of the disk's DRBDVolume on both clusters.
                       type: string
                       maxLength: 253
                     frontend:
-                      description: The claim that the VM uses while it is protected.
+                      description: PVC that the VM uses while it is protected.
                       type: string
                       maxLength: 253
                   required:
@@ -157,37 +157,37 @@ spec:
                 x-kubernetes-list-map-keys:
                 - claim
               conditions:
-                description: "Details, such as the progress of the copy."
+                description: "Conditions, such as the progress of the initial sync."
                 type: array
                 items:
                   type: object
                   properties:
                     type:
-                      description: What the condition is about.
+                      description: Type of the condition.
                       type: string
                       minLength: 1
                       maxLength: 316
                     status:
-                      description: Whether it holds.
+                      description: "Status of the condition: True, False or Unknown."
                       type: string
                       enum:
                       - "True"
                       - "False"
                       - Unknown
                     reason:
-                      description: "The reason in one word, for programs."
+                      description: "Machine-readable reason for the status, in CamelCase."
                       type: string
                       maxLength: 1024
                     message:
-                      description: "The observation, its consequence and the remedy."
+                      description: "Human-readable details, including the next step if action is required."
                       type: string
                       maxLength: 32768
                     lastTransitionTime:
-                      description: When the condition last began or ceased to hold.
+                      description: Time when the status last changed.
                       type: string
                       format: date-time
                     observedGeneration:
-                      description: The generation of the object that was looked at.
+                      description: The metadata.generation that this condition is based on.
                       type: integer
                       format: int64
                   required:

@@ -44,7 +44,7 @@ spec:
       jsonPath: .status.verdicts
     schema:
       openAPIV3Schema:
-        description: The two clusters of a deployment and how it wants to be treated.
+        description: ProtectionZone defines the two clusters of a deployment and its failover settings.
         type: object
         required:
         - spec
@@ -60,20 +60,20 @@ spec:
                 type: string
                 maxLength: 120
           spec:
-            description: What is wished.
+            description: Desired state.
             type: object
             properties:
               primary:
-                description: The site where the VMs run in normal times.
+                description: The site where the VMs normally run.
                 type: object
                 properties:
                   name:
-                    description: The cluster's name in this deployment.
+                    description: Name of the cluster in this deployment.
                     type: string
                     pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
                     maxLength: 63
                   aliases:
-                    description: Other names that a Failover may call it by.
+                    description: Alternative names that a Failover can use as targetCluster.
                     type: array
                     items:
                       type: string
@@ -82,23 +82,23 @@ spec:
                     maxItems: 16
                     x-kubernetes-list-type: set
                   clusterId:
-                    description: UID of the cluster's namespace kube-system. It identifies a physical cluster.
+                    description: "UID of the cluster's kube-system namespace, which identifies the physical cluster."
                     type: string
                     minLength: 1
                     maxLength: 128
                 required:
                 - name
               dr:
-                description: The site that they move to.
+                description: The disaster recovery site.
                 type: object
                 properties:
                   name:
-                    description: The cluster's name in this deployment.
+                    description: Name of the cluster in this deployment.
                     type: string
                     pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
                     maxLength: 63
                   aliases:
-                    description: Other names that a Failover may call it by.
+                    description: Alternative names that a Failover can use as targetCluster.
                     type: array
                     items:
                       type: string
@@ -107,21 +107,21 @@ spec:
                     maxItems: 16
                     x-kubernetes-list-type: set
                   clusterId:
-                    description: UID of the cluster's namespace kube-system. It identifies a physical cluster.
+                    description: "UID of the cluster's kube-system namespace, which identifies the physical cluster."
                     type: string
                     minLength: 1
                     maxLength: 128
                 required:
                 - name
               storageModel:
-                description: What replicates the volumes.
+                description: Storage backend that replicates the volumes.
                 type: string
                 enum:
                 - linstor
                 - drbd-operator
                 default: linstor
               namespaces:
-                description: "Namespaces of both clusters that belong to this deployment; absent: all. Required where another deployment shares a cluster."
+                description: Namespaces on both clusters that belong to this deployment. Defaults to all namespaces. Required if a cluster is shared with another deployment.
                 type: array
                 items:
                   type: string
@@ -131,28 +131,28 @@ spec:
                 maxItems: 1024
                 x-kubernetes-list-type: set
               failureResponse:
-                description: "What to do when a site is lost. Manual: wait for an order. Automatic: move the groups whose DRBD quorum proves that the lost site cannot write."
+                description: "What to do when a site goes down. Manual: wait for a user to request a failover. Automatic: fail over the groups for which DRBD quorum shows that the failed site cannot write."
                 type: string
                 enum:
                 - Manual
                 - Automatic
                 default: Manual
               automaticDelaySeconds:
-                description: Seconds between a confirmed loss and an automatic failover.
+                description: Seconds to wait after a site is confirmed down before starting an automatic failover.
                 type: integer
                 format: int32
                 minimum: 60
                 maximum: 86400
                 default: 60
               taintPolicy:
-                description: "What to do where DRBD's taints keep the group's VMs from the target's nodes: Remove the taints, or let the group's VMs Tolerate them."
+                description: "What to do when DRBD taints prevent a group's VMs from being scheduled at the target. Remove: remove the taints. Tolerate: add tolerations to the group's VMs."
                 type: string
                 enum:
                 - Remove
                 - Tolerate
                 default: Remove
               drbdTaints:
-                description: "Keys of the taints that DRBD's own agents set on nodes; absent: drbd.linbit.com/lost-quorum and drbd.linbit.com/force-io-error."
+                description: Keys of the node taints that DRBD sets. Defaults to drbd.linbit.com/lost-quorum and drbd.linbit.com/force-io-error.
                 type: array
                 items:
                   type: string
@@ -162,18 +162,18 @@ spec:
                 maxItems: 16
                 x-kubernetes-list-type: set
               storageClassMappings:
-                description: Which storage class stands for which on the other site.
+                description: Maps storage classes at the primary site to their equivalents at the DR site.
                 type: array
                 items:
                   type: object
                   properties:
                     primaryStorageClass:
-                      description: Class on the primary.
+                      description: Storage class at the primary site.
                       type: string
                       minLength: 1
                       maxLength: 253
                     drStorageClass:
-                      description: Class on the DR site.
+                      description: Storage class at the DR site.
                       type: string
                       minLength: 1
                       maxLength: 253
@@ -185,7 +185,7 @@ spec:
                 x-kubernetes-list-map-keys:
                 - primaryStorageClass
               timeouts:
-                description: "Seconds by name: FAILOVER_TIMEOUT, OPERATOR_TIMEOUT, VM_START_TIMEOUT, DRBD_WAIT_TIME, TAINT_REMOVAL_WINDOW."
+                description: "Timeouts in seconds. Supported keys: FAILOVER_TIMEOUT, OPERATOR_TIMEOUT, VM_START_TIMEOUT, DRBD_WAIT_TIME and TAINT_REMOVAL_WINDOW."
                 type: object
                 additionalProperties:
                   type: integer
@@ -195,13 +195,13 @@ spec:
                 maxProperties: 16
                 x-kubernetes-validations:
                 - rule: "self.all(name, name in ['FAILOVER_TIMEOUT', 'OPERATOR_TIMEOUT', 'VM_START_TIMEOUT', 'DRBD_WAIT_TIME', 'TAINT_REMOVAL_WINDOW'])"
-                  message: "known timeouts are FAILOVER_TIMEOUT, OPERATOR_TIMEOUT, VM_START_TIMEOUT, DRBD_WAIT_TIME and TAINT_REMOVAL_WINDOW"
+                  message: "supported timeouts are FAILOVER_TIMEOUT, OPERATOR_TIMEOUT, VM_START_TIMEOUT, DRBD_WAIT_TIME and TAINT_REMOVAL_WINDOW"
               linstor:
-                description: "Where LINSTOR's controller answers, for test failovers; absent: the service linstor-controller of Piraeus on the quorum cluster."
+                description: "Address of the LINSTOR controller, used for test failovers. Defaults to the Piraeus Service linstor-controller on the quorum cluster."
                 type: object
                 properties:
                   cluster:
-                    description: "The cluster with the service: quorum, primary or dr."
+                    description: "Cluster that hosts the Service: quorum, primary or dr."
                     type: string
                     enum:
                     - quorum
@@ -209,52 +209,52 @@ spec:
                     - dr
                     default: quorum
                   namespace:
-                    description: Namespace of the service.
+                    description: Namespace of the Service.
                     type: string
                     pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
                     maxLength: 63
                     default: piraeus-datastore
                   service:
-                    description: Name and port of the service; https:<name>:<port> where it speaks TLS.
+                    description: "The Service as <name>:<port>, or https:<name>:<port> if it uses TLS."
                     type: string
                     pattern: "^(https?:)?[a-z]([-a-z0-9]*[a-z0-9])?:[a-z0-9-]{1,15}$"
                     maxLength: 90
                     default: linstor-controller:3370
                   testSpacePercent:
-                    description: "Free space that a storage pool needs before a test failover, in percent of the size of the copied disks. When half of that is left, the copies are removed."
+                    description: "Free space that a storage pool needs before a test failover, as a percentage of the size of the copied disks. The test VMs are removed if free space drops below half of this."
                     type: integer
                     format: int32
                     minimum: 0
                     maximum: 100
                     default: 10
                   url:
-                    description: "URL of the controller, such as https://linstor.example.com:3371. If set, it is called directly, with the credentials in the Secret linstor-credentials of this namespace, and cluster, namespace and service are ignored."
+                    description: "URL of the controller, such as https://linstor.example.com:3371. If set, the controller is called directly with the credentials in the Secret linstor-credentials in this namespace, and cluster, namespace and service are ignored."
                     type: string
                     pattern: "^https?://([A-Za-z0-9]([-A-Za-z0-9.]*[A-Za-z0-9])?|\\[[0-9A-Fa-f:.]+\\])(:[0-9]{1,5})?/?$"
                     maxLength: 280
               drbdActions:
-                description: "Who runs the DRBD commands that a recovery needs. Agent: the node agents. Manual: an administrator, from the commands in the status. Absent: Manual."
+                description: "Who runs the DRBD commands that a recovery needs. Agent: the node agents. Manual (default): an administrator, using the commands shown in the status."
                 type: string
                 enum:
                 - Agent
                 - Manual
               testIsolation:
-                description: The check of network isolation that runs before a test failover starts VMs.
+                description: Settings for the network isolation check that runs before a test failover starts VMs.
                 type: object
                 properties:
                   policy:
-                    description: "What happens if isolation is not confirmed. Enforce: the test fails before any VM starts. Warn: the VMs start, and the result has a warning. Absent: Enforce."
+                    description: "What happens if isolation cannot be confirmed. Enforce (default): the test fails before any VM starts. Warn: the VMs start, and the result includes a warning."
                     type: string
                     enum:
                     - Enforce
                     - Warn
                   image:
-                    description: "Image of the check, with bash and timeout. Absent: docker.io/library/bash:5.2."
+                    description: Container image for the check. It must include bash and timeout. Defaults to docker.io/library/bash:5.2.
                     type: string
                     minLength: 1
                     maxLength: 512
               historyLimit:
-                description: "How many finished Failovers are kept. Dry runs with refused Failovers, and TestFailovers, are each counted separately. Objects that would run again if they were applied again, and those of GitOps tools, are never deleted. Absent: all are kept."
+                description: "Number of finished Failovers to keep. The limit applies separately to dry runs and rejected Failovers (counted together), and to TestFailovers. Objects that are managed by GitOps tools, or that would run again if reapplied, are never deleted. If unset, all are kept."
                 type: integer
                 format: int32
                 minimum: 1
@@ -268,29 +268,29 @@ spec:
             - rule: '!has(self.primary.clusterId) || !has(self.dr.clusterId) || self.primary.clusterId != self.dr.clusterId'
               message: "primary and dr must be two different clusters: clusterId is the same"
           status:
-            description: What was seen.
+            description: Most recently observed state.
             type: object
             properties:
               observedGeneration:
-                description: The generation of the object that was looked at.
+                description: The metadata.generation that this status is based on.
                 type: integer
                 format: int64
               phase:
-                description: The state of the deployment.
+                description: Current phase of the deployment.
                 type: string
                 maxLength: 63
               sites:
-                description: The two sites.
+                description: Status of each site.
                 type: array
                 items:
                   type: object
                   properties:
                     name:
-                      description: The cluster's name.
+                      description: Name of the cluster.
                       type: string
                       maxLength: 253
                     verdict:
-                      description: "The fault, if there is one."
+                      description: Status of the site.
                       type: string
                       enum:
                       - Healthy
@@ -300,11 +300,11 @@ spec:
                       - AgentsDown
                       - Unknown
                     since:
-                      description: When this verdict began.
+                      description: Time when the site entered this status.
                       type: string
                       format: date-time
                     witnesses:
-                      description: "The report of each witness, with its age."
+                      description: Result and age of each health check.
                       type: array
                       items:
                         type: string
@@ -317,13 +317,13 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
               limits:
-                description: The limits of the deployment and their use.
+                description: Limits of the deployment and their current usage.
                 type: array
                 items:
                   type: object
                   properties:
                     name:
-                      description: What is limited.
+                      description: Name of the limit.
                       type: string
                       enum:
                       - groups
@@ -331,12 +331,12 @@ spec:
                       - failoversAtOnce
                       - eventBytesPerSecond
                     used:
-                      description: "The present use, counted at intervals."
+                      description: "Current usage, updated periodically."
                       type: integer
                       format: int64
                       minimum: 0
                     limit:
-                      description: "The limit; absent: none."
+                      description: The limit. Unset if unlimited.
                       type: integer
                       format: int64
                       minimum: 0
@@ -348,37 +348,37 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
               conditions:
-                description: The deployment's conditions.
+                description: Conditions of the deployment.
                 type: array
                 items:
                   type: object
                   properties:
                     type:
-                      description: What the condition is about.
+                      description: Type of the condition.
                       type: string
                       minLength: 1
                       maxLength: 316
                     status:
-                      description: Whether it holds.
+                      description: "Status of the condition: True, False or Unknown."
                       type: string
                       enum:
                       - "True"
                       - "False"
                       - Unknown
                     reason:
-                      description: "The reason in one word, for programs."
+                      description: "Machine-readable reason for the status, in CamelCase."
                       type: string
                       maxLength: 1024
                     message:
-                      description: "The observation, its consequence and the remedy."
+                      description: "Human-readable details, including the next step if action is required."
                       type: string
                       maxLength: 32768
                     lastTransitionTime:
-                      description: When the condition last began or ceased to hold.
+                      description: Time when the status last changed.
                       type: string
                       format: date-time
                     observedGeneration:
-                      description: The generation of the object that was looked at.
+                      description: The metadata.generation that this condition is based on.
                       type: integer
                       format: int64
                   required:
@@ -391,7 +391,7 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
               namespaces:
-                description: "The namespaces of the deployment: the first 12 characters of a clusterId, a slash and a namespace of that cluster, or * for all. No other deployment gets them."
+                description: "Namespaces reserved for this deployment, as <first 12 characters of clusterId>/<namespace>, with * for all namespaces. No other deployment can use them."
                 type: array
                 items:
                   type: string
@@ -399,26 +399,26 @@ spec:
                 maxItems: 2048
                 x-kubernetes-list-type: set
               verdicts:
-                description: "The sites' verdicts in a few words: Healthy, or each site with its own."
+                description: "Summary of site status: Healthy, or the status of each site."
                 type: string
                 maxLength: 1024
               dataAtRisk:
-                description: "History of the data at risk of all groups in the last day, the oldest entry first. Each entry holds until the next one."
+                description: "History of the data at risk across all groups over the last day, oldest first. Each entry applies until the next one."
                 type: array
                 items:
                   type: object
                   properties:
                     at:
-                      description: When it began.
+                      description: Time from which this entry applies.
                       type: string
                       format: date-time
                     bytes:
-                      description: "An upper bound in bytes. If unknown is true, only what was measured so far."
+                      description: "Upper bound of the data at risk, in bytes. If unknown is true, only the amount measured so far."
                       type: integer
                       format: int64
                       minimum: 0
                     unknown:
-                      description: True if no upper bound is known; 0 bytes then does not mean no loss.
+                      description: "True if no upper bound is known. In that case, 0 bytes does not mean that no data is at risk."
                       type: boolean
                   required:
                   - at

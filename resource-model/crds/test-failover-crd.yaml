@@ -40,7 +40,7 @@ spec:
       priority: 1
     schema:
       openAPIV3Schema:
-        description: "Starts copies of a ProtectionGroup's VMs in a namespace of their own, from snapshots, and says whether they work."
+        description: "TestFailover starts copies of a ProtectionGroup's VMs from snapshots in a separate namespace, and reports whether they work."
         type: object
         required:
         - spec
@@ -56,11 +56,11 @@ spec:
                 type: string
                 maxLength: 253
           spec:
-            description: What is wished.
+            description: Desired state.
             type: object
             properties:
               protectionGroupRef:
-                description: The ProtectionGroup to try out.
+                description: The ProtectionGroup to test.
                 type: object
                 properties:
                   name:
@@ -69,52 +69,52 @@ spec:
                     pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
                     maxLength: 253
                   namespace:
-                    description: "Namespace of its VMs; absent: the TestFailover's own."
+                    description: Namespace of the ProtectionGroup. Defaults to the namespace of the TestFailover.
                     type: string
                     pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
                     maxLength: 63
                 required:
                 - name
               testNamespace:
-                description: "Namespace for the copies. It must not exist: it is created for the test and deleted with it."
+                description: Namespace for the test VMs. It must not already exist; it is created for the test and deleted during cleanup.
                 type: string
                 pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
                 maxLength: 63
                 default: dr-test-isolated
               snapshotClassName:
-                description: "Accepted for manifests that name one. LINSTOR takes the snapshots itself, from the replicas of the site, and needs no class."
+                description: "Preferred VolumeSnapshotClass for disks that the DRBD Operator replicates. Ignored for LINSTOR volumes, which LINSTOR snapshots directly."
                 type: string
                 maxLength: 253
               verification:
-                description: What is checked besides that each VM runs.
+                description: Checks to run in addition to verifying that each VM starts.
                 type: object
                 properties:
                   dataConsistency:
-                    description: Whether the guest agent of each VM that has one in production must answer and show mounted file systems.
+                    description: Requires the guest agent to respond and report mounted file systems in each VM that runs one in production.
                     type: boolean
                     default: true
                   probes:
-                    description: Checks of the applications in the copies. Jobs in the test's namespace run them when all VMs work.
+                    description: Application checks. They run as Jobs in the test namespace after all VMs have passed verification.
                     type: array
                     items:
                       type: object
                       properties:
                         name:
-                          description: "Name of the probe, for the report."
+                          description: "Name of the probe, shown in the report."
                           type: string
                           pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
                           maxLength: 40
                         vm:
-                          description: The VM whose copy is asked.
+                          description: Name of the VM to probe. Required for tcp and http probes.
                           type: string
                           pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
                           maxLength: 253
                         tcp:
-                          description: Succeeds when the port is open.
+                          description: Succeeds if a TCP connection to the port can be opened.
                           type: object
                           properties:
                             port:
-                              description: The port.
+                              description: Port to connect to.
                               type: integer
                               format: int32
                               minimum: 1
@@ -122,23 +122,23 @@ spec:
                           required:
                           - port
                         http:
-                          description: Succeeds when a GET is answered with the wanted status.
+                          description: Succeeds if an HTTP GET request returns the expected status.
                           type: object
                           properties:
                             port:
-                              description: The port.
+                              description: Port to connect to.
                               type: integer
                               format: int32
                               minimum: 1
                               maximum: 65535
                             path:
-                              description: "The path, with its query."
+                              description: "Request path, including any query string."
                               type: string
                               pattern: "^/[!-~]*$"
                               maxLength: 1024
                               default: /
                             status:
-                              description: "The wanted status; absent: 200 to 399."
+                              description: "Expected HTTP status code. If unset, any code from 200 to 399 succeeds."
                               type: integer
                               format: int32
                               minimum: 100
@@ -146,11 +146,11 @@ spec:
                           required:
                           - port
                         exec:
-                          description: Succeeds when the command ends with 0.
+                          description: Succeeds if the command exits with code 0.
                           type: object
                           properties:
                             command:
-                              description: The program and its arguments. No shell reads them.
+                              description: Command and arguments. The command is not run in a shell.
                               type: array
                               items:
                                 type: string
@@ -161,12 +161,12 @@ spec:
                           required:
                           - command
                         image:
-                          description: "The container's image. For tcp and http it needs bash and timeout; absent: docker.io/library/bash:5.2."
+                          description: "Container image for the probe. Required for exec probes. For tcp and http probes, it must include bash and timeout, and defaults to docker.io/library/bash:5.2."
                           type: string
                           minLength: 1
                           maxLength: 512
                         timeoutSeconds:
-                          description: How long the probe may take. tcp and http try again until then.
+                          description: Timeout in seconds. tcp and http probes retry until it expires.
                           type: integer
                           format: int32
                           minimum: 1
@@ -176,48 +176,48 @@ spec:
                       - name
                       x-kubernetes-validations:
                       - rule: "[has(self.tcp), has(self.http), has(self.exec)].filter(one, one).size() == 1"
-                        message: "a probe has one of tcp, http and exec"
+                        message: "a probe must set exactly one of tcp, http and exec"
                       - rule: "has(self.exec) ? has(self.image) : has(self.vm)"
-                        message: tcp and http need vm; exec needs image
+                        message: tcp and http probes require vm; exec probes require image
                     maxItems: 16
                     x-kubernetes-list-type: map
                     x-kubernetes-list-map-keys:
                     - name
               cleanupPolicy:
-                description: "Manual: the copies stay until the TestFailover is deleted or retentionTime is over. Automatic: they are removed as soon as they were checked; the report stays."
+                description: "When the test VMs are removed. Manual: when the TestFailover is deleted or retentionTime expires. Automatic: as soon as verification finishes. The report is kept as long as the TestFailover exists."
                 type: string
                 enum:
                 - Manual
                 - Automatic
                 default: Manual
               retentionTime:
-                description: "How long the copies stay at most after the check, for example 2h or 1h30m."
+                description: "Maximum time to keep the test VMs after verification, for example 2h or 1h30m."
                 type: string
                 minLength: 2
                 maxLength: 15
                 default: 24h
                 x-kubernetes-validations:
                 - rule: "self.matches('^([0-9]{1,4}h)?([0-9]{1,4}m)?([0-9]{1,4}s)?$')"
-                  message: "retentionTime must be a time such as 2h, 90m or 1h30m; with 0h the copies are removed after the check"
+                  message: "retentionTime must be a duration such as 2h, 90m or 1h30m; use 0h to remove the test VMs right after verification"
               startBefore:
-                description: "Until when the test may begin. Until then it waits while a failover or another test of the deployment runs. Absent: it begins at once."
+                description: "Latest time at which the test may start. Until then, it waits while a failover or another test is running in the deployment. If unset, the test starts immediately."
                 type: string
                 format: date-time
             required:
             - protectionGroupRef
             x-kubernetes-validations:
             - rule: self.protectionGroupRef == oldSelf.protectionGroupRef
-              message: "protectionGroupRef is immutable: make another TestFailover"
+              message: "protectionGroupRef is immutable: create a new TestFailover"
             - rule: self.testNamespace == oldSelf.testNamespace
-              message: "testNamespace is immutable: make another TestFailover"
+              message: "testNamespace is immutable: create a new TestFailover"
             - rule: '!has(self.protectionGroupRef.__namespace__) || self.protectionGroupRef.__namespace__ != self.testNamespace'
-              message: "testNamespace must not be the group's own namespace: name one that does not exist"
+              message: "testNamespace must not be the group's own namespace: choose a namespace that does not exist yet"
           status:
-            description: What was seen.
+            description: Most recently observed state.
             type: object
             properties:
               phase:
-                description: "The present work, or the result."
+                description: "Current phase of the test, or its result."
                 type: string
                 enum:
                 - CreatingSnapshots
@@ -228,49 +228,49 @@ spec:
                 - Failed
                 - CleaningUp
               result:
-                description: "How the test ended, also while it is cleaned up."
+                description: Result of the test. It remains set during cleanup.
                 type: string
                 enum:
                 - Succeeded
                 - Failed
               message:
-                description: "The observation, and the remedy."
+                description: "Human-readable status, including the next step if action is required."
                 type: string
                 maxLength: 4096
               startedAt:
-                description: When the test began.
+                description: Time when the test started.
                 type: string
                 format: date-time
               finishedAt:
-                description: When its result was known.
+                description: Time when the result was determined.
                 type: string
                 format: date-time
               removedAt:
-                description: When nothing was left of the copies.
+                description: Time when cleanup finished.
                 type: string
                 format: date-time
               cluster:
-                description: The cluster with the copies.
+                description: Cluster where the test VMs run.
                 type: string
                 maxLength: 253
               writePause:
-                description: The pause of production's writes that a snapshot needs.
+                description: The pause in production writes caused by taking the snapshots.
                 type: object
                 properties:
                   by:
-                    description: "The orderer: an instance of the control plane."
+                    description: Control plane instance that requested the snapshots.
                     type: string
                     maxLength: 253
                   since:
-                    description: When it was ordered.
+                    description: Time when the snapshots were requested.
                     type: string
                     format: date-time
                   until:
-                    description: When the node agents confirmed that all disks take writes again.
+                    description: Time when the node agents confirmed that writes had resumed on all disks.
                     type: string
                     format: date-time
                   milliseconds:
-                    description: "Milliseconds without writes, as reported by the nodes; the longest pause of all disks."
+                    description: "Longest write pause of any disk in milliseconds, as reported by the nodes."
                     type: integer
                     format: int64
                 required:
@@ -281,29 +281,29 @@ spec:
                 type: string
                 maxLength: 63
               disks:
-                description: The disks and their copies.
+                description: Disks of the group and their test copies.
                 type: array
                 items:
                   type: object
                   properties:
                     claim:
-                      description: "The claim, in both namespaces."
+                      description: "Name of the PVC, in both the production and test namespaces."
                       type: string
                       maxLength: 253
                     resource:
-                      description: Its resource in LINSTOR.
+                      description: LINSTOR resource of the production disk.
                       type: string
                       maxLength: 253
                     volume:
-                      description: Number of the volume in the resource.
+                      description: Volume number within the resource.
                       type: integer
                       format: int32
                     node:
-                      description: The node whose replica is copied.
+                      description: Node whose replica is copied.
                       type: string
                       maxLength: 253
                     copy:
-                      description: The copy's resource in LINSTOR.
+                      description: LINSTOR resource of the test copy.
                       type: string
                       maxLength: 253
                   required:
@@ -314,17 +314,17 @@ spec:
                   - copy
                 maxItems: 4096
               virtualMachines:
-                description: The VMs and what was seen of their copies.
+                description: Status of each test VM.
                 type: array
                 items:
                   type: object
                   properties:
                     name:
-                      description: The VM.
+                      description: Name of the VM.
                       type: string
                       maxLength: 253
                     state:
-                      description: The state of its copy.
+                      description: State of the test VM.
                       type: string
                       enum:
                       - Waiting
@@ -333,18 +333,18 @@ spec:
                       - Verified
                       - Failed
                     since:
-                      description: When its copy was made.
+                      description: Time when the test VM was created.
                       type: string
                       format: date-time
                     seconds:
-                      description: Seconds until it ran.
+                      description: Seconds that the test VM took to start.
                       type: integer
                       format: int64
                     agent:
-                      description: Whether production's guest agent answered when the test began.
+                      description: Whether the production VM's guest agent was connected when the test started.
                       type: boolean
                     message:
-                      description: What was seen of it.
+                      description: Details about the test VM's state.
                       type: string
                       maxLength: 1024
                   required:
@@ -355,43 +355,43 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
               group:
-                description: "The group, as namespace/name."
+                description: "The ProtectionGroup, as <namespace>/<name>."
                 type: string
                 maxLength: 317
               report:
-                description: What the test has shown.
+                description: Test report.
                 type: object
                 properties:
                   inconclusive:
-                    description: "Whether the test ended without a result about the group: a failover began, it could not begin itself, or it was deleted."
+                    description: "True if the test ended without showing whether the group can be recovered: it could not start, was interrupted by a failover, or was deleted."
                     type: boolean
                   recoverySeconds:
-                    description: Seconds from the start of the first copy until all of them ran.
+                    description: Seconds from starting the first test VM until all were running.
                     type: integer
                     format: int64
                   estimateSeconds:
-                    description: Seconds that a whole failover of the group usually took before.
+                    description: "Median duration of the group's earlier failovers, in seconds."
                     type: integer
                     format: int64
                   probes:
-                    description: "The probes, one by one."
+                    description: Result of each probe.
                     type: array
                     items:
                       type: object
                       properties:
                         name:
-                          description: The probe.
+                          description: Name of the probe.
                           type: string
                           maxLength: 40
                         state:
-                          description: Its state.
+                          description: State of the probe.
                           type: string
                           enum:
                           - Running
                           - Succeeded
                           - Failed
                         message:
-                          description: Its message.
+                          description: "Output of the probe, or why it failed."
                           type: string
                           maxLength: 1024
                       required:
@@ -402,7 +402,7 @@ spec:
                     x-kubernetes-list-map-keys:
                     - name
                   isolation:
-                    description: The check of network isolation that ran before the VMs started.
+                    description: Result of the network isolation check that ran before the VMs started.
                     type: object
                     properties:
                       state:
@@ -420,7 +420,7 @@ spec:
                     required:
                     - state
               orderedBy:
-                description: The user who ordered the test. Absent if no API server vouches for the name.
+                description: "User who requested the test, as authenticated by the API server. Unset if the name could not be verified."
                 type: string
                 maxLength: 1024
     storage: true

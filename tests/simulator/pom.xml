@@ -4,13 +4,13 @@
   <parent><groupId>io.siterecovery</groupId><artifactId>site-recovery</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../../pom.xml</relativePath></parent>
   <artifactId>simulator</artifactId>
   <name>Site Recovery :: simulator</name>
-  <description>The control plane in a model world where everything fails that can</description>
+  <description>Deterministic simulation of the control plane with fault injection</description>
   <dependencies>
     <dependency><groupId>io.siterecovery</groupId><artifactId>cluster-watchers</artifactId></dependency>
     <dependency><groupId>io.siterecovery</groupId><artifactId>failover-verticles</artifactId></dependency>
-    <!-- Nodes that return stay closed by the node agent's own decisions. -->
+    <!-- The real node agent's logic decides when a returning node is untainted. -->
     <dependency><groupId>io.siterecovery</groupId><artifactId>drbd-agent</artifactId></dependency>
-    <!-- Patches are applied as by the embedded API server. -->
+    <!-- Applies patches the same way as the embedded API server. -->
     <dependency><groupId>io.siterecovery</groupId><artifactId>sandbox</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
   </dependencies>
@@ -20,7 +20,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <executions>
           <execution><id>default-test</id><configuration><excludedGroups>thorough</excludedGroups></configuration></execution>
-          <!-- Minutes of schedules: the archive, which tests make meanwhile, needs this module's jar. -->
+          <!-- The schedules take minutes, and the archive that other tests build meanwhile needs this module's jar. -->
           <execution>
             <id>schedules</id>
             <phase>integration-test</phase>

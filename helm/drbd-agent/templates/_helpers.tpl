@@ -1,4 +1,4 @@
-{{/* Labels that select pods. They can never change: a Deployment's selector is immutable. */}}
+{{/* Selector labels. Never change them: a Deployment's selector is immutable. */}}
 {{- define "drbd-agent.selector" -}}
 app.kubernetes.io/name: drbd-agent
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
@@ -9,7 +9,7 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 app.kubernetes.io/part-of: site-recovery
 app.kubernetes.io/version: {{ .Chart.AppVersion | replace "+" "_" | quote }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
-{{- /* Flux adds +DIGEST to the version of a chart from a registry; a label has no plus. */}}
+{{- /* Flux adds +DIGEST to the version of a chart from a registry; a label value cannot contain a plus sign. */}}
 helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | trunc 63 | trimAll "-_." }}
 {{- end }}
 
@@ -19,10 +19,10 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | 
 {{- if .Values.image.digest }}@{{ .Values.image.digest }}{{ else }}:{{ .Values.image.tag | default .Chart.AppVersion }}{{ end }}
 {{- end }}
 
-{{/* Roles are written once, for the namespace site-recovery; here they get the release's. */}}
+{{/* The role manifests use the site-recovery namespace; this replaces it with the release's. */}}
 {{- define "drbd-agent.roles" -}}
 {{- $text := .root.Files.Get .file }}
-{{- if not $text }}{{ fail (printf "%s is missing: the tool that fetched this chart has dropped its symbolic links, as Flux does with those in Git; give it what 'helm package' makes of the chart" .file) }}{{ end }}
+{{- if not $text }}{{ fail (printf "%s is missing: the tool that fetched this chart dropped its symbolic links, as Flux does for charts in Git. Install from the output of 'helm package' instead" .file) }}{{ end }}
 {{- $text | replace "namespace: site-recovery" (printf "namespace: %q" .root.Release.Namespace) | replace "serviceaccount:site-recovery:" (printf "serviceaccount:%s:" .root.Release.Namespace) }}
 {{- end }}
 
@@ -41,7 +41,7 @@ seLinuxOptions:
 {{- end }}
 {{- end }}
 
-{{/* SELinux refuses containers of the usual type the generic netlink sockets through which DRBD reports its state. */}}
+{{/* SELinux denies the default container type access to the generic netlink sockets through which DRBD reports its state. */}}
 {{- define "drbd-agent.seLinuxType" -}}
 {{- if .Values.seLinuxType }}{{ .Values.seLinuxType }}
 {{- else if .Capabilities.APIVersions.Has "security.openshift.io/v1" }}spc_t
@@ -59,12 +59,12 @@ capabilities:
   {{- end }}
 {{- end }}
 
-{{/* Identifies the physical cluster; the same as the control plane reads. */}}
+{{/* Identifies the physical cluster. The control plane derives the same ID. */}}
 {{- define "drbd-agent.siteId" -}}
 {{- if .Values.siteId }}{{ .Values.siteId }}
 {{- else }}
 {{- $system := lookup "v1" "Namespace" "" "kube-system" }}
-{{- if not $system }}{{ fail "siteId is missing and cannot be read without a cluster: set it to what this prints: kubectl get namespace kube-system -o jsonpath='{.metadata.uid}' | cut -c1-12" }}{{ end }}
+{{- if not $system }}{{ fail "siteId is missing and cannot be looked up without cluster access. Set it to the output of: kubectl get namespace kube-system -o jsonpath='{.metadata.uid}' | cut -c1-12" }}{{ end }}
 {{- trunc 12 $system.metadata.uid }}
 {{- end }}
 {{- end }}

@@ -40,10 +40,10 @@ spec:
               valueFrom:
                 fieldRef: {fieldPath: spec.nodeName}
             - name: CLUSTER_NAME
-              value: {{ required "clusterName is missing: set it to the cluster's name in deployments, for example --set clusterName=cluster1" .Values.clusterName | quote }}
+              value: {{ required "clusterName is missing: set it to the name that deployments use for this cluster, for example --set clusterName=cluster1" .Values.clusterName | quote }}
             - name: SITE_ID
               value: {{ include "drbd-agent.siteId" . | quote }}
-            # Mounted, not copied into variables: so the Secret can be replaced without a restart.
+            # Mounted as files, so that the Secret can be rotated without a restart.
             - name: KAFKA_LOGIN_DIR
               value: /etc/site-recovery/login
             {{- if .Values.drbdActions }}
@@ -92,7 +92,7 @@ spec:
   policyTypes: [Ingress, Egress]
   ingress: []
   egress:
-    # DNS; its pods on OpenShift listen on 5353.
+    # DNS. On OpenShift the DNS pods listen on 5353.
     - ports: [{protocol: UDP, port: 53}, {protocol: TCP, port: 53}, {protocol: UDP, port: 5353}]
     - to:
         - namespaceSelector: {}
@@ -102,7 +102,7 @@ spec:
       ports: [{protocol: TCP}]
 {{- if .Capabilities.APIVersions.Has "cilium.io/v2/CiliumNetworkPolicy" }}
 ---
-# Cilium applies address ranges neither to pods nor to nodes, and API servers often run on nodes.
+# Cilium does not apply CIDR rules to pods or nodes, and API servers often run on nodes.
 apiVersion: cilium.io/v2
 kind: CiliumNetworkPolicy
 metadata:

@@ -1,5 +1,5 @@
 {{- if .Capabilities.APIVersions.Has "security.openshift.io/v1" }}
-# OpenShift's own constraints allow the agent's SELinux type to privileged pods only, which the agent is not.
+# OpenShift's built-in SCCs allow the agent's SELinux type only for privileged pods, and the agent is not privileged.
 apiVersion: security.openshift.io/v1
 kind: SecurityContextConstraints
 metadata:

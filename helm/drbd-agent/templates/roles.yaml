@@ -7,7 +7,7 @@
 ---
 {{ include "drbd-agent.roles" (dict "root" . "file" "files/roles/rbac-workload.yaml") }}
 {{- end }}
-{{- /* Before 1.32 a token does not name its node, and the policy would refuse each write. */}}
+{{- /* Before 1.32 a token does not identify its node, so the policy would deny every write. */}}
 {{- if or (eq .Values.ownNodePolicy "Always") (and (eq .Values.ownNodePolicy "IfPresent") (semverCompare ">=1.32.0-0" .Capabilities.KubeVersion.Version)) }}
 ---
 {{ include "drbd-agent.roles" (dict "root" . "file" "files/agent/own-node.yaml") }}

@@ -6,7 +6,7 @@ metadata:
   namespace: {{ .Release.Namespace | quote }}
   labels: {{- include "site-manager.labels" . | nindent 4 }}
 spec:
-  # Sessions are in memory: a second pod would not know those of the first.
+  # Sessions are kept in memory, so replicas could not share them.
   replicas: 1
   selector:
     matchLabels: {{- include "site-manager.selector" . | nindent 6 }}
@@ -14,7 +14,7 @@ spec:
     metadata:
       labels: {{- include "site-manager.labels" . | nindent 8 }}
     spec:
-      # It acts with the tokens of people, and has none of its own.
+      # Site Manager uses the token of the logged-in user and needs none of its own.
       automountServiceAccountToken: false
       enableServiceLinks: false
       terminationGracePeriodSeconds: 10
@@ -23,7 +23,7 @@ spec:
       {{- end }}
       securityContext:
         runAsNonRoot: true
-        {{- /* OpenShift gives each namespace users of its own, and refuses others. */}}
+        {{- /* OpenShift assigns each namespace a UID range and rejects other UIDs. */}}
         {{- if not (.Capabilities.APIVersions.Has "security.openshift.io/v1") }}
         runAsUser: 65532
         runAsGroup: 65532
@@ -48,7 +48,7 @@ spec:
           env:
             - name: SITE_RECOVERY_API_URL
               value: {{ .Values.api.url | quote }}
-            # A folder with the authority of this cluster; the address is in the environment of each pod.
+            # Directory with this cluster's CA certificate. The API server's address comes from the pod's environment.
             - name: SITE_RECOVERY_QUORUM_KUBECONFIG
               value: /etc/site-recovery/quorum
             {{- if .Values.api.caSecret }}
@@ -60,7 +60,7 @@ spec:
             - name: SITE_RECOVERY_OIDC_ISSUER
               value: {{ .issuer | quote }}
             - name: SITE_RECOVERY_OIDC_CLIENT_ID
-              value: {{ required "oidc.clientId is missing: set it to the API server's client at the issuer (its option --oidc-client-id)" .clientId | quote }}
+              value: {{ required "oidc.clientId is missing: set it to the OIDC client ID that the API server uses (--oidc-client-id)" .clientId | quote }}
             - name: SITE_RECOVERY_OIDC_SCOPES
               value: {{ .scopes | quote }}
             {{- if .clientSecret }}
@@ -152,9 +152,9 @@ spec:
   ingress:
     - ports: [{protocol: TCP, port: 8080}]
   egress:
-    # DNS; its pods on OpenShift listen on 5353.
+    # DNS. On OpenShift the DNS pods listen on 5353.
     - ports: [{protocol: UDP, port: 53}, {protocol: TCP, port: 53}, {protocol: UDP, port: 5353}]
-    # The two APIs may have any address and port, but for those of the cloud's metadata.
+    # The two APIs can have any address and port, except the cloud metadata addresses.
     - to:
         - namespaceSelector: {}
         - ipBlock: {cidr: 0.0.0.0/0, except: [169.254.0.0/16]}
@@ -163,7 +163,7 @@ spec:
       ports: [{protocol: TCP}]
 {{- if .Capabilities.APIVersions.Has "cilium.io/v2/CiliumNetworkPolicy" }}
 ---
-# Cilium applies address ranges neither to pods nor to nodes, and API servers often run on nodes.
+# Cilium does not apply CIDR rules to pods or nodes, and API servers often run on nodes.
 apiVersion: cilium.io/v2
 kind: CiliumNetworkPolicy
 metadata:
@@ -187,7 +187,7 @@ metadata:
   labels: {{- include "site-manager.labels" . | nindent 4 }}
   {{- $annotations := deepCopy (.Values.ingress.annotations | default dict) }}
   {{- if .Values.certificateSecret }}
-  {{- /* Ingress controllers use plain HTTP to a pod unless they are told otherwise. */}}
+  {{- /* Ingress controllers use plain HTTP to the pod by default. */}}
   {{- $annotations = merge $annotations (dict "nginx.ingress.kubernetes.io/backend-protocol" "HTTPS") }}
   {{- end }}
   {{- with $annotations }}
@@ -201,7 +201,7 @@ spec:
   ingressClassName: {{ . }}
   {{- end }}
   rules:
-    - host: {{ required "ingress.host is missing: set it to the name that browsers use, for example --set ingress.host=site-manager.example.com" .Values.ingress.host }}
+    - host: {{ required "ingress.host is missing: set it to Site Manager's host name, for example --set ingress.host=site-manager.example.com" .Values.ingress.host }}
       http:
         paths:
           - path: /

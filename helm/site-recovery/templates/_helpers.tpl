@@ -1,4 +1,4 @@
-{{/* Labels that select pods. They can never change: a Deployment's selector is immutable. */}}
+{{/* Selector labels. Never change them: a Deployment's selector is immutable. */}}
 {{- define "site-recovery.selector" -}}
 app.kubernetes.io/name: {{ .component }}
 app.kubernetes.io/instance: {{ .root.Release.Name | quote }}
@@ -10,7 +10,7 @@ app.kubernetes.io/component: {{ .component }}
 app.kubernetes.io/part-of: site-recovery
 app.kubernetes.io/version: {{ .root.Chart.AppVersion | replace "+" "_" | quote }}
 app.kubernetes.io/managed-by: {{ .root.Release.Service }}
-{{- /* Flux adds +DIGEST to the version of a chart from a registry; a label has no plus. */}}
+{{- /* Flux adds +DIGEST to the version of a chart from a registry; a label value cannot contain a plus sign. */}}
 helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version | replace "+" "_" | trunc 63 | trimAll "-_." }}
 {{- end }}
 
@@ -20,17 +20,17 @@ helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version | replace 
 {{- if .image.digest }}@{{ .image.digest }}{{ else }}:{{ .image.tag | default .root.Chart.AppVersion }}{{ end }}
 {{- end }}
 
-{{/* Roles are written once, for the namespace site-recovery; here they get the release's. */}}
+{{/* The role manifests use the site-recovery namespace; this replaces it with the release's. */}}
 {{- define "site-recovery.roles" -}}
 {{- $text := .root.Files.Get .file }}
-{{- if not $text }}{{ fail (printf "%s is missing: the tool that fetched this chart has dropped its symbolic links, as Flux does with those in Git; give it what 'helm package' makes of the chart" .file) }}{{ end }}
+{{- if not $text }}{{ fail (printf "%s is missing: the tool that fetched this chart dropped its symbolic links, as Flux does for charts in Git. Install from the output of 'helm package' instead" .file) }}{{ end }}
 {{- $text | replace "namespace: site-recovery" (printf "namespace: %q" .root.Release.Namespace) | replace "serviceaccount:site-recovery:" (printf "serviceaccount:%s:" .root.Release.Namespace) }}
 {{- end }}
 
 {{/* The Restricted Pod Security Standard, with a read-only root. */}}
 {{- define "site-recovery.podSecurity" -}}
 runAsNonRoot: true
-{{- /* OpenShift gives each namespace users of its own, and refuses others. */}}
+{{- /* OpenShift assigns each namespace a UID range and rejects other UIDs. */}}
 {{- if not (.Capabilities.APIVersions.Has "security.openshift.io/v1") }}
 runAsUser: 65532
 runAsGroup: 65532
@@ -69,7 +69,7 @@ capabilities:
 {{- end }}
 {{- end }}
 
-{{/* Mounted, not copied into variables: so a Secret can be replaced without a restart. */}}
+{{/* Mounted as files, so that a Secret can be rotated without a restart. */}}
 {{- define "site-recovery.kafkaMounts" -}}
 {{- if ne .root.Values.kafka.securityProtocol "PLAINTEXT" }}
 - {name: login, mountPath: /etc/site-recovery/login, readOnly: true}

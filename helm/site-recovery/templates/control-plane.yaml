@@ -1,4 +1,9 @@
 {{- $this := dict "root" . "component" "control-plane" "image" .Values.controlPlane.image "kafkaSecret" .Values.controlPlane.kafkaSecret }}
+{{- $memory := .Values.controlPlane.memory }}
+{{- $mebibytes := mul (regexFind "[0-9]+" $memory | atoi) (ternary 1024 1 (hasSuffix "Gi" $memory)) }}
+{{- if and .Values.controlPlane.manyDeployments (lt $mebibytes 3584) }}
+{{- $memory = "3584Mi" }}
+{{- end }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -16,7 +21,7 @@ spec:
     metadata:
       labels:
         {{- include "site-recovery.labels" $this | nindent 8 }}
-        app: failover-controller
+        app: {{ .Values.controlPlane.appLabel | default "failover-controller" }}
     spec:
       serviceAccountName: siterecovery-control-plane
       enableServiceLinks: false
@@ -41,19 +46,6 @@ spec:
       containers:
         - name: control-plane
           image: {{ include "site-recovery.image" $this }}
-          {{- if .Values.controlPlane.manyDeployments }}
-          # The image's own command, with further options for the JVM.
-          command:
-            - java
-            - "@/app/jvm.options"
-            - "@/app/many-deployments.options"
-            - -XX:CompilerDirectivesFile=/app/many-deployments.json
-            - -XX:+UseTransparentHugePages
-            - -Xlog:pagesize=off
-            - -cp
-            - /app/lib/*
-            - io.siterecovery.platform.server.ControlPlaneCommand
-          {{- end }}
           securityContext: {{- include "site-recovery.containerSecurity" . | nindent 12 }}
           env: {{- include "site-recovery.settings" $this | nindent 12 }}
             - name: SITE_RECOVERY_FORBIDDEN_CIDRS
@@ -62,8 +54,8 @@ spec:
             - {name: http, containerPort: 8080}
           # The JVM's heap is a fixed share of this limit.
           resources:
-            requests: {cpu: {{ .Values.controlPlane.cpu }}, memory: {{ .Values.controlPlane.memory }}}
-            limits: {memory: {{ .Values.controlPlane.memory }}}
+            requests: {cpu: {{ .Values.controlPlane.cpu }}, memory: {{ $memory }}}
+            limits: {memory: {{ $memory }}}
           startupProbe:
             httpGet: {path: /healthz, port: http}
             periodSeconds: 2

@@ -16,7 +16,7 @@ spec:
     - port: http
       {{- if and (eq $component "tenant-manager") $.Values.tenantManager.certificateSecret }}
       scheme: https
-      # Prometheus calls addresses of pods, which no certificate names.
+      # Prometheus scrapes pod IPs, which are not in the certificate.
       tlsConfig: {insecureSkipVerify: true}
       {{- end }}
 {{- end }}
@@ -34,7 +34,7 @@ metadata:
 spec:
   {{- .Files.Get "files/monitoring/alerts.yaml" | nindent 2 }}
 ---
-# Grafana's sidecar loads it.
+# Loaded by Grafana's dashboard sidecar.
 apiVersion: v1
 kind: ConfigMap
 metadata:

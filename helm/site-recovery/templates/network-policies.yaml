@@ -15,9 +15,9 @@ spec:
   ingress:
     - ports: [{protocol: TCP, port: 8080}]
   egress:
-    # DNS; its pods on OpenShift listen on 5353.
+    # DNS. On OpenShift the DNS pods listen on 5353.
     - ports: [{protocol: UDP, port: 53}, {protocol: TCP, port: 53}, {protocol: UDP, port: 5353}]
-    # API servers and brokers may have any address and port, but for those of the cloud's metadata.
+    # API servers and brokers can have any address and port, except the cloud metadata addresses.
     - to:
         - namespaceSelector: {}
         - ipBlock: {cidr: 0.0.0.0/0, except: [169.254.0.0/16]}
@@ -26,7 +26,7 @@ spec:
       ports: [{protocol: TCP}]
 {{- if $.Capabilities.APIVersions.Has "cilium.io/v2/CiliumNetworkPolicy" }}
 ---
-# Cilium applies address ranges neither to pods nor to nodes, and API servers often run on nodes.
+# Cilium does not apply CIDR rules to pods or nodes, and API servers often run on nodes.
 apiVersion: cilium.io/v2
 kind: CiliumNetworkPolicy
 metadata:

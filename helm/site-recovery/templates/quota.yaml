@@ -1,5 +1,5 @@
 {{- if and (hasPrefix "system-" (.Values.priorityClassName | default "")) (or (contains "-gke" .Capabilities.KubeVersion.Version) (.Capabilities.APIVersions.Has "networking.gke.io/v1")) }}
-# GKE admits pods of the system's priority classes only where a quota counts them. Argo CD hides GKE's version from charts.
+# GKE admits pods with a system priority class only if a quota covers them. Argo CD hides GKE's version from charts.
 apiVersion: v1
 kind: ResourceQuota
 metadata:

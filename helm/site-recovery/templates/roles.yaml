@@ -12,6 +12,6 @@
 {{ .Files.Get "files/roles/policy-orders-of-all.yaml" }}
 {{- end }}
 ---
-{{/* All but the example of a binding at its end. */}}
+{{/* Everything except the example binding at the end of the file. */}}
 {{- $dedicated := splitList "\n---\n" (.Files.Get "files/roles/rbac-dedicated.yaml") }}
 {{ initial $dedicated | join "\n---\n" }}

@@ -1,6 +1,6 @@
 {{- if .Values.strimzi.create }}
 {{- if eq .Values.strimzi.listener "ingress" }}
-{{- fail "strimzi.listener=ingress cannot work: Strimzi requires a host name for each broker, which this chart does not set. Use loadbalancer, nodeport or route" }}
+{{- fail "strimzi.listener=ingress is not supported: Strimzi requires a host name for each broker, which this chart does not set. Use loadbalancer, nodeport or route" }}
 {{- end }}
 {{- $name := .Values.strimzi.name }}
 {{- /* The values of an earlier release, which --reuse-values passes, lack these keys. */}}
@@ -57,12 +57,12 @@ metadata:
   annotations:
     strimzi.io/kraft: enabled
     strimzi.io/node-pools: enabled
-    # All deployments need it as long as they exist.
+    # Every deployment depends on this Kafka cluster.
     helm.sh/resource-policy: keep
 spec:
   kafka:
     listeners:
-      # Node agents of both sites and readers of events come from outside.
+      # Node agents and event consumers connect from outside the cluster.
       - name: external
         port: 9094
         type: {{ .Values.strimzi.listener }}
@@ -84,7 +84,7 @@ spec:
     template:
       userOperatorContainer:
         env:
-          # Otherwise it deletes the users that the tenant-manager creates.
+          # Otherwise the User Operator deletes the users that the tenant-manager creates.
           - {name: STRIMZI_IGNORED_USERS_PATTERN, value: "^(dr-|site-).*"}
 {{- $topics := list "Read" "Write" "Describe" "DescribeConfigs" }}
 {{- $users := dict

@@ -12,9 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.security.KeyStore;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.jar.JarEntry;
@@ -26,8 +24,8 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /**
- * Makes the packaged form of pgctl: a Java runtime with the modules that it needs, its libraries,
- * and a cache of loaded classes that fits exactly this runtime. It runs on machines without Java.
+ * Builds the packaged pgctl, which runs on machines without Java: a runtime with only the modules
+ * it needs, its libraries, and a class cache for exactly that runtime.
  *
  * <p>Started by Maven as a source file: {@code java PackagedImage.java <libraries> <image> <folder
  * of this file>}.
@@ -37,56 +35,19 @@ final class PackagedImage {
     private static final String MAIN = "io.siterecovery.pgctl.Pgctl";
     private static final String TRAINING = "io.siterecovery.pgctl.Training";
 
-    /** Before Java 6, classes were written in a form that the JVM keeps out of its cache. */
+    /** The JVM does not cache classes in the formats before Java 6. */
     private static final int FIRST_CACHED = 50;
 
-    /**
-     * Libraries of resource-model for what pgctl never asks it: Java models of built-in kinds, and
-     * CRDs.
-     */
-    private static final List<String> UNUSED =
-            List.of(
-                    "kubernetes-model",
-                    "jackson-dataformat-yaml",
-                    "jackson-datatype-jdk8",
-                    "zjsonpatch");
-
-    /** The cipher suite that API servers choose, depending on their processor. */
-    private static final String QUICK_ON_X86 = "TLS_AES_128_GCM_SHA256";
-
-    private static final String QUICK_ON_ARM = "TLS_CHACHA20_POLY1305_SHA256";
-
-    /**
-     * Most methods run a few times only, so they are compiled later than usual, and what was
-     * learned of them in training is of no use. The arithmetic of TLS is all loops, and is compiled
-     * early. Reflection without generated code is faster for the first calls. Large pages save the
-     * system most of its work for the heap, which has room for a whole list without a collection.
-     */
+    /** Replaying the training would compile methods that a command runs only a few times. */
     private static final List<String> OPTIONS =
             List.of(
                     "-XX:+UnlockDiagnosticVMOptions",
                     "-XX:-AOTRecordTraining",
                     "-XX:-AOTReplayTraining",
-                    "-XX:ArchiveRelocationMode=0",
-                    "-XX:CompileThresholdScaling=8",
-                    "-XX:CompileCommand=quiet",
-                    early("java.math.BigInteger::impl*", "0.05"),
-                    early("java.math.MutableBigInteger::*", "0.1"),
-                    early("sun.security.provider.SHA2::impl*", "0.02"),
-                    early("sun.security.util.math.intpoly.*::*", "0.02"),
-                    "-Djdk.reflect.useNativeAccessorOnly=true",
                     "-XX:+UseSerialGC",
-                    "-XX:+UseTransparentHugePages",
                     "-XX:TieredStopAtLevel=1",
                     "-XX:-UsePerfData",
-                    "-Xms24m",
-                    "-XX:NewSize=12m",
-                    "-Xmx256m",
-                    "-Xss512k");
-
-    private static String early(String methods, String scaling) {
-        return "-XX:CompileCommand=CompileThresholdScaling," + methods + "," + scaling;
-    }
+                    "-Xmx256m");
 
     public static void main(String... arguments) throws Exception {
         Path libraries = Path.of(arguments[0]).toAbsolutePath();
@@ -101,13 +62,11 @@ final class PackagedImage {
         if (!link(image)) {
             delete(image);
             System.out.println(
-                    "This JDK cannot make runtime images, so there is no packaged pgctl. bin/pgctl works"
-                            + " without it.");
+                    "This JDK cannot create runtime images, so pgctl was not packaged. bin/pgctl"
+                            + " still works.");
             return;
         }
         strip(image.resolve("lib/server/libjvm.so"));
-        nameAuthorities(image.resolve("lib/security"));
-        shorten(image.resolve("conf/security/java.security"));
         Path app = Files.createDirectories(image.resolve("app"));
         String classPath = copy(libraries, app) + ":" + training(sources, app);
         Path materials = libraries.resolve("bom.cdx.json");
@@ -130,7 +89,7 @@ final class PackagedImage {
             for (Path jar :
                     jars.filter(file -> file.toString().endsWith(".jar")).sorted().toList()) {
                 try (JarFile content = new JarFile(jar.toFile())) {
-                    // The times in a jar change with each build, and its classes do not.
+                    // Timestamps in a jar change with every build, even if its classes do not.
                     content.stream()
                             .forEach(
                                     entry ->
@@ -150,7 +109,7 @@ final class PackagedImage {
                                 jlink.run(
                                                 System.out,
                                                 System.err,
-                                                "--add-modules=java.base",
+                                                "--add-modules=java.base,java.logging",
                                                 "--strip-debug",
                                                 "--no-header-files",
                                                 "--no-man-pages",
@@ -160,7 +119,7 @@ final class PackagedImage {
                 .isPresent();
     }
 
-    /** Takes the symbols off, a sixth of the file, where the machine has the tool. */
+    /** Strips the symbols, a sixth of the file, if strip is installed. */
     private static void strip(Path library) throws Exception {
         if (Files.exists(library)) {
             try {
@@ -171,32 +130,6 @@ final class PackagedImage {
         }
     }
 
-    /**
-     * Gives the public authorities the other name under which TLS looks for them. Under the first
-     * one, the JDK reads all of them for each connection, to mark those that it came with. Those of
-     * a Linux distribution bear no such mark.
-     */
-    private static void nameAuthorities(Path folder) throws Exception {
-        Path authorities = folder.resolve("cacerts");
-        if (!Files.exists(authorities)) {
-            return;
-        }
-        KeyStore store = KeyStore.getInstance("JKS");
-        try (InputStream in = Files.newInputStream(authorities)) {
-            store.load(in, null);
-        }
-        if (Collections.list(store.aliases()).stream().noneMatch(name -> name.contains(" [jdk"))) {
-            Files.move(authorities, folder.resolve("jssecacerts"));
-        }
-    }
-
-    /** Takes out the comments, nearly all of a file that each start reads from end to end. */
-    private static void shorten(Path properties) throws IOException {
-        List<String> lines = Files.readAllLines(properties, StandardCharsets.ISO_8859_1);
-        lines.removeIf(line -> line.isBlank() || line.startsWith("#"));
-        Files.write(properties, lines, StandardCharsets.ISO_8859_1);
-    }
-
     /** Copies the libraries; returns the class path relative to the image. */
     private static String copy(Path libraries, Path app) throws IOException {
         List<String> names = new ArrayList<>();
@@ -204,9 +137,6 @@ final class PackagedImage {
             for (Path jar :
                     jars.filter(file -> file.toString().endsWith(".jar")).sorted().toList()) {
                 String name = jar.getFileName().toString();
-                if (UNUSED.stream().anyMatch(name::startsWith)) {
-                    continue;
-                }
                 if (name.startsWith("picocli")) {
                     modernize(jar, app.resolve(name));
                 } else {
@@ -219,8 +149,8 @@ final class PackagedImage {
     }
 
     /**
-     * Compiles what the cache is trained with. It stays on the class path, which must begin like
-     * that of the training.
+     * Compiles the training class. It stays on the class path, which must start with the class path
+     * of the training run.
      */
     private static String training(Path sources, Path app) throws Exception {
         Path classes = Files.createTempDirectory("training");
@@ -332,15 +262,15 @@ final class PackagedImage {
         script.toFile().setExecutable(true, false);
     }
 
-    /** Lets pgctl work against stand-ins of API servers, and caches what it loaded. */
+    /** Runs pgctl against fake API servers and caches the classes that it loads. */
     private static void train(Path image, String classPath) throws Exception {
         Path folder = Files.createTempDirectory("pgctl");
         Files.writeString(
                 folder.resolve("config"),
                 "PRIMARY_CLUSTER=here\nDR_CLUSTER=there\nQUORUM_CLUSTER=there\n");
-        // No group runs here, so pgctl also asks there.
-        try (TrainingServer _ = TrainingServer.start(folder, "here", "RSA", QUICK_ON_X86);
-                TrainingServer _ = TrainingServer.start(folder, "there", "EC", QUICK_ON_ARM)) {
+        // This is no group's active site, so pgctl also queries the other cluster.
+        try (TrainingServer _ = TrainingServer.start(folder, "here", "RSA");
+                TrainingServer _ = TrainingServer.start(folder, "there", "EC")) {
             List<String> command = new ArrayList<>(List.of(image.resolve("bin/java").toString()));
             command.add("-XX:AOTCacheOutput=" + image.resolve("lib/pgctl.aot"));
             command.addAll(OPTIONS);

@@ -1,7 +1,6 @@
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
-
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -13,26 +12,23 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManagerFactory;
 
-/** An API server with one group, on loopback: pgctl asks two of them while its cache is made. */
+/** A fake API server on loopback. pgctl queries two of them while its class cache is built. */
 record TrainingServer(HttpsServer server) implements AutoCloseable {
 
     private static final char[] PASSWORD = "training".toCharArray();
 
     /**
-     * Starts it.
+     * Starts the server.
      *
-     * @param folder gets its keys, and a kubeconfig {@code <name>.kubeconfig}
-     * @param algorithm of all its keys
-     * @param cipher the suite that it chooses
+     * @param folder where to write its keys and {@code <name>.kubeconfig}
+     * @param algorithm the algorithm of all its keys
      */
-    static TrainingServer start(Path folder, String name, String algorithm, String cipher)
-            throws Exception {
+    static TrainingServer start(Path folder, String name, String algorithm) throws Exception {
         Path store = folder.resolve(name);
         keyPair(store, algorithm, "ca", "-dname", "CN=ca", "-ext", "bc:c");
         keyPair(
@@ -71,7 +67,6 @@ record TrainingServer(HttpsServer server) implements AutoCloseable {
                     public void configure(HttpsParameters parameters) {
                         SSLParameters asked = tls.getDefaultSSLParameters();
                         asked.setNeedClientAuth(true);
-                        asked.setCipherSuites(new String[] {cipher});
                         parameters.setSSLParameters(asked);
                     }
                 });
@@ -124,7 +119,7 @@ record TrainingServer(HttpsServer server) implements AutoCloseable {
         PackagedImage.run(Map.of(), command.toArray(String[]::new));
     }
 
-    /** As a kubeconfig has it: PEM in Base64. */
+    /** Base64-encoded PEM, as in a kubeconfig. */
     private static String pem(String what, byte[] der) {
         String text =
                 "-----BEGIN %s-----\n%s\n-----END %s-----\n"

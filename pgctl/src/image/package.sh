@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Makes target/image. Maven may run on an older JDK, so the right one is looked for as for bin/*.
+# Builds target/image. Maven may run on an older JDK, so find the JDK the same way as bin/* does.
 set -euo pipefail
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../../.." && pwd)
 . "$root/bin/launch.sh"

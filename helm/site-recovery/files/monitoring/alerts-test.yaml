@@ -2,7 +2,7 @@
 rule_files: [alerts.yaml]
 evaluation_interval: 1m
 tests:
-  - name: a healthy installation is silent
+  - name: no alert fires for a healthy installation
     interval: 1m
     input_series:
       - {series: 'site_recovery_partitions_held{pod="a"}', values: '16x60'}
@@ -67,7 +67,7 @@ tests:
       - expr: count by (tenant) (ALERTS{alertname="SiteRecoveryFailoverFailed",alertstate="firing"})
         eval_time: 12m
         exp_samples: [{labels: '{tenant="prod"}', value: 1}]
-      # It ends by itself.
+      # The alert resolves automatically.
       - expr: count by (tenant) (ALERTS{alertname="SiteRecoveryFailoverFailed",alertstate="firing"})
         eval_time: 50m
   - name: a later failover fails
@@ -78,7 +78,7 @@ tests:
       - expr: count by (tenant) (ALERTS{alertname="SiteRecoveryFailoverFailed",alertstate="firing"})
         eval_time: 33m
         exp_samples: [{labels: '{tenant="prod"}', value: 1}]
-  - name: a scheduled test has failed, and another group has not been tested for long
+  - name: a scheduled test has failed, and another group is overdue for a test
     interval: 1m
     input_series:
       - {series: 'site_recovery_groups_tested{tenant="prod",proof="Failed"}', values: '1x120'}
@@ -87,7 +87,7 @@ tests:
       - expr: count by (tenant) (ALERTS{alertname="SiteRecoveryProofOld",alertstate="firing"})
         eval_time: 90m
         exp_samples: [{labels: '{tenant="prod"}', value: 1}]
-  - name: a site is cut off, a group is wrong, a credential is old, and records wait
+  - name: a site is disconnected, a group has failed, a credential is old, and records are queued
     interval: 1m
     input_series:
       - {series: 'site_recovery_groups{tenant="prod",state="Failed"}', values: '0x10 1x50'}

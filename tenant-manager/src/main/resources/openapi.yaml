@@ -3,10 +3,10 @@ info:
   title: Site Recovery onboarding API
   version: 1.0.0
   description: >-
-    A deployment is one primary and one DR cluster. This API creates, shows, checks and removes deployments, and changes
-    their credentials. Callers send a bearer token of the quorum cluster. The answer for a deployment that the caller may
-    not see is 404. Every error is application/problem+json. Rights are checked first, then the size of the body (at most
-    1 MiB), then its content.
+    A deployment pairs a primary cluster with a DR cluster. Use this API to create, inspect, validate and remove
+    deployments, and to rotate their credentials. Authenticate with a bearer token from the quorum cluster. A deployment
+    that you are not allowed to view returns 404. All errors are application/problem+json. Each request is checked for
+    authorization first, then body size (at most 1 MiB), then content.
 servers:
   - url: /api/v1
 security:
@@ -15,13 +15,13 @@ paths:
   /deployments:
     get:
       operationId: listDeployments
-      summary: Lists the deployments that the caller may see, by name.
+      summary: Lists the deployments that the caller can view, sorted by name.
       parameters:
         - {name: limit, in: query, required: false, schema: {type: integer, minimum: 1, maximum: 500, default: 100}}
         - name: continue
           in: query
           required: false
-          description: The value of `continue` in the previous page.
+          description: The `continue` value from the previous page.
           schema: {type: string, minLength: 1, maxLength: 63}
       responses:
         '200': {description: One page., content: {application/json: {schema: {$ref: '#/components/schemas/DeploymentList'}}}}
@@ -29,12 +29,12 @@ paths:
         default: {$ref: '#/components/responses/Problem'}
     post:
       operationId: createDeployment
-      summary: Orders a deployment. The answer does not wait until it is complete; `phase` shows the progress.
+      summary: Creates a deployment asynchronously. Poll its `phase` to follow progress.
       parameters:
         - name: Idempotency-Key
           in: header
           required: false
-          description: Repeated requests with the same key and body count as one order.
+          description: Makes retries safe. Requests with the same key and body create only one deployment.
           schema: {type: string, minLength: 1, maxLength: 128, pattern: '^[!-~]+$', x-rule: consist of ASCII characters without spaces}
       requestBody:
         required: true
@@ -48,30 +48,30 @@ paths:
       - {$ref: '#/components/parameters/Deployment'}
     get:
       operationId: getDeployment
-      summary: Shows one deployment.
+      summary: Returns a deployment.
       responses:
         '200': {description: The deployment., content: {application/json: {schema: {$ref: '#/components/schemas/Deployment'}}}}
         '429': {$ref: '#/components/responses/TooOften'}
         default: {$ref: '#/components/responses/Problem'}
     patch:
       operationId: changeDeployment
-      summary: Changes the fields in the body (JSON merge patch). Other fields stay unchanged.
+      summary: Updates a deployment with a JSON merge patch. Omitted fields are left unchanged.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: '#/components/schemas/DeploymentChange'}}}
       responses:
-        '200': {description: The changed deployment., content: {application/json: {schema: {$ref: '#/components/schemas/Deployment'}}}}
+        '200': {description: The updated deployment., content: {application/json: {schema: {$ref: '#/components/schemas/Deployment'}}}}
         '429': {$ref: '#/components/responses/TooOften'}
         default: {$ref: '#/components/responses/Problem'}
     delete:
       operationId: removeDeployment
-      summary: Removes a deployment and all resources that were created for it. VMs and their data stay unchanged.
+      summary: Removes a deployment and all resources created for it. VMs and their data are left unchanged.
       parameters:
         - name: force
           in: query
           required: false
           description: >-
-            Also removes the deployment while a group is failed over or an operation runs. The removal waits at most one minute for its groups.
+            Removes the deployment even if a group is failed over or an operation is in progress. Waits up to one minute for groups to be released.
           schema: {type: boolean, default: false}
       responses:
         '202': {description: The deployment is being removed., content: {application/json: {schema: {$ref: '#/components/schemas/Deployment'}}}}
@@ -82,7 +82,7 @@ paths:
       - {$ref: '#/components/parameters/Deployment'}
     get:
       operationId: preflight
-      summary: Checks now whether both clusters meet all requirements.
+      summary: Runs the preflight checks against both clusters.
       responses:
         '200': {description: The results of all checks., content: {application/json: {schema: {$ref: '#/components/schemas/Preflight'}}}}
         '429': {$ref: '#/components/responses/TooOften'}
@@ -92,7 +92,7 @@ paths:
       - {$ref: '#/components/parameters/Deployment'}
     get:
       operationId: followEvents
-      summary: Streams the operations of the deployment as server-sent events. With `Last-Event-ID`, it continues after that event. The stream ends when the deployment is removed or the caller loses the right to see it.
+      summary: Streams the deployment's operations as server-sent events. Send `Last-Event-ID` to resume after an event. The stream ends when the deployment is removed or the caller loses access to it.
       parameters:
         - name: Last-Event-ID
           in: header
@@ -101,7 +101,7 @@ paths:
         - name: from
           in: query
           required: false
-          description: First event of a stream without a Last-Event-ID.
+          description: Where the stream starts if Last-Event-ID is not set.
           schema: {type: string, enum: [beginning, now], default: now}
       responses:
         '200': {description: 'A stream; each `data` is a CloudEvent in JSON.', content: {text/event-stream: {schema: {type: string}}}}
@@ -112,12 +112,13 @@ paths:
       - {$ref: '#/components/parameters/Deployment'}
     get:
       operationId: followResources
-      summary: Streams the present state of the deployment's resources on all its clusters, and each change of it, as server-sent events. The stream ends when the deployment is removed or the caller loses the right to see it.
+      summary: Streams the current state of the deployment's resources on all its clusters, then every change, as server-sent events. The stream ends when the deployment is removed or the caller loses access to it.
       description: >-
-        `resource` has `key`, `cluster`, `kind`, `namespace`, `name` and `object`; a null object was removed. Of VirtualMachines only
-        the names are sent. `listed` follows the resources that existed when the stream began. `beat` is sent every second without changes, unless Kafka does not answer; its `controlPlane` is false while no control plane runs the deployment.
+        A `resource` event has `key`, `cluster`, `kind`, `namespace`, `name` and `object`, which is null if the resource was deleted.
+        For VirtualMachines, only the name is sent. `listed` marks the end of the initial state. `beat` is a heartbeat, sent every
+        second while nothing changes and Kafka is reachable. Its `controlPlane` field is false if no control plane is running the deployment.
       responses:
-        '200': {description: A stream of the events resource, listed and beat., content: {text/event-stream: {schema: {type: string}}}}
+        '200': {description: 'A stream of `resource`, `listed` and `beat` events.', content: {text/event-stream: {schema: {type: string}}}}
         '429': {$ref: '#/components/responses/TooOften'}
         default: {$ref: '#/components/responses/Problem'}
   /deployments/{deployment}/credentials:rotate:
@@ -125,15 +126,15 @@ paths:
       - {$ref: '#/components/parameters/Deployment'}
     post:
       operationId: rotateCredentials
-      summary: Tests a new credential and replaces the old one if all tests pass.
+      summary: Rotates a credential. The new one is validated before it replaces the old one.
       description: >-
-        The previous Kafka credential stays valid for ten minutes, that of agents for a day. Until then, another rotation of the
-        same credential is refused with 409, /problems/too-soon, and the time of the next possible rotation.
+        The previous Kafka credential remains valid for ten minutes, or for one day in the case of node agents. During that grace
+        period, another rotation of the same credential fails with 409 /problems/too-soon, which states when to retry.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: '#/components/schemas/Rotation'}}}
       responses:
-        '200': {description: The changed deployment., content: {application/json: {schema: {$ref: '#/components/schemas/Deployment'}}}}
+        '200': {description: The updated deployment., content: {application/json: {schema: {$ref: '#/components/schemas/Deployment'}}}}
         '429': {$ref: '#/components/responses/TooOften'}
         default: {$ref: '#/components/responses/Problem'}
   /deployments/{deployment}/sites:replace:
@@ -141,16 +142,16 @@ paths:
       - {$ref: '#/components/parameters/Deployment'}
     post:
       operationId: replaceSite
-      summary: Gives the role of a site that is lost for good to a new cluster. The old cluster can never rejoin.
+      summary: Replaces a permanently lost site with a new cluster. The old cluster can never rejoin.
       description: >-
-        VMs keep running at the other site. The request needs the right to create deployments, and can be repeated. It is refused
-        with 409, /problems/in-use, while the old cluster is reachable, a failover is in progress, or VMs were not recovered. It is
-        refused with 422 if the new cluster fails the preflight, is the other site, or was retired.
+        VMs keep running at the other site. The request is idempotent and requires permission to create deployments. It fails
+        with 409 /problems/in-use while the old cluster is reachable, a failover is in progress, or VMs have not been recovered.
+        It fails with 422 if the new cluster fails preflight checks, is the other site, or was retired.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: '#/components/schemas/SiteReplacement'}}}
       responses:
-        '200': {description: The changed deployment., content: {application/json: {schema: {$ref: '#/components/schemas/Deployment'}}}}
+        '200': {description: The updated deployment., content: {application/json: {schema: {$ref: '#/components/schemas/Deployment'}}}}
         '429': {$ref: '#/components/responses/TooOften'}
         default: {$ref: '#/components/responses/Problem'}
   /deployments/{deployment}:cordon:
@@ -158,17 +159,17 @@ paths:
       - {$ref: '#/components/parameters/Deployment'}
     post:
       operationId: cordonDeployment
-      summary: Refuses new groups and planned failovers until the cordon is removed. Emergency failovers are not refused.
+      summary: Cordons or uncordons a deployment. A cordon blocks new groups and planned failovers, but not emergency failovers.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: '#/components/schemas/Cordon'}}}
       responses:
-        '200': {description: The changed deployment., content: {application/json: {schema: {$ref: '#/components/schemas/Deployment'}}}}
+        '200': {description: The updated deployment., content: {application/json: {schema: {$ref: '#/components/schemas/Deployment'}}}}
         '429': {$ref: '#/components/responses/TooOften'}
         default: {$ref: '#/components/responses/Problem'}
 components:
   securitySchemes:
-    token: {type: http, scheme: bearer, description: A Kubernetes token of the quorum cluster.}
+    token: {type: http, scheme: bearer, description: A Kubernetes token issued by the quorum cluster.}
   parameters:
     Deployment:
       name: deployment
@@ -177,7 +178,7 @@ components:
       schema: {$ref: '#/components/schemas/Name'}
   responses:
     Problem:
-      description: The reason why the request was not carried out.
+      description: Why the request failed.
       content: {application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}}
     TooOften:
       description: This caller has sent too many requests, or too many event streams are open. Other callers are not affected.
@@ -194,9 +195,9 @@ components:
       maxLength: 262144
       writeOnly: true
       description: >-
-        A kubeconfig as YAML or JSON. Its current context is used; only the address, the certificate authority and the embedded
-        credential are stored. A context that needs a program, a file or a connection without verification is refused, with the
-        command that makes one that is accepted.
+        A kubeconfig in YAML or JSON. Only the server address, certificate authority and embedded credential of the current
+        context are stored. A context that uses a credential plugin, references a file or skips TLS verification is rejected,
+        and the error includes a command that creates a suitable kubeconfig.
     Cluster:
       type: object
       additionalProperties: false
@@ -219,7 +220,7 @@ components:
     Timeouts:
       type: object
       additionalProperties: false
-      description: Seconds.
+      description: Timeouts in seconds.
       properties:
         FAILOVER_TIMEOUT: {type: integer, minimum: 1, maximum: 86400}
         OPERATOR_TIMEOUT: {type: integer, minimum: 1, maximum: 86400}
@@ -239,23 +240,23 @@ components:
           minimum: 1024
           maximum: 1000000000
           description: >-
-            Limit for the deployment's readers, enforced by the brokers. It also limits the cluster states that the control plane writes: above it,
-            records wait, and only the latest state of each object is written. Records of failovers never wait.
+            The Kafka quota for the deployment's consumers. It also limits how fast the control plane publishes cluster state: above the
+            limit, updates are delayed and only the latest state of each object is published. Failover records are never delayed.
     Use:
       type: object
       description: >-
-        The present use of each limit, counted every ten seconds at most. Empty until the control plane runs the deployment.
+        Current usage of each limit, updated at most every ten seconds. Empty until the control plane starts running the deployment.
       properties:
-        groups: {type: integer, description: Groups with a holder.}
-        virtualMachines: {type: integer, description: VMs of those groups.}
+        groups: {type: integer, description: Groups that have an active site.}
+        virtualMachines: {type: integer, description: VMs in those groups.}
         failoversAtOnce: {type: integer, description: Running failovers.}
         eventBytesPerSecond: {type: integer, description: 'Bytes per second written to its topics, rounded up to a power of two.'}
     AllowedCidrs: {type: array, maxItems: 64, uniqueItems: true, items: {$ref: '#/components/schemas/Cidr'}}
     PlatformSite:
       type: boolean
       description: >-
-        Whether one of the clusters may be the one that the platform itself runs on. Platform administrators only.
-        namespaces has to list the namespaces of the VMs then.
+        Allows one of the sites to be the cluster that the platform itself runs on. If true, `namespaces` must list the VMs'
+        namespaces. Only platform administrators can set this field.
     DeploymentOrder:
       type: object
       additionalProperties: false
@@ -274,8 +275,8 @@ components:
         failureResponse: {type: string, enum: [Manual, Automatic], default: Manual}
         automaticDelaySeconds: {type: integer, minimum: 60, maximum: 86400}
         taintPolicy: {type: string, enum: [Remove, Tolerate], default: Remove}
-        drbdActions: {type: string, enum: [Agent, Manual], description: Who runs the DRBD commands of a recovery. Absent means Manual.}
-        historyLimit: {type: integer, minimum: 1, maximum: 100000, default: 500, description: How many finished Failovers are kept.}
+        drbdActions: {type: string, enum: [Agent, Manual], description: Whether node agents or an operator run DRBD recovery commands. Defaults to Manual.}
+        historyLimit: {type: integer, minimum: 1, maximum: 100000, default: 500, description: The number of finished Failovers to keep.}
         isolation: {type: string, enum: [pooled, dedicated], default: pooled}
         namespaces: {$ref: '#/components/schemas/Namespaces'}
         storageClassMappings: {$ref: '#/components/schemas/Mappings'}
@@ -309,7 +310,7 @@ components:
           type: string
           enum: [primary-kubeconfig, dr-kubeconfig, kafka-reader, kafka-controller, primary-agents, dr-agents]
           description: >-
-            All deployments on a cluster share the credential of its agents (primary-agents, dr-agents), so only platform
+            All deployments on a cluster share its node agent credential (primary-agents, dr-agents), so only platform
             administrators may rotate it.
         kubeconfig: {$ref: '#/components/schemas/Kubeconfig'}
     SiteReplacement:
@@ -324,7 +325,7 @@ components:
           maxItems: 1024
           items: {type: string, maxLength: 317, pattern: '^[a-z0-9-]+/[a-z0-9.-]+$', x-rule: have the form namespace/name}
           description: Groups, as namespace/name, with VMs that cannot be recovered. These VMs stay stopped, and nothing is deleted.
-        dryRun: {type: boolean, description: Only checks the request.}
+        dryRun: {type: boolean, description: Validates the request without applying it.}
     Cordon:
       type: object
       additionalProperties: false
@@ -339,14 +340,14 @@ components:
         name: {$ref: '#/components/schemas/Name'}
         namespace: {type: string}
         phase: {type: string, enum: [Provisioning, Observing, Active, Removing, Failed]}
-        message: {type: string, description: 'The present work, or the reason why it does not continue.'}
-        cordoned: {type: string, description: 'The reason; absent if the deployment is not cordoned.'}
+        message: {type: string, description: 'What is in progress, or what is blocking it.'}
+        cordoned: {type: string, description: 'Why the deployment is cordoned. Absent if it is not.'}
         storageModel: {type: string}
         protocol: {type: string}
         failureResponse: {type: string}
         taintPolicy: {type: string}
-        drbdActions: {type: string, description: Absent means Manual.}
-        historyLimit: {type: integer, description: Absent means that all finished Failovers are kept.}
+        drbdActions: {type: string, description: Manual if not set.}
+        historyLimit: {type: integer, description: All finished Failovers are kept if not set.}
         isolation: {type: string}
         namespaces: {type: array, items: {type: string}}
         allowedCidrs: {type: array, items: {type: string}}
@@ -391,5 +392,5 @@ components:
         title: {type: string}
         status: {type: integer}
         detail: {type: string}
-        pointer: {type: string, description: JSON pointer of the fault in the body.}
+        pointer: {type: string, description: JSON pointer to the invalid field in the request body.}
         faults: {type: array, items: {type: string}}

@@ -39,7 +39,7 @@ export async function visit(page, label) {
   await page.getByRole('heading', {name: label, level: 1}).waitFor()
 }
 
-/** What the page Moving now shows of the last move of a group. */
+/** What the Operations page shows for a group's latest failover. */
 export const operation = (page, group) => page.locator('.operation', {has: page.getByRole('heading', {name: group, exact: true})}).first()
 
 /** What is cut off or lies over something else. Runs in the page. */
@@ -62,7 +62,7 @@ export async function visitAll(browser, url, token, windows = WINDOWS) {
   for (const [colorScheme, width] of windows) {
     const context = await browser.newContext({colorScheme, viewport: {width, height: 900}})
     const page = await enter(context, url, token)
-    for (const label of ['Protected?', 'Moving now', 'Record', 'Sites']) {
+    for (const label of ['Protection', 'Operations', 'History', 'Sites']) {
       await visit(page, label)
       faults.push(...await look(page, `${label.replace(/\W/g, '').toLowerCase()}-${colorScheme}-${width}`))
       const wide = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth)

@@ -14,13 +14,13 @@ const HOSTILE = '<img src=x onerror=alert(1)> "quoted" =1+1 \u202Efdp.exe'
 
 /** Orders a move by the dialog, and returns when it was ordered. */
 async function move(page) {
-  await visit(page, 'Protected?')
+  await visit(page, 'Protection')
   await page.getByRole('button', {name: new RegExp(`Fail (over|back) ${GROUP}$`)}).click()
-  const go = page.getByRole('button', {name: new RegExp(`^Move ${name} to`)})
+  const go = page.getByRole('button', {name: new RegExp(`^Fail over ${name} to`)})
   await go.waitFor()
   const faults = await look(page, 'dialog')
   await go.click()
-  await page.getByRole('heading', {name: 'Moving now', level: 1}).waitFor()
+  await page.getByRole('heading', {name: 'Operations', level: 1}).waitFor()
   return faults
 }
 
@@ -33,7 +33,7 @@ const scenarios = {
     await page.goto(url)
     await page.getByLabel('Token').fill('wrong')
     await page.getByRole('button', {name: 'Log in'}).click()
-    await page.getByText('rejects this token').waitFor()
+    await page.getByText('rejected this token').waitFor()
     assert.deepEqual(await look(page, 'login'), [])
     const cookies = await page.context().cookies()
     assert.deepEqual(cookies, [])
@@ -59,10 +59,10 @@ const scenarios = {
     const faults = await move(page)
     // The VMs may start in less time than the page waits between two drawings.
     const starting = page.locator('.pf-m-current').getByText('Start VMs')
-    await starting.or(operation(page, GROUP).getByText('completed')).first().waitFor()
+    await starting.or(operation(page, GROUP).getByText('completed', {exact: true})).first().waitFor()
     if (SHOTS && await starting.isVisible()) await page.screenshot({path: `${SHOTS}/moving.png`})
-    await operation(page, GROUP).getByText('completed').waitFor()
-    await operation(page, GROUP).getByText('Ordered by: system:serviceaccount:default:prod-operator').waitFor()
+    await operation(page, GROUP).getByText('completed', {exact: true}).waitFor()
+    await operation(page, GROUP).getByText('Requested by: system:serviceaccount:default:prod-operator').waitFor()
     const delays = await page.evaluate(() => globalThis.delays)
     assert.ok('StoppingVMs' in delays && 'StartingVMs' in delays, JSON.stringify(delays))
     console.log(`milliseconds from the record of a step to the browser: ${JSON.stringify(delays)}`)
@@ -73,8 +73,8 @@ const scenarios = {
   async cancel(browser) {
     const page = await enter(await browser.newContext(), url, OPERATOR_TOKEN)
     await move(page)
-    await page.getByRole('button', {name: new RegExp(`^Cancel: .*, ${GROUP}$`)}).click()
-    await operation(page, GROUP).getByText(/^(cancelling|Give back|cancelled)$/).first().waitFor()
+    await page.getByRole('button', {name: new RegExp(`^Cancel and roll back .*, ${GROUP}$`)}).click()
+    await operation(page, GROUP).getByText(/^(cancelling|Roll back|cancelled)$/).first().waitFor()
   },
 
   /** A site is lost while somebody looks, who then moves the most important of its groups. */
@@ -84,13 +84,13 @@ const scenarios = {
     page.on('request', request => { if (request.method() === 'POST' && request.url().endsWith('/failovers') && !request.postDataJSON().dryRun) ordered.push(request.postDataJSON().group) })
     const lost = Date.now()
     await promisify(execFile)(LOSE.split(' ')[0], LOSE.split(' ').slice(1))
-    await page.getByText('look', {exact: true}).waitFor()
+    await page.getByText('alert', {exact: true}).waitFor()
     console.log(`the page showed the loss ${Date.now() - lost} ms after the order to switch the site off`)
     // The page that answers the most urgent question is the first one.
     await page.reload()
     await page.getByRole('heading', {name: 'Sites', level: 1}).waitFor()
     const faults = await look(page, 'lost')
-    await page.getByRole('button', {name: /^Move \d+ groups to cluster2…/}).click()
+    await page.getByRole('button', {name: /^Fail over \d+ groups to cluster2…/}).click()
     const dialog = page.getByRole('dialog')
     const rows = dialog.getByRole('listitem')
     const listed = await rows.allInnerTexts()
@@ -99,16 +99,16 @@ const scenarios = {
     const chosen = listed.slice(0, Number(RECOVERED)).map(row => row.split(/\s/)[0])
     for (const row of (await rows.all()).slice(chosen.length)) await row.getByRole('checkbox').uncheck()
     await dialog.getByLabel('Type cluster1 to confirm').fill('cluster1')
-    await dialog.getByLabel('Reason, for the record').fill('power cut')
+    await dialog.getByLabel('Reason').fill('power cut')
     await dialog.getByRole('heading', {name: /VMs: /}).waitFor()
     // DRBD proves for some groups that the lost site has stopped them; the others need the confirmation.
-    const confirmation = dialog.getByLabel('I have made sure that cluster1 is off')
+    const confirmation = dialog.getByLabel('I confirm that cluster1 is powered off')
     if (await confirmation.isVisible()) await confirmation.check()
     faults.push(...await look(page, 'planned'))
     const begun = Date.now()
     await dialog.getByRole('button', {name: /^Fail over \d+ VMs? to cluster2/}).click()
     // Where node agents do not run DRBD's commands, the page shows them.
-    await page.waitForFunction(() => [...document.querySelectorAll('[role=dialog] li')].every(row => /completed|Wait for you/.test(row.innerText)))
+    await page.waitForFunction(() => [...document.querySelectorAll('[role=dialog] li')].every(row => /completed|Manual action required/.test(row.innerText)))
     const rank = new Map(listed.map((row, index) => [row.split(/\s/)[0].split('/')[1], priorities[index]]))
     assert.deepEqual(ordered.map(group => rank.get(group)), priorities.slice(0, chosen.length))
     faults.push(...await look(page, 'ordered'))
@@ -124,7 +124,7 @@ const scenarios = {
       const moved = operation(page, group)
       const unfold = moved.getByRole('button', {name: 'Show steps'})
       if (await unfold.isVisible()) await unfold.click()
-      for (const step of ['Close', 'Prove the data', 'Grant', 'Start VMs']) assert.match(await moved.locator('.step', {hasText: step}).innerText(), /\d s$/, `${group}: ${step}`)
+      for (const step of ['Fence the source', 'Verify replication', 'Transfer ownership', 'Start VMs']) assert.match(await moved.locator('.step', {hasText: step}).innerText(), /\d s$/, `${group}: ${step}`)
     }
     faults.push(...await look(page, 'recovered'))
     assert.deepEqual([...faults, ...page.faults], [])
@@ -137,21 +137,21 @@ const scenarios = {
       body: JSON.stringify({group, target: 'no-such-cluster', reason})
     }).then(answer => answer.status), [name, HOSTILE])
     assert.equal(answer, 201)
-    await visit(page, 'Record')
+    await visit(page, 'History')
     await page.getByText(HOSTILE).first().waitFor()
     assert.equal(await page.locator('main img').count(), 0)
-    const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', {name: 'Save as CSV'}).click()])
+    const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', {name: 'Export CSV'}).click()])
     assert.ok(readFileSync(await download.path(), 'utf8').includes('"<img src=x onerror=alert(1)> ""quoted"" =1+1'))
     assert.deepEqual(page.faults, [])
   },
 
   async viewer(browser) {
     const page = await enter(await browser.newContext(), url, VIEWER_TOKEN)
-    await visit(page, 'Protected?')
+    await visit(page, 'Protection')
     await page.getByText(name, {exact: true}).waitFor()
     assert.equal(await page.getByRole('button', {name: /Fail (over|back)|Dry run/}).count(), 0)
     await visit(page, 'Sites')
-    assert.equal(await page.getByRole('button', {name: /^Move/}).count(), 0)
+    assert.equal(await page.getByRole('button', {name: /^Fail over/}).count(), 0)
   },
 
   async silence(browser) {
@@ -159,7 +159,7 @@ const scenarios = {
     process.kill(Number(SERVER_PID), 'SIGSTOP')
     try {
       const begun = Date.now()
-      await page.getByText('What you see may be old').waitFor()
+      await page.getByText('This data may be out of date').waitFor()
       console.log(`a silent server was noticed after ${Date.now() - begun} ms`)
     } finally {
       process.kill(Number(SERVER_PID), 'SIGCONT')

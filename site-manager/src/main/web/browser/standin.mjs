@@ -33,7 +33,7 @@ export async function standIn({tls, groups = 12, stepMs = 400, storage = 'linsto
     status: {
       dataAtRisk: [[-23.5, 0], [-19, 512], [-18.6, 128], [-18.2, 0], [-7, 256], [-6.8, 0]].map(([hour, mebibytes]) => ({at: stamp(begun + hour * 36e5), bytes: mebibytes << 20})),
       sites: ['frankfurt', 'dublin'].map(name => ({name, verdict: name === down ? 'SiteDown' : 'Healthy', since: stamp(Date.now() - 60_000),
-        witnesses: name === down ? ['API server: silent', 'node agents: silent', 'DRBD at the other site: not connected'] : ['API server: answers', 'node agents: 3 of 3 beat', 'DRBD at the other site: connected']})),
+        witnesses: name === down ? ['API server: unreachable', 'node agents: not reporting', 'DRBD at the other site: not connected'] : ['API server: reachable', 'node agents: 3 of 3 reporting', 'DRBD at the other site: connected']})),
       limits: [{name: 'groups', used: groups, limit: 2000}, {name: 'virtualMachines', used: groups * 3, limit: 10000}, {name: 'failoversAtOnce', used: 0, limit: 20}]
     }
   })
@@ -115,7 +115,7 @@ export async function standIn({tls, groups = 12, stepMs = 400, storage = 'linsto
     const token = (request.headers.authorization ?? '').slice('Bearer '.length)
     const role = token.split('-')[0]
     const path = request.url.split('?')[0]
-    if (!RIGHTS[role] || expired.has(token)) return answer(response, 401, {detail: 'the quorum cluster rejects this token'})
+    if (!RIGHTS[role] || expired.has(token)) return answer(response, 401, {detail: 'the quorum cluster rejected this token'})
     if (path.endsWith('selfsubjectreviews')) return answer(response, 201, {status: {userInfo: {username: `${role}@example.org`}}})
     if (path.endsWith('selfsubjectaccessreviews')) return answer(response, 201, {status: {allowed: RIGHTS[role]()}})
     if (path.endsWith('/deployments')) return answer(response, 200, {items: [{name: 'prod'}]})

@@ -38,7 +38,7 @@ export function App({entry}: {entry: Entry}) {
     return () => clearInterval(timer)
   }, [fault])
 
-  if (!person) return <Login notice={fault === undefined ? notice : `${fault.replace(/\.$/, '')}. The page tries again by itself.`} entered={() => { setNotice(undefined); void enter() }}/>
+  if (!person) return <Login notice={fault === undefined ? notice : `${fault.replace(/\.$/, '')}. Retrying automatically.`} entered={() => { setNotice(undefined); void enter() }}/>
   return <Shell person={person} dark={theme === 'dark'}
     darken={dark => { const next = dark ? 'dark' : 'light'; localStorage.setItem('theme', next); setTheme(next) }}
     leave={why => { setNotice(why); if (!why) void logOut().catch(() => {}); setPerson(undefined) }}/>

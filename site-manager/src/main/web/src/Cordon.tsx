@@ -14,17 +14,17 @@ export function Cordon({name, cordoned, may}: {name: string, cordoned?: string, 
     cordon(name, why).then(() => { setAsking(false); setReason('') }, (e: Error) => setFault(e.message)).finally(() => setBusy(false))
   }
   return <>
-    {cordoned !== undefined && <Alert isInline variant="warning" title="Cordoned: new groups and planned failovers are refused" component="h2">Reason: <bdi>{cordoned}</bdi>. Emergency failovers go on.</Alert>}
-    {fault && <Alert isInline isLiveRegion variant="danger" title={`Nothing was changed: ${fault}`} component="h2"/>}
+    {cordoned !== undefined && <Alert isInline variant="warning" title="Cordoned: new groups and planned failovers are blocked" component="h2">Reason: <bdi>{cordoned}</bdi>. Emergency failovers are still allowed.</Alert>}
+    {fault && <Alert isInline isLiveRegion variant="danger" title={`Could not update the cordon: ${fault}`} component="h2"/>}
     {may && (cordoned !== undefined
-      ? <div className="deeds"><Button variant="secondary" isDisabled={busy} onClick={() => set()}>Remove the cordon</Button></div>
+      ? <div className="deeds"><Button variant="secondary" isDisabled={busy} onClick={() => set()}>Uncordon</Button></div>
       : !asking ? <div className="deeds"><Button variant="secondary" onClick={() => setAsking(true)}>Cordon…</Button>
-        <span className="muted">refuses new groups and planned failovers, for instance during maintenance</span></div>
+        <span className="muted">Blocks new groups and planned failovers, for example during maintenance</span></div>
         : <Form className="options" onSubmit={event => { event.preventDefault(); set(reason.trim()) }}>
-          <FormGroup label="Why are new groups and planned failovers refused?" fieldId="cordon-reason" isRequired>
+          <FormGroup label="Reason for the cordon" fieldId="cordon-reason" isRequired>
             <TextInput id="cordon-reason" value={reason} maxLength={200} autoFocus onChange={(_, value) => setReason(value)}/></FormGroup>
           <div className="deeds"><Button type="submit" isDisabled={busy || !reason.trim()}>Cordon {name}</Button>
-            <Button variant="link" onClick={() => setAsking(false)}>Do nothing</Button></div>
+            <Button variant="link" onClick={() => setAsking(false)}>Cancel</Button></div>
         </Form>)}
   </>
 }

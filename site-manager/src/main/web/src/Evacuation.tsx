@@ -99,12 +99,12 @@ export function Evacuation({name, deployment: {moves, dryRuns}, from, to, groups
   const rest = wanted.filter(group => there(group) < group.size)
   const total = (of: (group: Group) => number) => wanted.reduce((all, group) => all + of(group), 0)
   const lossless = wanted.every(group => answerOf(group)?.loss?.verdict === 'NoLoss')
-  const off = from.verdict === 'SiteDown' ? `${from.name} is off` : 'the unreachable hosts are off'
+  const off = from.verdict === 'SiteDown' ? `${from.name} is powered off` : 'the unreachable nodes are powered off'
   return <Modal isOpen variant="medium" onClose={close} aria-labelledby="evacuation-title">
     <ModalHeader labelId="evacuation-title" title={`Fail over from ${from.name} to ${to.name}`}/>
     <ModalBody>
       {!outcomes && wanted.length > 0 && <Alert isInline isLiveRegion component="h2" variant={checked ? variantOf(plan, lossless) : 'info'}
-        title={checked ? described(plan) : 'Checking each group. Nothing is changed yet.'}/>}
+        title={checked ? described(plan) : 'Running a dry run for each group. No changes have been made.'}/>}
       {outcomes && <Alert isInline isLiveRegion component="h2" variant={!ended ? 'info' : rest.length ? 'danger' : 'success'}
         title={`${total(there)} of ${count(total(group => group.size), 'VM')} on ${to.name}${ended ? '' : ' so far'}`}/>}
       {!outcomes && groups.length > 1 && <Checkbox id="take-all" className="all" isChecked={left.size === 0 ? true : wanted.length ? null : false} label={`All ${groups.length} groups`}
@@ -116,20 +116,20 @@ export function Evacuation({name, deployment: {moves, dryRuns}, from, to, groups
         {planFor(group)?.notes.map(note => <span key={note} className="reason"><Message text={note}/></span>)}
       </li>)}</ul>
       {!outcomes && <Form onSubmit={event => event.preventDefault()}>
-        <Checkbox id="all-emergency" isChecked={emergency} onChange={(_, value) => { setEmergency(value); setConfirmed(false) }} label={`Emergency: ${from.name} may be lost`}
-          description="Moves groups also if their site does not answer. Data that has not arrived is lost. Without it, each group moves only if nothing is lost."/>
-        {plan.confirm > 0 && <Checkbox id="all-force" isChecked={confirmed} onChange={(_, value) => setConfirmed(value)} label={`I have made sure that ${off}`}
-          description={`Needed for ${count(plan.confirm, 'VM')}. If they still run on ${from.name}, both sites write to their disks and the data diverges.`}/>}
+        <Checkbox id="all-emergency" isChecked={emergency} onChange={(_, value) => { setEmergency(value); setConfirmed(false) }} label={`Emergency failover: ${from.name} may be down`}
+          description="Fails over even if the active site is unreachable. Data that has not been replicated is lost. Otherwise, a group fails over only if no data would be lost."/>
+        {plan.confirm > 0 && <Checkbox id="all-force" isChecked={confirmed} onChange={(_, value) => setConfirmed(value)} label={`I confirm that ${off}`}
+          description={`Required for ${count(plan.confirm, 'VM')}. If any is still running on ${from.name}, both sites will write to its disks and the data will diverge.`}/>}
         <FormGroup label={`Type ${from.name} to confirm`} fieldId="confirm-site" isRequired>
           <TextInput id="confirm-site" value={typed} autoComplete="off" onChange={(_, value) => setTyped(value)}/></FormGroup>
-        <FormGroup label="Reason, for the record" fieldId="all-reason" isRequired>
+        <FormGroup label="Reason" fieldId="all-reason" isRequired>
           <TextInput id="all-reason" value={reason} maxLength={1024} onChange={(_, value) => setReason(value)}/></FormGroup>
       </Form>}
     </ModalBody>
     <ModalFooter>
       {!outcomes && <Button variant={emergency ? 'danger' : 'primary'} onClick={() => void go()}
         isDisabled={!checked || going === 0 || typed !== from.name || !reason.trim()}>Fail over {count(going, 'VM')} to {to.name}</Button>}
-      {ended && rest.length > 0 && <Button variant="secondary" onClick={() => { setGroups(rest); setChecks({}); setOutcomes(undefined) }}>Check the rest again</Button>}
+      {ended && rest.length > 0 && <Button variant="secondary" onClick={() => { setGroups(rest); setChecks({}); setOutcomes(undefined) }}>Retry the remaining groups</Button>}
       <Button variant="link" onClick={() => { close(); if (outcomes) location.hash = '#moving' }}>{outcomes ? 'Close' : 'Cancel'}</Button>
     </ModalFooter>
   </Modal>
@@ -140,7 +140,7 @@ function Planned({group, plan, answer}: {group: Group, plan?: Plan, answer?: Mov
 }
 
 function Fate({outcome, move}: {outcome?: Outcome, move?: Move}) {
-  if (outcome?.fault) return <><Label isCompact status="danger">not ordered</Label><span className="reason">{outcome.fault}</span></>
+  if (outcome?.fault) return <><Label isCompact status="danger">not started</Label><span className="reason">{outcome.fault}</span></>
   if (move) return <State move={move}/>
-  return <Label isCompact>{!outcome ? 'waits' : outcome.failover ? 'requested' : 'skipped'}</Label>
+  return <Label isCompact>{!outcome ? 'queued' : outcome.failover ? 'requested' : 'skipped'}</Label>
 }

@@ -20,15 +20,15 @@ export function Login({notice, entered}: {notice?: string, entered: () => void})
   }
   return <main className="login"><Card><CardBody>
     <Content component="h1">Site Manager</Content>
-    <Content component="p" className="muted">See whether your virtual machines are protected, and move them to the other site.</Content>
+    <Content component="p" className="muted">Monitor the protection of your virtual machines and fail them over between sites.</Content>
     {(fault ?? notice) && <Alert isInline variant={fault ? 'danger' : 'info'} title={fault ?? notice} component="h2" isLiveRegion/>}
     {oidc && <><Button className="sso" isBlock isDisabled={busy} onClick={leave}>Log in with your organization’s account</Button>
-      <p className="muted">If that does not work, log in with a token:</p></>}
+      <p className="muted">Or log in with a token:</p></>}
     <Form onSubmit={submit}>
       <FormGroup label="Token" fieldId="token" isRequired>
         <TextInput id="token" type="password" autoComplete="off" value={token} onChange={(_, value) => setToken(value)} isRequired autoFocus/>
         <FormHelperText><HelperText><HelperTextItem>
-          A token of the quorum cluster, for instance from <code>kubectl create token</code>. You can do here what this token may do there.
+          A token from the quorum cluster, for example from <code>kubectl create token</code>. Its RBAC permissions determine what you can do here.
         </HelperTextItem></HelperText></FormHelperText>
       </FormGroup>
       <Button type="submit" variant={oidc ? 'secondary' : 'primary'} isDisabled={busy || !token.trim()} isLoading={busy}>Log in</Button>

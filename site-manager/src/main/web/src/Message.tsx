@@ -9,6 +9,6 @@ export function Message({text}: {text: string}) {
   const [first, ...more] = localTimes(text).split('\n')
   return <>
     <bdi>{first}</bdi>
-    {more.length > 0 && <details><summary>More</summary><bdi className="lines">{more.join('\n')}</bdi></details>}
+    {more.length > 0 && <details><summary>Details</summary><bdi className="lines">{more.join('\n')}</bdi></details>}
   </>
 }

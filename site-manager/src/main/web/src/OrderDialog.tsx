@@ -64,37 +64,37 @@ export function OrderDialog({name, deployment, now, wish, dryRunOnly, close}: Su
   }
 
   return <Modal isOpen variant="medium" onClose={leave} aria-labelledby="order-title">
-    <ModalHeader labelId="order-title" title={dryRunOnly ? `Dry run: ${wish.group} to ${wish.target}` : `Move ${wish.group} to ${wish.target}`}/>
+    <ModalHeader labelId="order-title" title={dryRunOnly ? `Dry run: ${wish.group} to ${wish.target}` : `Fail over ${wish.group} to ${wish.target}`}/>
     <ModalBody>
       <p className="muted">Group <bdi>{id}</bdi>, from <bdi>{source?.name}</bdi>{source && source.verdict !== 'Healthy' && <> <Label isCompact status="danger">{source.verdict}</Label></>}</p>
-      {fault && <Alert isInline isLiveRegion variant="danger" title={`Nothing was ordered: ${fault}`} component="h2"/>}
+      {fault && <Alert isInline isLiveRegion variant="danger" title={`The request failed: ${fault}`} component="h2"/>}
       {!answer && !fault && <p className="checking"><Spinner size="md" aria-label="Checking"/> {late
-        ? `No control plane has answered for ${duration((at - question.at) / 1000)}. Nothing was changed.` : 'Asking what would happen. Nothing is changed by this.'}</p>}
+        ? `No response from the control plane for ${duration((at - question.at) / 1000)}. No changes were made.` : 'Running a dry run. This makes no changes.'}</p>}
       {answer && plan && <Alert isInline isLiveRegion component="h2" variant={answer.state === 'completed' ? variantOf(plan, lossless) : 'danger'}
-        title={answer.state === 'completed' ? `${described(plan)}. Data loss: ${lossText(answer)}` : 'It would be refused'}>
+        title={answer.state === 'completed' ? `${described(plan)}. Data loss: ${lossText(answer)}` : 'The dry run failed'}>
         <Message text={refusal(answer)}/>
         {answer.state === 'completed' && plan.notes.length > 0 && <ul>{plan.notes.map(note => <li key={note}><Message text={note}/></li>)}</ul>}
       </Alert>}
       <Form className="options" onSubmit={event => event.preventDefault()}>
         {(answer?.state === 'failed' || emergency || partial) && <div>
           <Checkbox id="emergency" isChecked={emergency} onChange={(_, value) => { setEmergency(value); setForce(false) }}
-            label={`Emergency: ${source?.name} may be lost`} description="Moves the group also if the other site does not answer. Data that has not arrived is lost."/>
-          {emergency && <Checkbox id="force" isChecked={force} onChange={(_, value) => setForce(value)} label={`I have made sure that ${source?.name} is off`}
-            description="Needed where DRBD cannot prove that the other site has stopped writing. If it still runs, data is destroyed: power it off first."/>}
-          {!emergency && <Checkbox id="partial" isChecked={partial} onChange={(_, value) => setPartial(value)} label="Leave VMs behind that cannot go"
-            description="They stay stopped on both sites until another order fetches them."/>}
+            label={`Emergency failover: ${source?.name} may be down`} description="Fails over even if the active site is unreachable. Data that has not been replicated is lost."/>
+          {emergency && <Checkbox id="force" isChecked={force} onChange={(_, value) => setForce(value)} label={`I confirm that ${source?.name} is powered off`}
+            description="Required when DRBD cannot verify that the source has stopped writing. If it is still running, data will be destroyed. Power it off first."/>}
+          {!emergency && <Checkbox id="partial" isChecked={partial} onChange={(_, value) => setPartial(value)} label="Skip VMs that cannot fail over"
+            description="They stay stopped at both sites until another failover recovers them."/>}
         </div>}
         {answer?.state === 'completed' && !dryRunOnly && needsWord && <>
           <FormGroup label={`Type ${wish.group} to confirm`} fieldId="confirm" isRequired>
             <TextInput id="confirm" value={typed} autoComplete="off" onChange={(_, value) => setTyped(value)}/></FormGroup>
-          <FormGroup label="Reason, for the record" fieldId="reason" isRequired>
+          <FormGroup label="Reason" fieldId="reason" isRequired>
             <TextInput id="reason" value={reason} maxLength={1024} onChange={(_, value) => setReason(value)}/></FormGroup>
         </>}
       </Form>
     </ModalBody>
     <ModalFooter>
       {answer?.state === 'completed' && !dryRunOnly &&
-        <Button variant={needsWord ? 'danger' : 'primary'} isDisabled={!confirmed || busy} isLoading={busy} onClick={go}>Move {wish.group} to {wish.target}</Button>}
+        <Button variant={needsWord ? 'danger' : 'primary'} isDisabled={!confirmed || busy} isLoading={busy} onClick={go}>Fail over {wish.group} to {wish.target}</Button>}
       {(answer?.state === 'failed' || fault) && <Button variant="secondary" onClick={() => setTries(tries + 1)}>Check again</Button>}
       <Button variant="link" onClick={leave}>{dryRunOnly ? 'Close' : 'Cancel'}</Button>
     </ModalFooter>

@@ -33,7 +33,7 @@ export function RiskPlot({curve, now, span}: {curve: Curve, now: number, span: n
   const top = peak(curve)
   const since = Math.max(curve[0]?.[0] ?? now, now - span)
   const gaps = curve.some(([, value]) => value === null)
-  const said = top ? `a peak of about ${bytes(top)}${gaps ? ', at times unknown' : ''}` : gaps ? 'at times unknown' : 'none'
+  const said = top ? `a peak of about ${bytes(top)}${gaps ? ', unknown for part of the time' : ''}` : gaps ? 'unknown for part of the time' : 'none'
   return <figure className="plot">
     <figcaption>Data at risk in the last {period((now - since) / 60_000)}: {said}</figcaption>
     <svg viewBox={`0 0 ${WIDTH} ${HEIGHT}`} preserveAspectRatio="none" role="img" aria-label={said}>
@@ -51,7 +51,7 @@ export function RecoveryPlot({moves}: {moves: Move[]}) {
   const took = shown.map(move => (move.finishedAt! - move.startedAt!) / 1000)
   const top = Math.max(...took)
   const middle = [...took].sort((one, other) => one - other)[Math.floor(took.length / 2)]
-  const said = `the last ${shown.length} took ${duration(Math.min(...took))} to ${duration(top)}, half of them at most ${duration(middle)}`
+  const said = `the last ${shown.length} took ${duration(Math.min(...took))} to ${duration(top)}, median ${duration(middle)}`
   return <figure className="plot">
     <figcaption>Recovery times: {said}</figcaption>
     <svg viewBox={`0 0 ${WIDTH} ${HEIGHT}`} preserveAspectRatio="none" role="img" aria-label={said}>

@@ -7,7 +7,7 @@ import {ago, count, duration} from './format'
 import {Label} from './Label'
 import {riskOfAll, riskText} from './loss'
 import {Message} from './Message'
-import {type Curve, type Group, isIll, isOpen, target, together, total} from './model'
+import {type Curve, type Group, isIll, isOpen, outage, target, together, total} from './model'
 import {useNear, usePrinting} from './near'
 import {Pages} from './Pages'
 import {RiskPlot, Spark} from './Plot'
@@ -21,8 +21,8 @@ const DAY = 24 * HOUR
 const OLD_PROOF = 35 * 24 * HOUR
 const NO_CURVE: Curve = []
 const READY = {
-  yes: <Label isCompact status="success">yes</Label>, no: <Label isCompact status="danger">no</Label>,
-  moving: <Label isCompact status="info">moving</Label>, starting: <Label isCompact status="info">starting</Label>
+  yes: <Label isCompact status="success">ready</Label>, no: <Label isCompact status="danger">not ready</Label>,
+  moving: <Label isCompact status="info">failing over</Label>, starting: <Label isCompact status="info">initializing</Label>
 }
 
 /** Would a failover go today? */
@@ -42,18 +42,18 @@ export function Protected({deployment, history, may, checks, ask, tryOut, now}: 
   const tenSeconds = Math.floor(now() / 10_000) * 10_000
   const sum = useMemo(() => total(history, now(), HOUR), [tenSeconds, history.since])
   return <>
-    <Content component="h1">Protected?</Content>
+    <Content component="h1">Protection</Content>
     <div className="totals">
-      <Total figure={`${ready} of ${groups.length}`} text="groups would fail over now" bad={groups.some(group => group.ready === 'no')}/>
-      <Total figure={String(unprotected.length)} text={`VM${unprotected.length === 1 ? ' is' : 's are'} in no group`} bad={unprotected.length > 0}/>
+      <Total figure={`${ready} of ${groups.length}`} text="groups ready for failover" bad={groups.some(group => group.ready === 'no')}/>
+      <Total figure={String(unprotected.length)} text={`unprotected VM${unprotected.length === 1 ? '' : 's'}`} bad={unprotected.length > 0}/>
       <Total figure={atRisk.unknown ? 'unknown' : riskText({bytes: atRisk.bytes}, minute)} text="data loss if the active site failed now" bad={!!atRisk.unknown || atRisk.bytes > 0}/>
     </div>
-    {lost.map(site => <Alert key={site.name} isInline variant="danger" component="h2" title={`${site.name} is ${site.verdict}`}>
-      {count(groups.filter(group => group.on === site.name).length, 'group')} there. See what to do on the page <a href="#sites">Sites</a>.</Alert>)}
-    {ending.map(({site, message}) => <Alert key={site.name} isInline variant="warning" component="h2" title={`Replace the credential of ${site.name}`}><bdi>{message}</bdi></Alert>)}
-    {cordoned !== undefined && <Alert isInline variant="warning" title="Cordoned: new groups and planned failovers are refused" component="h2">Reason: <bdi>{cordoned}</bdi>. See <a href="#sites">Sites</a>.</Alert>}
+    {lost.map(site => <Alert key={site.name} isInline variant="danger" component="h2" title={outage(site)}>
+      It is the active site of {count(groups.filter(group => group.on === site.name).length, 'group')}. See the <a href="#sites">Sites</a> page for next steps.</Alert>)}
+    {ending.map(({site, message}) => <Alert key={site.name} isInline variant="warning" component="h2" title={`Rotate the credential for ${site.name}`}><bdi>{message}</bdi></Alert>)}
+    {cordoned !== undefined && <Alert isInline variant="warning" title="Cordoned: new groups and planned failovers are blocked" component="h2">Reason: <bdi>{cordoned}</bdi>. See <a href="#sites">Sites</a>.</Alert>}
     {history.since > 0 && <RiskPlot curve={together(past, sum)} now={now()} span={DAY}/>}
-    {groups.length === 0 ? <Alert isInline variant="info" title="There are no groups yet" component="h2">
+    {groups.length === 0 ? <Alert isInline variant="info" title="No protection groups yet" component="h2">
       Protect VMs with <code>pgctl create protectiongroup NAME --vm VM -n NAMESPACE</code>.
     </Alert> : <Card><CardBody>
       <div className="tools">
@@ -61,19 +61,19 @@ export function Protected({deployment, history, may, checks, ask, tryOut, now}: 
         <Pages count={found.length} perPage={PER_PAGE} page={shown} turn={setPage}/>
       </div>
       <Table aria-label="Protection groups" variant="compact" gridBreakPoint={printing ? '' : 'grid-xl'}>
-        <Thead><Tr><Th modifier="nowrap">Group</Th><Th modifier="nowrap">Would a failover go?</Th><Th modifier="nowrap">Runs on</Th><Th modifier="nowrap">Data at risk</Th><Th modifier="nowrap">Last proven</Th><Th screenReaderText="Actions"/></Tr></Thead>
+        <Thead><Tr><Th modifier="nowrap">Group</Th><Th modifier="nowrap">Failover readiness</Th><Th modifier="nowrap">Active site</Th><Th modifier="nowrap">Data at risk</Th><Th modifier="nowrap">Last tested</Th><Th screenReaderText="Actions"/></Tr></Thead>
         <Tbody>{found.slice((shown - 1) * PER_PAGE, shown * PER_PAGE).map((group, index) =>
           <Row key={group.id} index={index} printing={printing} group={group} to={target(group, sites)?.name} back={target(group, sites)?.role === 'primary'} may={may.order}
             test={may.test} curve={history.groups[group.id]} ask={ask} tryOut={tryOut} now={minute}/>)}</Tbody>
       </Table>
-      {found.length === 0 && <Content component="p" className="muted">No group has this name.</Content>}
+      {found.length === 0 && <Content component="p" className="muted">No groups match the search.</Content>}
     </CardBody></Card>}
-    {requests.length > 0 && <Card><CardTitle component="h2">VMs on their way to replicated disks</CardTitle><CardBody>
+    {requests.length > 0 && <Card><CardTitle component="h2">VMs migrating to replicated storage</CardTitle><CardBody>
       <ul className="vms">{requests.map(request => <li key={request.vm}><bdi>{request.vm}</bdi> <Label isCompact status={request.phase === 'Failed' ? 'danger' : 'info'}>{request.phase}</Label>
         <span className="reason"><Message text={request.message}/></span></li>)}</ul></CardBody></Card>}
-    {unprotected.length > 0 && <Card><CardTitle component="h2">VMs in no group</CardTitle><CardBody>
-      <Content component="p">A failover leaves {unprotected.length === 1 ? 'this VM' : 'these VMs'} behind. {storage === 'linstor'
-        ? <>Protect {unprotected.length === 1 ? 'it' : 'them'} with <code>pgctl create protectiongroup</code>.</> : <>Take one onto replicated disks with a ProtectionRequest, then add it to a group.</>}</Content>
+    {unprotected.length > 0 && <Card><CardTitle component="h2">Unprotected VMs</CardTitle><CardBody>
+      <Content component="p">{unprotected.length === 1 ? 'This VM is' : 'These VMs are'} not in a group and will not be recovered by a failover. {storage === 'linstor'
+        ? <>Protect {unprotected.length === 1 ? 'it' : 'them'} with <code>pgctl create protectiongroup</code>.</> : <>To protect a VM, replicate its disks with a ProtectionRequest, then add it to a group.</>}</Content>
       <ExpandableSection toggleText={`Show ${count(unprotected.length, 'VM')}`}>
         <ul className="names">{unprotected.slice(0, 500).map(vm => <li key={vm}><bdi>{vm}</bdi></li>)}</ul>
         {unprotected.length > 500 && <p>… and {unprotected.length - 500} more</p>}
@@ -95,13 +95,13 @@ const same = (one: RowProps, other: RowProps) =>
 /** A real move proves as much as a test. */
 function Proof({group, now}: {group: Group, now: number}) {
   const move = group.lastMove
-  if (move && isOpen(move)) return 'under way'
+  if (move && isOpen(move)) return 'in progress'
   const moved = move?.state === 'completed' && !move.leftBehind && move.startedAt ? move.finishedAt : undefined
   const tested = group.testedAt
   const at = Math.max(moved ?? 0, tested ?? 0)
   if (!at) return <Label isCompact status="warning">never</Label>
   const age = now - at > OLD_PROOF ? <Label isCompact status="warning">{ago(at, now)}</Label> : ago(at, now)
-  return <>{age}<br/><span className="muted unbroken">{at === moved ? `moved in ${duration((moved - move!.startedAt!) / 1000)}` : 'tested'}</span></>
+  return <>{age}<br/><span className="muted unbroken">{at === moved ? `failed over in ${duration((moved - move!.startedAt!) / 1000)}` : 'test failover'}</span></>
 }
 
 /** Drawn again only when its group has changed: there may be 1,000. */
@@ -111,15 +111,15 @@ const Row = memo(function Row({index, printing, group, to, back, may, test, curv
   if (!drawn) return <tr className={ROW} ref={row} style={style}><Cell label="Group"><bdi>{group.name}</bdi></Cell></tr>
   return <tr className={ROW} ref={row}>
     <Cell label="Group"><strong><bdi>{group.name}</bdi></strong><br/><bdi className="muted">{group.namespace}</bdi></Cell>
-    <Cell label="Would a failover go?" className="why">{READY[group.ready]} <Message text={group.why}/></Cell>
-    <Cell label="Runs on"><bdi>{group.on ?? 'no site'}</bdi><br/><span className="muted">{group.running === undefined ? 'does not answer' : `${group.running} of ${count(group.size, 'VM')}`}</span>
-      {group.leftBehind > 0 && <><br/><Label isCompact status="warning">{group.leftBehind} left behind</Label></>}</Cell>
+    <Cell label="Failover readiness" className="why">{READY[group.ready]} <Message text={group.why}/></Cell>
+    <Cell label="Active site"><bdi>{group.on ?? 'none'}</bdi><br/><span className="muted">{group.running === undefined ? 'unreachable' : `${group.running} of ${count(group.size, 'VM')} running`}</span>
+      {group.leftBehind > 0 && <><br/><Label isCompact status="warning">{group.leftBehind} not recovered</Label></>}</Cell>
     <Cell label="Data at risk">{riskText(group.atRisk, now)}<br/><span className="muted">{group.replication}</span><Spark curve={together(group.pastRisk, curve)} since={now - DAY} now={now + 60_000}/></Cell>
-    <Cell label="Last proven"><Proof group={group} now={now}/></Cell>
-    <Cell label="Orders" className="actions">{to && group.ready !== 'moving' && <div className="buttons">
+    <Cell label="Last tested"><Proof group={group} now={now}/></Cell>
+    <Cell label="Actions" className="actions">{to && group.ready !== 'moving' && <div className="buttons">
       {may && <Button size="sm" variant="link" aria-label={`Dry run of ${group.id}`} onClick={() => ask(wish, true)}>Dry run</Button>}
       {test && <Button size="sm" variant="link" aria-label={`Test ${group.id}`} onClick={() => tryOut(group, to)}>Test…</Button>}
-      {may && group.leftBehind > 0 && <Button size="sm" variant="secondary" aria-label={`Fetch VMs of ${group.id}`} onClick={() => ask({...wish, target: group.on!})}>Fetch VMs…</Button>}
+      {may && group.leftBehind > 0 && <Button size="sm" variant="secondary" aria-label={`Recover VMs of ${group.id}`} onClick={() => ask({...wish, target: group.on!})}>Recover VMs…</Button>}
       {may && <Button size="sm" variant="secondary" aria-label={`${back ? 'Fail back' : 'Fail over'} ${group.id}`} onClick={() => ask(wish)}>{back ? 'Fail back…' : 'Fail over…'}</Button>}
     </div>}</Cell>
   </tr>

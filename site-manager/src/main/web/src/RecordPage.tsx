@@ -55,48 +55,48 @@ export function RecordPage({name, deployment: {moves, dryRuns, tests}, now}: Sur
   const rows = printing ? found.slice(0, MOST_PRINTED) : found.slice((shown - 1) * PER_PAGE, shown * PER_PAGE)
   const ended = (how: string) => found.filter(move => move.state === how).length
   return <>
-    <Content component="h1">Record</Content>
+    <Content component="h1">History</Content>
     <div className="print-only">
       <p>Deployment <bdi>{name}</bdi>, printed on {moment(now())}: {count(found.length, 'entry').replace('entrys', 'entries')}, of which {ended('completed')} completed, {ended('failed')} failed, {ended('cancelled')} cancelled.
-        {(wanted || state) && <> Only those that fit <bdi>“{wanted}”</bdi> {state}.</>} Failovers are kept on the quorum cluster until somebody deletes them there.</p>
-      {found.length > MOST_PRINTED && <p>Only the latest {MOST_PRINTED} are printed. The CSV file has all.</p>}
+        {(wanted || state) && <> Filtered by <bdi>“{wanted}”</bdi> {state}.</>} Only Failovers that still exist on the quorum cluster are listed.</p>
+      {found.length > MOST_PRINTED && <p>Only the latest {MOST_PRINTED} are printed. The CSV export contains all entries.</p>}
     </div>
     <Card><CardBody>
       <RecoveryPlot moves={found.filter(move => !move.test && !move.dryRun)}/>
       <div className="tools">
         <div className="strip">
-          <TextInput type="search" aria-label="Find by group, person, kind, reason or name" placeholder="Group, person, kind or reason" value={wanted} onChange={(_, value) => setWanted(value)}/>
+          <TextInput type="search" aria-label="Search by group, user, type, reason or name" placeholder="Group, user, type or reason" value={wanted} onChange={(_, value) => setWanted(value)}/>
           <FormSelect aria-label="Result" value={state} onChange={(_, value) => setState(value)}>
-            {[['', 'all results'], ['completed', 'completed'], ['failed', 'failed'], ['cancelled', 'cancelled'], ['moving', 'under way']].map(([value, label]) => <FormSelectOption key={value} value={value} label={label}/>)}
+            {[['', 'all results'], ['completed', 'completed'], ['failed', 'failed'], ['cancelled', 'cancelled'], ['moving', 'in progress']].map(([value, label]) => <FormSelectOption key={value} value={value} label={label}/>)}
           </FormSelect>
           <Checkbox id="tests" label="tests" isChecked={withTests} onChange={(_, value) => setWithTests(value)}/>
           <Checkbox id="dry" label="dry runs" isChecked={dry} onChange={(_, value) => setDry(value)}/>
         </div>
         <div className="strip">
           <Pages count={found.length} perPage={PER_PAGE} page={shown} turn={setPage}/>
-          <Button variant="secondary" onClick={() => save(name, found)}>Save as CSV</Button>
+          <Button variant="secondary" onClick={() => save(name, found)}>Export CSV</Button>
           <Button variant="secondary" onClick={() => print()}>Print</Button>
         </div>
       </div>
       <Table aria-label="Failovers" variant="compact" gridBreakPoint={printing ? '' : 'grid-xl'}>
-        <Thead><Tr><Th modifier="nowrap">Ordered</Th><Th modifier="nowrap">Group</Th><Th modifier="nowrap">From, to</Th><Th modifier="nowrap">Result</Th><Th modifier="nowrap">Took</Th><Th modifier="nowrap">Data loss</Th><Th modifier="nowrap">What happened</Th></Tr></Thead>
+        <Thead><Tr><Th modifier="nowrap">Requested</Th><Th modifier="nowrap">Group</Th><Th modifier="nowrap">Direction</Th><Th modifier="nowrap">Result</Th><Th modifier="nowrap">Duration</Th><Th modifier="nowrap">Data loss</Th><Th modifier="nowrap">Message</Th></Tr></Thead>
         <Tbody>{rows.map((move, index) => <Entry key={move.uid} index={index} printing={printing} move={move}/>)}</Tbody>
       </Table>
-      {found.length === 0 && <Content component="p" className="muted">{moves.length ? 'No failover fits.' : 'No group was moved yet.'}</Content>}
+      {found.length === 0 && <Content component="p" className="muted">{moves.length ? 'No failovers match the filter.' : 'No failovers yet.'}</Content>}
     </CardBody></Card>
   </>
 }
 
 function Entry({index, printing, move}: {index: number, printing: boolean, move: Move}) {
   const {row, drawn, style} = useNear(index, printing)
-  if (!drawn) return <tr className={ROW} ref={row} style={style}><Cell label="Ordered">{moment(move.orderedAt)}</Cell><Cell label="Group"><bdi>{move.group}</bdi></Cell></tr>
+  if (!drawn) return <tr className={ROW} ref={row} style={style}><Cell label="Requested">{moment(move.orderedAt)}</Cell><Cell label="Group"><bdi>{move.group}</bdi></Cell></tr>
   return <tr className={ROW} ref={row}>
-    <Cell label="Ordered">{moment(move.orderedAt)}<br/><span className="muted">by <UserName name={orderer(move)}/></span></Cell>
+    <Cell label="Requested">{moment(move.orderedAt)}<br/><span className="muted">by <UserName name={orderer(move)}/></span></Cell>
     <Cell label="Group"><bdi>{move.group}</bdi><br/><span className="muted">{kind(move)}</span></Cell>
-    <Cell label="From, to">{move.from && <><bdi>{move.from}</bdi> → </>}<bdi>{move.to}</bdi></Cell>
+    <Cell label="Direction">{move.from && <><bdi>{move.from}</bdi> → </>}<bdi>{move.to}</bdi></Cell>
     <Cell label="Result"><State move={move}/></Cell>
-    <Cell label="Took" className="pf-m-nowrap">{took(move) === undefined ? isOpen(move) ? 'under way' : '' : duration(took(move)!)}</Cell>
+    <Cell label="Duration" className="pf-m-nowrap">{took(move) === undefined ? isOpen(move) ? 'in progress' : '' : duration(took(move)!)}</Cell>
     <Cell label="Data loss">{move.loss ? lossText(move) : ''}</Cell>
-    <Cell label="What happened" className="why"><Message text={move.message}/>{move.reason && <><br/><span className="muted">Reason: <bdi>{move.reason}</bdi></span></>}</Cell>
+    <Cell label="Message" className="why"><Message text={move.message}/>{move.reason && <><br/><span className="muted">Reason: <bdi>{move.reason}</bdi></span></>}</Cell>
   </tr>
 }

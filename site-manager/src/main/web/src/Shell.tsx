@@ -19,7 +19,7 @@ import {RecordPage} from './RecordPage'
 import {Sites} from './Sites'
 import {TestDialog} from './TestDialog'
 
-const PAGES = {protected: 'Protected?', moving: 'Moving now', record: 'Record', sites: 'Sites'}
+const PAGES = {protected: 'Protection', moving: 'Operations', record: 'History', sites: 'Sites'}
 type PageName = keyof typeof PAGES
 
 /** What all pages need. */
@@ -51,8 +51,8 @@ function Hearing({feed}: {feed: Feed}) {
   return {
     connecting: <Label status="info">connecting</Label>,
     live: <Label status="success">live</Label>,
-    late: <Label status="warning">late</Label>,
-    silent: <Label status="danger">not live</Label>,
+    late: <Label status="warning">delayed</Label>,
+    silent: <Label status="danger">offline</Label>,
     unled: <Label status="danger">no control plane</Label>
   }[feed.hearing]
 }
@@ -80,7 +80,7 @@ export function Shell({person, dark, darken, leave}: ShellProps) {
     </div></MastheadContent>
   </Masthead>
   if (!name) return <Page masthead={bar()}><PageSection>
-    <Alert isInline variant="info" title="You may see no deployment yet" component="h1">Ask an administrator to bind one of the roles of Site Recovery to you.</Alert>
+    <Alert isInline variant="info" title="You do not have access to any deployments" component="h1">Ask an administrator to grant you a Site Recovery role.</Alert>
   </PageSection></Page>
   return <Watched key={name} name={name} bar={bar} leave={leave}/>
 }
@@ -129,8 +129,8 @@ const Tabs = memo(function Tabs({page, open, ill}: {page: PageName, open: number
   return <Nav variant="horizontal-subnav" aria-label="Pages"><NavList>
     {(Object.keys(PAGES) as PageName[]).map(one => <NavItem key={one} itemId={one} isActive={one === page} to={`#${one}`}>
       {PAGES[one]}
-      {one === 'moving' && open > 0 && <> <Badge screenReaderText="under way">{open}</Badge></>}
-      {one === 'sites' && ill && <> <Label isCompact status="danger">look</Label></>}
+      {one === 'moving' && open > 0 && <> <Badge screenReaderText="in progress">{open}</Badge></>}
+      {one === 'sites' && ill && <> <Label isCompact status="danger">alert</Label></>}
     </NavItem>)}
   </NavList></Nav>
 })
@@ -139,13 +139,13 @@ const Tabs = memo(function Tabs({page, open, ill}: {page: PageName, open: number
 function Staleness({feed}: {feed: Feed}) {
   const now = useClock(feed.now, 1_000)
   if (feed.hearing === 'live' || feed.hearing === 'connecting') return null
-  const age = duration(Math.round((now - feed.lastNews) / 1000))
-  const title = (why: string) => feed.deployment ? `What you see may be old: ${why}` : why.charAt(0).toUpperCase() + why.slice(1)
-  if (feed.hearing === 'unled') return <Alert isInline isLiveRegion variant="danger" title="No control plane runs this deployment: what you see is as it was left" component="h2">
-    <Content component="p">Orders wait until one runs again. VMs run on as they are.</Content></Alert>
+  const age = duration(Math.round((now - feed.lastNews) / 1000)).replace('.0 s', ' s')
+  const title = (why: string) => feed.deployment ? `${why}. This data may be out of date.` : why
+  if (feed.hearing === 'unled') return <Alert isInline isLiveRegion variant="danger" title="No control plane is running this deployment. Showing the last known state." component="h2">
+    <Content component="p">Requests stay pending until a control plane is available. Running VMs are not affected.</Content></Alert>
   return feed.hearing === 'silent'
-    ? <Alert isInline isLiveRegion variant="danger" title={title(`no connection to Site Manager for ${age}`)} component="h2">
-      <Content component="p">The page connects again by itself. Failovers go on without it; <code>pgctl status</code> shows them.</Content></Alert>
-    : <Alert isInline isLiveRegion variant="warning" title={title(`nothing was heard of the deployment for ${age}`)} component="h2">
-      <Content component="p">Site Manager is connected, but the onboarding API or its Kafka does not answer. Failovers go on without it; <code>pgctl status</code> shows them.</Content></Alert>
+    ? <Alert isInline isLiveRegion variant="danger" title={title(`No connection to Site Manager for ${age}`)} component="h2">
+      <Content component="p">Reconnecting automatically. Failovers do not depend on Site Manager; follow them with <code>pgctl status</code>.</Content></Alert>
+    : <Alert isInline isLiveRegion variant="warning" title={title(`No updates for ${age}`)} component="h2">
+      <Content component="p">Site Manager is reachable, but the onboarding API or Kafka is not responding. Check the current state with <code>pgctl status</code>.</Content></Alert>
 }

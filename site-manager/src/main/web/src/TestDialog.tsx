@@ -17,14 +17,14 @@ export function TestDialog({name, pauses, group, to, close}: {name: string, paus
   return <Modal isOpen variant="small" onClose={close} aria-labelledby="test-title">
     <ModalHeader labelId="test-title" title={`Test ${group.name} on ${to}`}/>
     <ModalBody>
-      {fault && <Alert isInline isLiveRegion variant="danger" title={`Nothing was ordered: ${fault}`} component="h2"/>}
-      <p>Copies of {count(group.size, 'VM')} start on <bdi>{to}</bdi>, in a network of their own. Production runs on{pauses && '; its writes wait for about a second while the disks are copied'}.</p>
-      <Checkbox className="options" id="keep" isChecked={keep} onChange={(_, value) => setKeep(value)} label="Keep the copies for a day, to look at them"
-        description="Otherwise they are removed as soon as they were checked."/>
+      {fault && <Alert isInline isLiveRegion variant="danger" title={`Could not start the test: ${fault}`} component="h2"/>}
+      <p>The test starts copies of {count(group.size, 'VM')} on <bdi>{to}</bdi> in an isolated network. Production keeps running{pauses && ', but its writes pause for about a second while the disks are copied'}.</p>
+      <Checkbox className="options" id="keep" isChecked={keep} onChange={(_, value) => setKeep(value)} label="Keep the test VMs for one day for inspection"
+        description="Otherwise, they are deleted as soon as they have been verified."/>
     </ModalBody>
     <ModalFooter>
       <Button isDisabled={busy} isLoading={busy} onClick={go}>Test {group.name}</Button>
-      <Button variant="link" onClick={close}>Do nothing</Button>
+      <Button variant="link" onClick={close}>Cancel</Button>
     </ModalFooter>
   </Modal>
 }

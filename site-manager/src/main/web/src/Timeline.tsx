@@ -16,10 +16,10 @@ export function Headline({move, moves, now, everyMs = 100}: MoveProps & {everyMs
     <h2><bdi>{move.group}</bdi></h2>
     <span><bdi>{move.from || '…'}</bdi> → <bdi>{move.to}</bdi></span>
     <State move={move}/>
-    {(open || total >= 0.1) && <span className="clock" role="timer" aria-label="Time since the start">{duration(total)}</span>}
+    {(open || total >= 0.1) && <span className="clock" role="timer" aria-label="Elapsed time">{duration(total)}</span>}
     {!open && move.finishedAt && <span className="muted">{ago(move.finishedAt, at)}</span>}
     {open && expected !== undefined && <span className="muted">{total < expected
-      ? `about ${Math.ceil(expected - total)} s left` : `longer than the last time: ${duration(expected)}`}</span>}
+      ? `about ${Math.ceil(expected - total)} s left` : `taking longer than last time (${duration(expected)})`}</span>}
   </div>
 }
 
@@ -34,8 +34,8 @@ export function Timeline({move, now}: {move: Move, now: () => number}) {
       const current = open && move.step === step
       const variant = current ? step === 'AwaitingOperator' ? 'warning' : 'info' : took === undefined ? 'pending' : 'success'
       return <ProgressStep key={step} id={`${move.uid}-${step}`} titleId={`${move.uid}-${step}-title`} isCurrent={current} variant={variant}
-        aria-label={current ? 'under way' : took === undefined ? 'to come' : 'done'}
-        description={step === 'Granting' && open && !move.granted ? 'until here it can be cancelled' : undefined}>
+        aria-label={current ? 'in progress' : took === undefined ? 'pending' : 'done'}
+        description={step === 'Granting' && open && !move.granted ? 'last chance to cancel' : undefined}>
         <span className="step">{WORDS[step]}<i style={{width: `${100 * (took ?? 0) / longest}%`}} hidden={took === undefined}/><b>{took === undefined ? '' : duration(took)}</b></span>
       </ProgressStep>
     })}
@@ -43,9 +43,9 @@ export function Timeline({move, now}: {move: Move, now: () => number}) {
 }
 
 export function State({move}: {move: Move}) {
-  if (move.state === 'completed' && move.leftBehind) return <Label isCompact status="warning">{move.dryRun ? 'would go without' : 'completed without'} {count(move.leftBehind, 'VM')}</Label>
-  if (move.state === 'completed') return <Label isCompact status="success">{move.dryRun ? 'would go' : 'completed'}</Label>
-  if (move.state === 'failed') return <Label isCompact status="danger">{move.dryRun ? 'would not go' : 'failed'}</Label>
+  if (move.state === 'completed' && move.leftBehind) return <Label isCompact status="warning">{move.dryRun ? 'passed without' : 'completed without'} {count(move.leftBehind, 'VM')}</Label>
+  if (move.state === 'completed') return <Label isCompact status="success">{move.dryRun ? 'passed' : 'completed'}</Label>
+  if (move.state === 'failed') return <Label isCompact status="danger">failed</Label>
   if (move.state === 'cancelled') return <Label isCompact status="warning">cancelled</Label>
   return <Label isCompact status="info">{move.cancelled ? 'cancelling' : WORDS[move.step] ?? 'waiting'}</Label>
 }

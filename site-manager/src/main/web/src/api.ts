@@ -7,10 +7,10 @@ async function call<T>(method: string, path: string, body?: object): Promise<T> 
   try {
     answer = await fetch(`api/${path}`, {method, headers: body ? {'Content-Type': 'application/json'} : {}, body: body && JSON.stringify(body)})
   } catch {
-    throw new Refused(0, 'Site Manager does not answer. Check your connection; pgctl works without it.')
+    throw new Refused(0, 'Site Manager is unreachable. Check your connection, or use pgctl instead.')
   }
   const value = await answer.json().catch(() => ({}))
-  if (!answer.ok) throw new Refused(answer.status, value.message ?? `the answer was ${answer.status}`)
+  if (!answer.ok) throw new Refused(answer.status, value.message ?? `the server returned HTTP ${answer.status}`)
   return value as T
 }
 

@@ -130,13 +130,14 @@ export const QUORUM = 'quorum'
 export const STEPS = ['Closing', 'StoppingVMs', 'Proving', 'Granting', 'StartingVMs']
 
 export const WORDS: Record<string, string> = {
-  CheckingSafety: 'Check', Closing: 'Close', StoppingVMs: 'Stop VMs', Proving: 'Prove the data', AwaitingOperator: 'Wait for you',
-  Granting: 'Grant', RemovingTaints: 'Remove taints', StartingVMs: 'Start VMs', RollingBack: 'Give back'
+  CheckingSafety: 'Check safety', Closing: 'Fence the source', StoppingVMs: 'Stop VMs', Proving: 'Verify replication', AwaitingOperator: 'Manual action required',
+  Granting: 'Transfer ownership', RemovingTaints: 'Remove taints', StartingVMs: 'Start VMs', RollingBack: 'Roll back'
 }
 
 /** Conditions of a Failover that tell of its safety. */
 const CHECKS: Record<string, string> = {
-  LockHeld: 'Lock', SourceFenced: 'Fence', SourceStopped: 'Source stopped', Granted: 'Granted', TaintsRemoved: 'Taints', SafetyOverridden: 'Passed over', LeftBehind: 'Left behind', RolledBack: 'Given back'
+  LockHeld: 'Lock', SourceFenced: 'Source fenced', SourceStopped: 'Source stopped', Granted: 'Ownership', TaintsRemoved: 'Taints',
+  SafetyOverridden: 'Overridden', LeftBehind: 'Not recovered', RolledBack: 'Rolled back'
 }
 
 const time = (text: unknown) => typeof text === 'string' ? Date.parse(text) : undefined
@@ -161,7 +162,7 @@ function moveOf({name, object}: Resource): Move {
   }
 }
 
-const PHASES: Record<string, string> = {CreatingSnapshots: 'taking snapshots', CreatingVolumes: 'copying disks', CreatingVMs: 'starting copies', VerifyingData: 'checking the copies', CleaningUp: 'removing the copies'}
+const PHASES: Record<string, string> = {CreatingSnapshots: 'taking snapshots', CreatingVolumes: 'copying disks', CreatingVMs: 'starting test VMs', VerifyingData: 'verifying test VMs', CleaningUp: 'cleaning up'}
 
 function testOf({cluster, namespace, name, object}: Resource): Test {
   const {meta = {}, spec = {}, status = {}} = object
@@ -187,7 +188,7 @@ function groupOf({namespace, name, object}: Resource, silent: Set<string>, lastM
     health: object.replicationHealth ?? 'Unknown', replication: object.replication ?? '',
     atRisk: object.dataAtRisk, pastRisk: (object.pastRisk ?? []).map(([at, bytes]: [string, number | null]) => [Date.parse(at), bytes]),
     ready: moving ? 'moving' : object.ready === undefined ? 'starting' : object.ready ? 'yes' : 'no',
-    why: moving ? lastMove.message : object.why || object.owned || 'the control plane has not looked at it yet',
+    why: moving ? lastMove.message : object.why || object.owned || 'waiting for the control plane to reconcile this group',
     priority: object.priority ?? 3, lastMove, testedAt: time(object.provenAt)
   }
 }
@@ -260,7 +261,14 @@ function sitesOf(zone?: Resource): Site[] {
 /** Whether something is wrong with a site. While nothing was found out about it, that is not known. */
 export const isIll = (site: Site) => site.verdict !== 'Healthy' && site.verdict !== 'Unknown'
 
-/** The colour of a site's verdict. */
+const OUTAGES: Record<string, string> = {
+  SiteDown: ' is down', ApiOnlyDown: ': the API server is unreachable', LinkDown: ': the replication link is down', AgentsDown: ': the node agents are not reporting'
+}
+
+/** The status of an unhealthy site as a sentence, such as "cluster1 is down". */
+export const outage = (site: Site) => site.name + (OUTAGES[site.verdict] ?? `: ${site.verdict}`)
+
+/** The colour of a site's status. */
 export const colour = (site: Site) => isIll(site) ? 'danger' : site.verdict === 'Healthy' ? 'success' : 'info'
 
 /**

@@ -7,7 +7,7 @@ const vm = (name: string, outcome: string, more: object = {}, reason?: string) =
 
 test('a dry run that passes is not green while a VM cannot be recovered', () => {
   const plan = planOf(run({state: 'Completed', virtualMachines: [vm('a', 'Ready', {staysOff: true}), vm('b', 'NeedsConfirmation', {}, 'confirm'), vm('c', 'Blocked', {}, 'no replica')]}), 3)
-  expect(described(plan)).toBe('VMs: 1 ready, 1 to confirm, 1 blocked (1 switched off, and not started)')
+  expect(described(plan)).toBe('VMs: 1 ready, 1 awaiting confirmation, 1 blocked (1 will stay powered off)')
   expect(plan.notes).toEqual(['c: no replica'])
   expect(variantOf(plan, true)).toBe('danger')
 })

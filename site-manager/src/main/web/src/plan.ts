@@ -9,7 +9,7 @@ export interface Plan {ready: number, confirm: number, blocked: number, done: nu
 
 const forecast = (vm: Vm) => (vm as Vm & {forecast?: Forecast}).forecast
 
-export const refusal = (run: Move) => run.message.replace(/^dry run, nothing was changed: (it would be refused: )?/, '')
+export const refusal = (run: Move) => run.message.replace(/^dry run[^:]*: ((it |the failover )?would be (refused|rejected): )?/i, '')
 
 /** A dry run has no forecast if the control plane does not know the group, or is older. */
 export function planOf(run: Move, size: number): Plan {
@@ -40,10 +40,10 @@ export const sum = (plans: Plan[]): Plan => plans.reduce((all, one) => ({
   ready: all.ready + one.ready, confirm: all.confirm + one.confirm, blocked: all.blocked + one.blocked, done: all.done + one.done, off: all.off + one.off,
   notes: [...all.notes, ...one.notes]}), {ready: 0, confirm: 0, blocked: 0, done: 0, off: 0, notes: []})
 
-/** For example "VMs: 7 ready, 3 to confirm, 1 blocked", in the words of pgctl. */
+/** For example "VMs: 7 ready, 3 awaiting confirmation, 1 blocked", in the words of pgctl. */
 export const described = ({ready, confirm, blocked, done, off}: Plan) =>
-  'VMs: ' + ([[ready, 'ready'], [confirm, 'to confirm'], [blocked, 'blocked'], [done, 'done']] as const)
-    .filter(([number]) => number > 0).map(part => part.join(' ')).join(', ') + (off ? ` (${off} switched off, and not started)` : '')
+  'VMs: ' + ([[ready, 'ready'], [confirm, 'awaiting confirmation'], [blocked, 'blocked'], [done, 'done']] as const)
+    .filter(([number]) => number > 0).map(part => part.join(' ')).join(', ') + (off ? ` (${off} will stay powered off)` : '')
 
 /** VMs of a group that are at the target after its failover has ended. */
 export function arrived(plan: Plan, size: number, move?: Move): number {

@@ -17,10 +17,10 @@ test('what is shown until the page is drawn is marked as soon as it may be old',
   vi.stubGlobal('document', {createElement: () => new Element(), getElementById: () => place})
   const state = read([{cluster: 'cluster1', kind: 'ProtectionGroup', namespace: 'shop', name: 'web', object: {vms: [], running: 0, activeCluster: 'cluster1', ready: true}}])
   summarize(state, 'live')
-  expect(place.text).toContain('shop/web would fail over cluster1')
-  expect(place.text).not.toContain('may be old')
+  expect(place.text).toContain('shop/web ready cluster1')
+  expect(place.text).not.toContain('may be out of date')
   for (const hearing of ['late', 'silent', 'unled'] as const) {
     summarize(state, hearing)
-    expect(place.text, hearing).toContain('may be old')
+    expect(place.text, hearing).toContain('may be out of date')
   }
 })

@@ -2,7 +2,7 @@ import type {Hearing} from './connection'
 import type {Deployment} from './model'
 
 const MOST_ROWS = 10
-const READY = {yes: 'would fail over', no: 'would not fail over', moving: 'moves', starting: 'starting'}
+const READY = {yes: 'ready', no: 'not ready', moving: 'failing over', starting: 'initializing'}
 
 function element(name: string, ...content: (string | Node)[]) {
   const made = document.createElement(name)
@@ -16,10 +16,10 @@ function element(name: string, ...content: (string | Node)[]) {
  * that this writes to.
  */
 export function summarize({sites, groups}: Deployment, hearing: Hearing) {
-  const rows = groups.slice(0, MOST_ROWS).map(group => element('tr', ...[group.id, READY[group.ready], group.on ?? 'no site'].map(text => element('td', element('bdi', text)))))
+  const rows = groups.slice(0, MOST_ROWS).map(group => element('tr', ...[group.id, READY[group.ready], group.on ?? 'no active site'].map(text => element('td', element('bdi', text)))))
   document.getElementById('ahead')?.replaceChildren(
-    element('p', hearing === 'live' ? 'Site Manager' : 'Site Manager. What you see may be old.'),
+    element('p', hearing === 'live' ? 'Site Manager' : 'Site Manager. This data may be out of date.'),
     element('p', sites.map(site => `${site.name}: ${site.verdict}`).join(', ')),
-    element('p', `${groups.filter(group => group.ready === 'yes').length} of ${groups.length} groups would fail over now`),
+    element('p', `${groups.filter(group => group.ready === 'yes').length} of ${groups.length} groups ready for failover`),
     element('table', element('tbody', ...rows)))
 }

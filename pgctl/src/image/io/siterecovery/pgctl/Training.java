@@ -1,15 +1,15 @@
 package io.siterecovery.pgctl;
 
 /**
- * The training run for the class cache of the packaged form. One process fills the cache, so it
- * runs the commands one after the other.
+ * The training run for the packaged pgctl's class cache. A single process must fill the cache, so
+ * this runs the commands in sequence.
  */
 final class Training {
 
     public static void main(String... arguments) {
-        int groups = Pgctl.parser().execute("get", "pg", "-A");
-        int given = Pgctl.parser().execute("get", "pg", "-A", "--kubeconfig", arguments[0]);
-        int status = Pgctl.parser().execute("status");
+        int groups = Pgctl.run("get", "pg", "-A");
+        int given = Pgctl.run("get", "pg", "-A", "--kubeconfig", arguments[0]);
+        int status = Pgctl.run("status");
         System.exit(groups + given + status);
     }
 

@@ -17,14 +17,12 @@ import io.siterecovery.platform.TenantContext;
 import io.siterecovery.platform.Watch;
 import io.siterecovery.watchers.core.ClusterFacts;
 import io.siterecovery.watchers.core.FrontendVolumes;
-import io.siterecovery.watchers.core.IgnoredNameFilter;
 import io.siterecovery.watchers.core.ListingProgress;
 import io.siterecovery.watchers.core.ListingProgress.State;
 import io.siterecovery.watchers.core.Projections;
 import io.siterecovery.watchers.core.WatchedKind;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,8 +41,8 @@ final class ClusterWatch {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterWatch.class);
 
     /**
-     * How long an API server must answer 404 before a kind counts as not installed. An API server
-     * that starts up answers 404 for a moment for kinds that it will serve.
+     * How long an API server must return 404 before a kind counts as not installed. During startup,
+     * an API server briefly returns 404 for kinds that it will serve.
      */
     private static final Duration NOT_INSTALLED_AFTER = Duration.ofSeconds(3);
 
@@ -55,7 +53,7 @@ final class ClusterWatch {
      * watched, because one connection has too few streams; the API server then sends the objects of
      * other tenants, too.
      */
-    private static final int MOST_NAMESPACES = 3;
+    private static final int MAX_NAMESPACES = 3;
 
     /** Receives the facts that other parts of the tenant's watchers need. */
     interface Listener {
@@ -80,8 +78,11 @@ final class ClusterWatch {
     private final Listener listener;
     private final FrontendVolumes frontends;
     private final ListingProgress progress;
-    private final Map<WatchedKind, List<Watch>> watches = new EnumMap<>(WatchedKind.class);
-    private final IgnoredNameFilter unattributed = new IgnoredNameFilter();
+    private final Map<WatchedKind, List<Watch>> watches = new LinkedHashMap<>();
+
+    /** Volumes whose attachments were skipped, because the tenant did not own them yet. */
+    private final Set<String> unattributed = new HashSet<>();
+
     private final Set<String> pendingRelists = new HashSet<>();
     private final ReachabilityMonitor monitor;
     private boolean stopped;
@@ -128,7 +129,7 @@ final class ClusterWatch {
         for (WatchedKind kind : progress.kinds()) {
             // An attachment belongs to the tenant that has its volume, so volumes are listed first.
             if (kind != WatchedKind.VOLUME_ATTACHMENT && !kind.isConfiguration()) {
-                follow(kind);
+                startWatch(kind);
             }
         }
     }
@@ -163,7 +164,7 @@ final class ClusterWatch {
             if (kind.isConfiguration()
                     && kinds.contains(kind.resource().qualified())
                     && !watches.containsKey(kind)) {
-                follow(kind);
+                startWatch(kind);
             }
         }
     }
@@ -196,7 +197,7 @@ final class ClusterWatch {
             if (kind.resource().qualified().equals(qualified)) {
                 watches.getOrDefault(kind, List.of()).forEach(Watch::close);
                 progressed(kind, State.LISTING);
-                follow(kind);
+                startWatch(kind);
             }
         }
     }
@@ -206,30 +207,30 @@ final class ClusterWatch {
         watches.values().forEach(all -> all.forEach(Watch::close));
     }
 
-    private void follow(WatchedKind kind) {
+    private void startWatch(WatchedKind kind) {
         if (kind == WatchedKind.VOLUME_ATTACHMENT) {
             unattributed.clear();
         }
         OneKind follower = new OneKind(kind);
         if (common != null && kind.isCommon()) {
-            watches.put(kind, List.of(common.follow(kind, cluster, follower)));
+            watches.put(kind, List.of(common.subscribe(kind, cluster, follower)));
             return;
         }
         if (!kind.resource().namespaced()
                 || namespaces.isEmpty()
-                || namespaces.size() > MOST_NAMESPACES) {
-            watches.put(kind, List.of(follow(kind, null, follower)));
+                || namespaces.size() > MAX_NAMESPACES) {
+            watches.put(kind, List.of(startWatch(kind, null, follower)));
             return;
         }
         MultiNamespaceWatch parts = new MultiNamespaceWatch(follower);
         Map<String, Keeper> each = new LinkedHashMap<>();
         namespaces.forEach(namespace -> each.put(namespace, parts.part(namespace)));
         List<Watch> all = new ArrayList<>();
-        each.forEach((namespace, part) -> all.add(follow(kind, namespace, part)));
+        each.forEach((namespace, part) -> all.add(startWatch(kind, namespace, part)));
         watches.put(kind, all);
     }
 
-    private Watch follow(WatchedKind kind, @Nullable String namespace, Keeper follower) {
+    private Watch startWatch(WatchedKind kind, @Nullable String namespace, Keeper follower) {
         return cluster.follow(kind.resource(), namespace, selector(kind), follower);
     }
 
@@ -247,7 +248,7 @@ final class ClusterWatch {
         String key = key(change.kind(), change.namespace(), change.name());
         ClusterFact fact = change.fact();
         if (fact instanceof PersistentVolumeFact volume) {
-            fact = frontends.seen(change.name(), volume);
+            fact = frontends.observe(change.name(), volume);
         } else if (change.kind() == WatchedKind.PERSISTENT_VOLUME) {
             frontends.volumeGone(change.name());
         }
@@ -338,9 +339,8 @@ final class ClusterWatch {
         }
 
         /**
-         * Most of these objects belong to other tenants. The published names are therefore looked
-         * up once and not for each object: a start would otherwise compose a key for every volume
-         * of every neighbour.
+         * Most of these objects belong to other tenants, so the published names are looked up once.
+         * Otherwise startup would build a key for every volume of every other tenant.
          */
         @Override
         public void all(CommonFacts.Listing objects) {
@@ -379,7 +379,7 @@ final class ClusterWatch {
             if (kind == WatchedKind.PERSISTENT_VOLUME
                     && !owned
                     && facts.ownsVolume(name)
-                    && unattributed.mayHave(name)) {
+                    && unattributed.remove(name)) {
                 relist(WatchedKind.VOLUME_ATTACHMENT.resource().qualified());
             }
         }
@@ -402,6 +402,9 @@ final class ClusterWatch {
 
         @Override
         public void vanished(String name) {
+            if (kind == WatchedKind.PERSISTENT_VOLUME) {
+                unattributed.remove(name);
+            }
             vanished("", name);
         }
 
@@ -417,7 +420,7 @@ final class ClusterWatch {
             progressed(kind, State.LISTED);
             if (kind == WatchedKind.PERSISTENT_VOLUME
                     && !watches.containsKey(WatchedKind.VOLUME_ATTACHMENT)) {
-                follow(WatchedKind.VOLUME_ATTACHMENT);
+                startWatch(WatchedKind.VOLUME_ATTACHMENT);
             }
         }
 

@@ -2,7 +2,6 @@ package io.siterecovery.watchers;
 
 import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.PersistentVolumeFact;
-import io.siterecovery.platform.compact.HibernatingState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -12,15 +11,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The objects of one cluster-scoped kind, by name. Deployments that start one after the other share
- * one listing of them, because a copy for each would cost as much as its own objects do.
+ * The objects of one cluster-scoped kind, by name. Deployments that start in succession share one
+ * snapshot, because a copy per deployment would cost as much memory as the deployment's own
+ * objects.
  */
 final class CommonFacts {
 
-    @SuppressWarnings("unchecked") // the type that was compressed
-    private final HibernatingState<Map<String, ClusterFact>> facts =
-            new HibernatingState<>(
-                    new HashMap<>(), Map::size, all -> all, all -> (Map<String, ClusterFact>) all);
+    private final Map<String, ClusterFact> facts = new HashMap<>();
 
     private @Nullable Listing listing;
 
@@ -49,7 +46,7 @@ final class CommonFacts {
             return byName.get(name);
         }
 
-        /** The names of all objects, without volumes that have no claim in these namespaces. */
+        /** The names of all objects, except volumes whose PVC is not in these namespaces. */
         List<String> namesFor(Predicate<String> namespaces) {
             List<String> names = new ArrayList<>(others);
             volumesByNamespace.forEach(
@@ -63,17 +60,17 @@ final class CommonFacts {
     }
 
     Listing listing() {
-        Map<String, ClusterFact> all = facts.read();
+
         Listing known = listing;
         if (known == null) {
-            known = new Listing(all);
+            known = new Listing(facts);
             listing = known;
         }
         return known;
     }
 
     Set<String> names() {
-        return facts.read().keySet();
+        return facts.keySet();
     }
 
     /** Stores a fact, and returns whether it differs from the known one. */
@@ -89,14 +86,8 @@ final class CommonFacts {
         write().clear();
     }
 
-    /** Compresses the facts if they were not read since the last call. */
-    void rest() {
-        listing = null;
-        facts.rest();
-    }
-
     private Map<String, ClusterFact> write() {
         listing = null;
-        return facts.write();
+        return facts;
     }
 }

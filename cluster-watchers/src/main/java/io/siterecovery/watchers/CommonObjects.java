@@ -14,7 +14,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.time.Duration;
-import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -33,18 +33,14 @@ final class CommonObjects extends VerticleBase {
     private static final Duration PERMISSION_RETRY = Duration.ofSeconds(2);
 
     /**
-     * How long to wait before another deployment's client is tried. It may have the right or the
-     * connection that this one lacks.
+     * How long to wait before trying another deployment's client, which may have the permission or
+     * connectivity that this one lacks.
      */
     private static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(2);
 
     /**
-     * Facts that were not read since the last check are compressed. The interval exceeds the time
-     * between two starts of deployments, because each start reads the facts.
+     * Receives the objects of one kind, on the context from which {@link #subscribe} was called.
      */
-    private static final Duration IDLE_CHECK_INTERVAL = Duration.ofSeconds(15);
-
-    /** Receives the objects of one kind, on the context from which {@link #follow} was called. */
     interface Listener {
 
         /** The complete list. Any other object that the listener knows is gone. */
@@ -58,13 +54,10 @@ final class CommonObjects extends VerticleBase {
         void lost(KubernetesFailure failure);
     }
 
-    private final Map<WatchedKind, Kind> kinds = new EnumMap<>(WatchedKind.class);
+    private final Map<WatchedKind, Kind> kinds = new LinkedHashMap<>();
 
     @Override
     public Future<?> start() {
-        vertx.setPeriodic(
-                IDLE_CHECK_INTERVAL.toMillis(),
-                fired -> kinds.values().forEach(kind -> kind.facts.rest()));
         return Future.succeededFuture();
     }
 
@@ -73,7 +66,7 @@ final class CommonObjects extends VerticleBase {
      *
      * @param client the deployment's own client, which proves that it may list the kind
      */
-    Watch follow(WatchedKind kind, KubernetesCluster client, Listener listener) {
+    Watch subscribe(WatchedKind kind, KubernetesCluster client, Listener listener) {
         Member member = new Member(kind, client, vertx.getOrCreateContext(), listener);
         member.checkPermission();
         return member;

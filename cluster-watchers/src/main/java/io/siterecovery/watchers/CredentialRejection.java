@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Tells an API server that rejects our credential from one that is unreachable. */
+/** Distinguishes an API server that rejects our credential from one that is unreachable. */
 final class CredentialRejection {
     /** Sent by a proxy in front of the API server. The API server itself responds with 401. */
     private static final Pattern TLS_ALERT =

@@ -4,8 +4,8 @@ import io.siterecovery.events.drbd.RoutedBeats;
 import io.siterecovery.events.drbd.RoutedBeats.RoutedBeat;
 import io.siterecovery.events.drbd.RoutedDrbdState;
 import io.siterecovery.platform.TenantContext;
+import io.siterecovery.watchers.SiteStates.NodeResource;
 import io.siterecovery.watchers.SiteStates.ObservedState;
-import io.siterecovery.watchers.SiteStates.Place;
 import io.siterecovery.watchers.core.PendingAcknowledgements;
 import io.siterecovery.watchers.core.ResourceOwners;
 import io.vertx.core.Context;
@@ -30,7 +30,10 @@ final class DrbdRouter {
 
     private static final Logger LOG = LoggerFactory.getLogger(DrbdRouter.class);
 
-    /** For so long after a VM has stopped, agents send more heartbeats for its failover's proof. */
+    /**
+     * For this long after a VM stops, agents send extra heartbeats so that its failover can verify
+     * replication.
+     */
     private static final Duration PROMPT_AFTER_A_CHANGE = Duration.ofMillis(500);
 
     private final TenantContext tenant;
@@ -44,7 +47,7 @@ final class DrbdRouter {
     private final SiteListener listener = new SiteListener();
     private final Promise<Void> started = Promise.promise();
     private @Nullable SiteStates site;
-    private Map<String, RoutedBeat> beats = Map.of();
+    private Map<String, RoutedBeat> heartbeats = Map.of();
     private boolean stopped;
     private volatile boolean caughtUp;
 
@@ -91,10 +94,10 @@ final class DrbdRouter {
         Map<String, RoutedBeat> last = read.join(listener);
         Set<String> known = new HashSet<>();
         for (String resource : owners.resources()) {
-            read.follow(resource, listener)
+            read.subscribe(resource, listener)
                     .forEach(
                             (node, state) -> {
-                                Place at = new Place(node, resource);
+                                NodeResource at = new NodeResource(node, resource);
                                 known.add(key(at));
                                 route(at, state);
                             });
@@ -113,9 +116,6 @@ final class DrbdRouter {
     void stop() {
         stopped = true;
         if (site != null) {
-            // Without this, the next instance would read old heartbeats and report the agents as
-            // silent.
-            publish(beats);
             site.leave(listener);
         }
         sites.leave(tenant.vertx(), siteId);
@@ -132,9 +132,9 @@ final class DrbdRouter {
         }
         Map<String, ObservedState> last =
                 owners.owns(resource)
-                        ? site.follow(resource, listener)
-                        : site.unfollow(resource, listener);
-        last.forEach((node, state) -> route(new Place(node, resource), state));
+                        ? site.subscribe(resource, listener)
+                        : site.unsubscribe(resource, listener);
+        last.forEach((node, state) -> route(new NodeResource(node, resource), state));
     }
 
     /** Publishes the record of a key again, because another instance overwrote it. */
@@ -144,17 +144,18 @@ final class DrbdRouter {
             return;
         }
         if (key.equals(cluster)) {
-            publish(beats);
+            publish(heartbeats);
             return;
         }
-        Place.parse(key.substring(cluster.length() + 1)).ifPresent(at -> routeLatest(from, at));
+        NodeResource.parse(key.substring(cluster.length() + 1))
+                .ifPresent(at -> routeLatest(from, at));
     }
 
     /**
      * Forwards the latest state of a resource, not the one of the notification. A newer state is
      * therefore never followed by an older one.
      */
-    private void routeLatest(SiteStates from, Place at) {
+    private void routeLatest(SiteStates from, NodeResource at) {
         ObservedState last = from.last(at.resource()).get(at.node());
         if (last == null) {
             routed.remove(key(at), source(at.node()));
@@ -163,7 +164,7 @@ final class DrbdRouter {
         }
     }
 
-    private void route(Place at, ObservedState last) {
+    private void route(NodeResource at, ObservedState last) {
         if (owners.owns(at.resource())) {
             routed.put(
                     key(at),
@@ -176,21 +177,10 @@ final class DrbdRouter {
     }
 
     private void publish(Map<String, RoutedBeat> last) {
-        beats = last;
-        if (!beats.isEmpty() || routed.has(cluster)) {
-            routed.put(cluster, new RoutedBeats(cluster, siteId, beats), "/clusters/" + cluster);
-        }
-    }
-
-    /**
-     * Sends the heartbeats to readers in this process, or publishes them if there are none. They
-     * come every second for each deployment and have no value later.
-     */
-    private void sendBeats(Map<String, RoutedBeat> last) {
-        if (routed.sendLocally(cluster, new RoutedBeats(cluster, siteId, last))) {
-            beats = last;
-        } else {
-            publish(last);
+        heartbeats = last;
+        if (!heartbeats.isEmpty() || routed.has(cluster)) {
+            routed.put(
+                    cluster, new RoutedBeats(cluster, siteId, heartbeats), "/clusters/" + cluster);
         }
     }
 
@@ -203,7 +193,7 @@ final class DrbdRouter {
         }
     }
 
-    private String key(Place at) {
+    private String key(NodeResource at) {
         return cluster + "/" + at.node() + "/" + at.resource();
     }
 
@@ -216,11 +206,11 @@ final class DrbdRouter {
 
         private final PendingAcknowledgements pending = new PendingAcknowledgements();
         private long promptUntil = System.nanoTime();
-        private final LatestBeats beats =
-                new LatestBeats(this::onTenantContext, DrbdRouter.this::sendBeats);
+        private final LatestHeartbeats heartbeats =
+                new LatestHeartbeats(this::onTenantContext, DrbdRouter.this::publish);
 
         @Override
-        public void changed(Place at, long offset) {
+        public void changed(NodeResource at, long offset) {
             pending.add(at.node(), offset);
             promptUntil = System.nanoTime() + PROMPT_AFTER_A_CHANGE.toNanos();
             onTenantContext(
@@ -229,20 +219,20 @@ final class DrbdRouter {
                             routeLatest(site, at);
                         }
                     });
-            beats.stateFollows();
+            heartbeats.stateFollows();
         }
 
         @Override
-        public boolean isUrgent(String node, RoutedBeat beat, boolean changed) {
-            return pending.acknowledgedBy(node, beat.acknowledgedOffset())
+        public boolean isUrgent(String node, RoutedBeat heartbeat, boolean changed) {
+            return pending.acknowledgedBy(node, heartbeat.acknowledgedOffset())
                     || changed
                     || System.nanoTime() - promptUntil < 0
                     || urgent.getAsBoolean();
         }
 
         @Override
-        public void beats(Map<String, RoutedBeat> last) {
-            beats.add(last);
+        public void heartbeats(Map<String, RoutedBeat> last) {
+            heartbeats.add(last);
         }
 
         private void onTenantContext(Runnable work) {

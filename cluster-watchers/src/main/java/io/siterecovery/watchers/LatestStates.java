@@ -9,7 +9,6 @@ import io.siterecovery.platform.EventWriter;
 import io.siterecovery.platform.ReceivedEvent;
 import io.siterecovery.platform.Subscription;
 import io.siterecovery.platform.TenantContext;
-import io.siterecovery.watchers.core.KeyHashMap;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -36,25 +35,22 @@ import org.slf4j.LoggerFactory;
  * <p>Only a hash of each state is kept in memory. Records are sent immediately and in order. A
  * failed record is sent again only while it is the latest of its key, so an old state never
  * replaces a newer one. An earlier instance that was paused may still overwrite a record. This is
- * detected, and the owner of the key publishes its state again. Belongs to one context.
+ * detected, and the owner of the key publishes its state again. Confined to one context.
  */
 final class LatestStates {
 
     private static final Logger LOG = LoggerFactory.getLogger(LatestStates.class);
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
     private static final Duration READ_BACK = Duration.ofSeconds(45);
-    private static final Duration KEEP_EARLIER = Duration.ofSeconds(10);
 
-    private final Outlet outlet;
+    /** Placeholder hash that forces the key's next state to be sent. */
+    private static final long UNSENT = -1;
+
+    private final Channel outlet;
     private final String topic;
     private final Consumer<String> overwritten;
-    private final KeyHashMap latest = new KeyHashMap();
-
-    /**
-     * The states of the earlier run that were not put yet. After a start nearly all states are the
-     * same, and comparing them costs less than encoding them.
-     */
-    private Map<String, Record> earlier = new HashMap<>();
+    private final Runnable recreated;
+    private final TreeMap<String, Long> latest = new TreeMap<>();
 
     /** Number of the latest record of each key that the broker has not acknowledged. */
     private final Map<String, Long> unacknowledged = new HashMap<>();
@@ -63,11 +59,12 @@ final class LatestStates {
     private final TreeMap<Long, Promise<Void>> barriers = new TreeMap<>();
     private @Nullable Subscription reading;
     private long term;
+    private long lastOffset = -1;
     private long sequence;
     private boolean closed;
 
     /** The tenant's reader and writer, and the identity of this writer. */
-    record Outlet(
+    record Channel(
             Vertx vertx,
             EventReader reader,
             EventWriter writer,
@@ -75,8 +72,8 @@ final class LatestStates {
             String instanceId,
             String tenant) {
 
-        static Outlet of(TenantContext context) {
-            return new Outlet(
+        static Channel of(TenantContext context) {
+            return new Channel(
                     context.vertx(),
                     context.reader(),
                     context.writer(),
@@ -91,11 +88,13 @@ final class LatestStates {
      *
      * @param overwritten called with a key whose latest record is an earlier instance's; its state
      *     must be put or removed again
+     * @param recreated called when the topic turns out to have been deleted and created again
      */
-    LatestStates(Outlet outlet, String topic, Consumer<String> overwritten) {
+    LatestStates(Channel outlet, String topic, Consumer<String> overwritten, Runnable recreated) {
         this.outlet = outlet;
         this.topic = topic;
         this.overwritten = overwritten;
+        this.recreated = recreated;
     }
 
     /** Reads the records of earlier runs, then watches for records of other writers. */
@@ -124,19 +123,13 @@ final class LatestStates {
                 .onSuccess(
                         done -> {
                             complete.set(true);
-                            subscription.passOver(outlet.instanceId() + "-");
                             term = subscription.position();
+                            lastOffset = term - 1;
                             found.forEach(
                                     (key, event) -> {
                                         latest.put(key, checksum(event));
-                                        Record data = Objects.requireNonNull(event.data());
-                                        earlier.put(key, data);
-                                        each.accept(key, data);
+                                        each.accept(key, Objects.requireNonNull(event.data()));
                                     });
-                            outlet.vertx()
-                                    .setTimer(
-                                            KEEP_EARLIER.toMillis(),
-                                            _ -> earlier = new HashMap<>());
                             // The subscription keeps a reference to this map for as long as it is
                             // open.
                             found.clear();
@@ -145,6 +138,11 @@ final class LatestStates {
 
     /** Handles a record that was appended after the read-back: ours, or another writer's. */
     private void received(ReceivedEvent event) {
+        boolean wentBack = event.offset() <= lastOffset;
+        lastOffset = event.offset();
+        if (wentBack && !closed) {
+            recreated.run();
+        }
         String id = event.headers().getOrDefault("ce_id", "");
         if (closed
                 || id.startsWith(outlet.instanceId() + "-")
@@ -152,7 +150,7 @@ final class LatestStates {
             return;
         }
         long hash = checksum(event);
-        if (hash == latest.get(event.key())) {
+        if (hash == hash(event.key())) {
             return;
         }
         LOG.atInfo()
@@ -160,9 +158,10 @@ final class LatestStates {
                 .addKeyValue("topic", topic)
                 .addKeyValue("key", event.key())
                 .addKeyValue("recordId", id)
-                .log("an earlier instance overwrote a record; publishing it again");
+                .log("a previous instance overwrote a record; republishing it");
         unacknowledged.remove(event.key());
-        note(event.key(), hash);
+        // Readers in this process ignore that record, even if it turns out to be right.
+        latest.put(event.key(), UNSENT);
         overwritten.accept(event.key());
     }
 
@@ -180,32 +179,32 @@ final class LatestStates {
     }
 
     boolean has(String key) {
-        return latest.get(key) != 0;
+        return latest.containsKey(key);
+    }
+
+    private long hash(String key) {
+        return latest.getOrDefault(key, 0L);
     }
 
     /** All keys with this prefix. */
     List<String> keys(String prefix) {
-        return latest.keys(prefix);
+        return List.copyOf(latest.subMap(prefix, prefix + Character.MAX_VALUE).keySet());
     }
 
     /** Publishes a state unless it equals the last published one. */
     void put(String key, Record data, String source) {
-        if (data.equals(earlier.remove(key))) {
-            return;
-        }
         byte[] value = EventCodec.encode(data);
         long hash = ValueChecksum.of(value);
-        if (latest.get(key) != hash) {
+        if (hash(key) != hash) {
             send(key, data, value, hash, source);
         }
     }
 
-    /**
-     * Sends a record only to readers of this topic in the same process, in order with the published
-     * ones. It is not stored. Returns whether there is such a reader.
-     */
-    boolean sendLocally(String key, Record data) {
-        return !closed && outlet.writer().tell(topic, key, data, outlet.clock().instant());
+    /** Makes the owners of all keys republish their states, because the topic has lost them. */
+    void publishAgain() {
+        lastOffset = -1;
+        latest.replaceAll((_, _) -> UNSENT);
+        keys("").forEach(overwritten);
     }
 
     /** Publishes a tombstone if the key has a record. */
@@ -238,19 +237,14 @@ final class LatestStates {
             return;
         }
         long number = ++sequence;
-        note(key, hash);
-        unacknowledged.put(key, number);
-        unsettled.add(number);
-        publish(key, data, value, source, number);
-    }
-
-    private void note(String key, long hash) {
-        earlier.remove(key);
-        if (hash == 0) {
+        if (data == null) {
             latest.remove(key);
         } else {
             latest.put(key, hash);
         }
+        unacknowledged.put(key, number);
+        unsettled.add(number);
+        publish(key, data, value, source, number);
     }
 
     private void publish(

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Combines watches of several namespaces into one for a single follower. The kind counts as listed
- * when every namespace is.
+ * Combines the watches of several namespaces for a single event handler. The kind counts as listed
+ * once every namespace is.
  */
 final class MultiNamespaceWatch {
 

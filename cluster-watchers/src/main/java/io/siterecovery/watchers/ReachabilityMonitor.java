@@ -29,8 +29,6 @@ final class ReachabilityMonitor {
     /** Any account may read {@code /version}, so every third probe also checks a permission. */
     private static final int PROBES_PER_PERMISSION_CHECK = 3;
 
-    private static final String NOT_PROBED = "not probed yet";
-
     private final TenantContext tenant;
     private final KubernetesCluster cluster;
     private final LatestStates states;
@@ -38,7 +36,8 @@ final class ReachabilityMonitor {
     private volatile Optional<Boolean> reachable = Optional.empty();
     private Instant since;
     private boolean complete;
-    private String failure = NOT_PROBED;
+    private boolean probed;
+    private String failure = "not probed yet";
     private String missing = "";
     private boolean rejected;
     private long probes;
@@ -110,7 +109,7 @@ final class ReachabilityMonitor {
      */
     Optional<String> notReady() {
         ReachabilityFact fact = published;
-        if (fact == null || (!fact.reachable() && failure.equals(NOT_PROBED))) {
+        if (fact == null || (!fact.reachable() && !probed)) {
             return Optional.of(cluster.name() + " not probed yet");
         }
         return fact.reachable() && !fact.complete()
@@ -120,7 +119,7 @@ final class ReachabilityMonitor {
 
     private void probe() {
         probing = true;
-        (doubt ? cluster.probe(DEADLINE) : cluster.probeWithOthers(DEADLINE))
+        cluster.probe(DEADLINE)
                 .compose(alive -> identify())
                 .compose(identified -> checkPermission())
                 .onComplete(
@@ -178,7 +177,7 @@ final class ReachabilityMonitor {
         boolean answers = thrown.isEmpty();
         Optional<String> rejection = thrown.flatMap(CredentialRejection::of);
         String error = rejection.or(() -> thrown.map(ReachabilityMonitor::message)).orElse("");
-        // A server that rejected us was alive, so its silence begins only afterwards.
+        // A server that rejected our credential was up, so the outage starts only after that.
         if (reachable.isEmpty()
                 || reachable.get() != answers
                 || rejected != rejection.isPresent()) {
@@ -188,10 +187,11 @@ final class ReachabilityMonitor {
                     .addKeyValue("cluster", cluster.name())
                     .addKeyValue("reachable", answers)
                     .addKeyValue("reason", error)
-                    .log("reachability of a cluster changed");
+                    .log("cluster reachability changed");
         }
         reachable = Optional.of(answers);
         rejected = rejection.isPresent();
+        probed = true;
         failure = error;
         if (!fact().equals(published)) {
             publish();

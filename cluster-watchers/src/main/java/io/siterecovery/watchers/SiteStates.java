@@ -8,7 +8,6 @@ import io.siterecovery.platform.EventReader;
 import io.siterecovery.platform.ReceivedEvent;
 import io.siterecovery.platform.Subscription;
 import io.siterecovery.watchers.core.AgentProgress;
-import io.siterecovery.watchers.core.CompactDrbdState;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.time.Duration;
@@ -20,8 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,16 +32,17 @@ import org.slf4j.LoggerFactory;
 final class SiteStates extends VerticleBase {
 
     private static final Logger LOG = LoggerFactory.getLogger(SiteStates.class);
-    private static final Duration BEATS = Duration.ofSeconds(1);
+    private static final Duration HEARTBEATS = Duration.ofSeconds(1);
 
     /** A resource as one node sees it. */
-    record Place(String node, String resource) {
+    record NodeResource(String node, String resource) {
 
-        static Optional<Place> parse(String key) {
+        static Optional<NodeResource> parse(String key) {
             int slash = key.indexOf('/');
             return slash < 0
                     ? Optional.empty()
-                    : Optional.of(new Place(key.substring(0, slash), key.substring(slash + 1)));
+                    : Optional.of(
+                            new NodeResource(key.substring(0, slash), key.substring(slash + 1)));
         }
     }
 
@@ -66,7 +64,7 @@ final class SiteStates extends VerticleBase {
          *
          * @param offset of the record in the site's topic
          */
-        void changed(Place at, long offset);
+        void changed(NodeResource at, long offset);
 
         /**
          * Whether the listener wants the heartbeats at once instead of within the next second.
@@ -74,60 +72,27 @@ final class SiteStates extends VerticleBase {
          * @param changed whether the agent was restarted, or its stream became complete or
          *     incomplete
          */
-        boolean isUrgent(String node, RoutedBeat beat, boolean changed);
+        boolean isUrgent(String node, RoutedBeat heartbeat, boolean changed);
 
         /** The latest heartbeats of all agents. */
-        void beats(Map<String, RoutedBeat> beats);
+        void heartbeats(Map<String, RoutedBeat> heartbeats);
     }
 
-    /**
-     * The states and followers of a resource. Arrays save memory: there are many resources, each
-     * with few nodes and usually one follower.
-     */
-    private static final class Disk {
-
-        private static final CompactDrbdState[] NO_STATES = {};
-        private static final Listener[] NO_FOLLOWERS = {};
-
-        private CompactDrbdState[] states = NO_STATES;
-        private Listener[] followers = NO_FOLLOWERS;
-
-        void setState(String node, Optional<CompactDrbdState> state) {
-            states =
-                    replaced(states, other -> other.node().equals(node), state)
-                            .toArray(CompactDrbdState[]::new);
-        }
-
-        void follow(Listener listener) {
-            followers =
-                    replaced(followers, listener::equals, Optional.of(listener))
-                            .toArray(Listener[]::new);
-        }
-
-        void unfollow(Listener listener) {
-            followers =
-                    replaced(followers, listener::equals, Optional.empty())
-                            .toArray(Listener[]::new);
-        }
-
+    /** The states of a resource by node, and the deployments that follow it. */
+    private record Disk(Map<String, ObservedState> states, Set<Listener> subscribers) {
         boolean isUnused() {
-            return states.length == 0 && followers.length == 0;
-        }
-
-        private static <T> Stream<T> replaced(T[] all, Predicate<T> old, Optional<T> by) {
-            return Stream.concat(Stream.of(all).filter(old.negate()), by.stream());
+            return states.isEmpty() && subscribers.isEmpty();
         }
     }
 
     private final EventReader reader;
     private final String siteId;
     private final Map<String, Disk> disks = new HashMap<>();
-    private final CompactDrbdState.SharedParts sharedParts = new CompactDrbdState.SharedParts();
     private final Set<Listener> listeners = new HashSet<>();
     private final Map<String, AgentProgress> agents = new HashMap<>();
     private @Nullable Subscription subscription;
     private boolean live;
-    private boolean beatsChanged;
+    private boolean heartbeatsChanged;
 
     SiteStates(EventReader reader, String siteId) {
         this.reader = reader;
@@ -139,7 +104,7 @@ final class SiteStates extends VerticleBase {
     public Future<?> start() {
         Subscription reading = reader.subscribe(Topics.siteDrbd(siteId), null, this::received);
         subscription = reading;
-        vertx.setPeriodic(BEATS.toMillis(), tick -> sendBeats());
+        vertx.setPeriodic(HEARTBEATS.toMillis(), tick -> sendHeartbeats());
         return reading.caughtUp().onSuccess(done -> becomeLive());
     }
 
@@ -154,41 +119,36 @@ final class SiteStates extends VerticleBase {
     /** Adds a deployment and returns the latest heartbeats. */
     synchronized Map<String, RoutedBeat> join(Listener listener) {
         listeners.add(listener);
-        return beats();
+        return heartbeats();
     }
 
     synchronized void leave(Listener listener) {
         listeners.remove(listener);
-        disks.values().forEach(disk -> disk.unfollow(listener));
+        disks.values().forEach(disk -> disk.subscribers().remove(listener));
         disks.values().removeIf(Disk::isUnused);
     }
 
     /** Subscribes a deployment to a resource and returns the latest state of each node. */
-    synchronized Map<String, ObservedState> follow(String resource, Listener listener) {
-        change(resource, disk -> disk.follow(listener));
+    synchronized Map<String, ObservedState> subscribe(String resource, Listener listener) {
+        change(resource, disk -> disk.subscribers().add(listener));
         return last(resource);
     }
 
     /** Ends the subscription to a resource and returns the latest state of each node. */
-    synchronized Map<String, ObservedState> unfollow(String resource, Listener listener) {
-        change(resource, disk -> disk.unfollow(listener));
+    synchronized Map<String, ObservedState> unsubscribe(String resource, Listener listener) {
+        change(resource, disk -> disk.subscribers().remove(listener));
         return last(resource);
     }
 
     /** The latest state of a resource by node. */
     synchronized Map<String, ObservedState> last(String resource) {
         Disk disk = disks.get(resource);
-        Map<String, ObservedState> last = new HashMap<>();
-        for (CompactDrbdState state : disk == null ? Disk.NO_STATES : disk.states) {
-            last.put(
-                    state.node(),
-                    new ObservedState(state.offset(), state.appendedAt(), state.of(resource)));
-        }
-        return last;
+        return disk == null ? Map.of() : Map.copyOf(disk.states());
     }
 
     private void change(String resource, Consumer<Disk> change) {
-        Disk disk = disks.computeIfAbsent(resource.intern(), none -> new Disk());
+        Disk disk =
+                disks.computeIfAbsent(resource, _ -> new Disk(new HashMap<>(), new HashSet<>()));
         change.accept(disk);
         if (disk.isUnused()) {
             disks.remove(resource);
@@ -202,7 +162,7 @@ final class SiteStates extends VerticleBase {
     private synchronized void received(ReceivedEvent event) {
         switch (event.data()) {
             case DrbdResourceState state -> state(event, state);
-            case AgentBeat beat -> beat(event, beat);
+            case AgentBeat heartbeat -> onHeartbeat(event, heartbeat);
             case null -> tombstone(event);
             default ->
                     LOG.atWarn()
@@ -213,39 +173,38 @@ final class SiteStates extends VerticleBase {
     }
 
     private void state(ReceivedEvent event, DrbdResourceState state) {
-        Place at = new Place(state.node(), state.resource());
+        NodeResource at = new NodeResource(state.node(), state.resource());
         if (!event.key().equals(at.node() + "/" + at.resource())) {
             LOG.atWarn()
                     .addKeyValue("topic", event.topic())
                     .addKeyValue("offset", event.offset())
-                    .log("ignored a state whose key names another resource");
+                    .log("ignored a state record whose key refers to a different resource");
             return;
         }
         progress(state.node()).recordRead(state.incarnation(), state.sequence());
-        CompactDrbdState latest =
-                new CompactDrbdState(event.offset(), event.appendedAt(), state, sharedParts);
-        change(at.resource(), disk -> disk.setState(at.node(), Optional.of(latest)));
+        ObservedState latest = new ObservedState(event.offset(), event.appendedAt(), state);
+        change(at.resource(), disk -> disk.states().put(at.node(), latest));
         changed(at, event.offset());
     }
 
-    private void changed(Place at, long offset) {
+    private void changed(NodeResource at, long offset) {
         Disk disk = disks.get(at.resource());
         if (disk != null) {
-            for (Listener follower : disk.followers) {
+            for (Listener follower : disk.subscribers()) {
                 follower.changed(at, offset);
             }
         }
     }
 
     private void tombstone(ReceivedEvent event) {
-        Optional<Place> parsed = Place.parse(event.key());
+        Optional<NodeResource> parsed = NodeResource.parse(event.key());
         if (parsed.isEmpty()) {
             agents.remove(event.key());
-            beatsChanged = true;
+            heartbeatsChanged = true;
             return;
         }
-        Place at = parsed.get();
-        change(at.resource(), disk -> disk.setState(at.node(), Optional.empty()));
+        NodeResource at = parsed.get();
+        change(at.resource(), disk -> disk.states().remove(at.node()));
         changed(at, event.offset());
         countTombstone(event, at.node());
     }
@@ -263,42 +222,47 @@ final class SiteStates extends VerticleBase {
         } catch (NumberFormatException e) {
             LOG.atDebug()
                     .addKeyValue("offset", event.offset())
-                    .log("tombstone id has no sequence number");
+                    .log("tombstone ID has no sequence number");
         }
     }
 
-    private void beat(ReceivedEvent event, AgentBeat beat) {
-        AgentProgress progress = progress(beat.node());
-        RoutedBeat now = progress.beat(beat, event.offset(), event.appendedAt(), live);
-        beatsChanged = true;
+    private void onHeartbeat(ReceivedEvent event, AgentBeat heartbeat) {
+        AgentProgress progress = progress(heartbeat.node());
+        RoutedBeat now = progress.heartbeat(heartbeat, event.offset(), event.appendedAt(), live);
+        heartbeatsChanged = true;
         List<Listener> urgent =
                 listeners.stream()
-                        .filter(one -> one.isUrgent(beat.node(), now, progress.lastBeatChanged()))
+                        .filter(
+                                one ->
+                                        one.isUrgent(
+                                                heartbeat.node(),
+                                                now,
+                                                progress.lastHeartbeatChanged()))
                         .toList();
         if (!urgent.isEmpty()) {
-            Map<String, RoutedBeat> last = beats();
-            urgent.forEach(listener -> listener.beats(last));
+            Map<String, RoutedBeat> last = heartbeats();
+            urgent.forEach(listener -> listener.heartbeats(last));
         }
     }
 
-    private synchronized void sendBeats() {
-        if (beatsChanged) {
-            beatsChanged = false;
-            Map<String, RoutedBeat> last = beats();
-            listeners.forEach(listener -> listener.beats(last));
+    private synchronized void sendHeartbeats() {
+        if (heartbeatsChanged) {
+            heartbeatsChanged = false;
+            Map<String, RoutedBeat> last = heartbeats();
+            listeners.forEach(listener -> listener.heartbeats(last));
         }
     }
 
-    private Map<String, RoutedBeat> beats() {
-        Map<String, RoutedBeat> beats = new HashMap<>();
+    private Map<String, RoutedBeat> heartbeats() {
+        Map<String, RoutedBeat> heartbeats = new HashMap<>();
         agents.forEach(
                 (node, progress) -> {
-                    RoutedBeat beat = progress.lastBeat();
-                    if (beat != null) {
-                        beats.put(node, beat);
+                    RoutedBeat heartbeat = progress.lastHeartbeat();
+                    if (heartbeat != null) {
+                        heartbeats.put(node, heartbeat);
                     }
                 });
-        return Map.copyOf(beats);
+        return Map.copyOf(heartbeats);
     }
 
     private AgentProgress progress(String node) {

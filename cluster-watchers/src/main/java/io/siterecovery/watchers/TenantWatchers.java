@@ -47,7 +47,7 @@ final class TenantWatchers implements TenantPart, ClusterWatch.Listener {
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(1);
 
     /** How long a start waits for the agents' current heartbeats. */
-    private static final Duration BEATS_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(2);
 
     private final TenantContext tenant;
     private final SharedVerticles<SiteStates> sites;
@@ -78,13 +78,19 @@ final class TenantWatchers implements TenantPart, ClusterWatch.Listener {
         this.sites = sites;
         this.clusters = clusters;
         this.context = tenant.vertx().getOrCreateContext();
-        LatestStates.Outlet outlet = LatestStates.Outlet.of(tenant);
+        LatestStates.Channel outlet = LatestStates.Channel.of(tenant);
         this.facts =
                 new LatestStates(
-                        outlet, Topics.clusters(tenant.tenant().name()), this::factOverwritten);
+                        outlet,
+                        Topics.clusters(tenant.tenant().name()),
+                        this::factOverwritten,
+                        this::topicRecreated);
         this.routed =
                 new LatestStates(
-                        outlet, Topics.drbd(tenant.tenant().name()), this::routedOverwritten);
+                        outlet,
+                        Topics.drbd(tenant.tenant().name()),
+                        this::routedOverwritten,
+                        this::topicRecreated);
     }
 
     /**
@@ -130,13 +136,13 @@ final class TenantWatchers implements TenantPart, ClusterWatch.Listener {
                             watches.forEach(watch -> watch.watchConfiguration(referredTo));
                             routeIfKnown(tenant.primary());
                             routeIfKnown(tenant.dr());
-                            return currentBeats();
+                            return currentHeartbeats();
                         })
                 .onFailure(failed -> leave())
                 .map(done -> this);
     }
 
-    /** Without this, a restart would take a disk for one without a DRBD resource for a moment. */
+    /** Without this, a disk would briefly appear to have no DRBD resource after a restart. */
     private void drbdVolume(FactKey key, CustomResourceFact fact) {
         if (key.kind().equals(ResourceKind.DRBD_VOLUME.qualified())) {
             frontends(key.cluster()).changed(key.namespace(), key.name(), fact);
@@ -153,15 +159,15 @@ final class TenantWatchers implements TenantPart, ClusterWatch.Listener {
     }
 
     /**
-     * Completes when current heartbeats are published, after 2 s at the latest. The heartbeats of
-     * an earlier run are old, and a decision based on them would report live agents as silent. The
-     * limit keeps a site whose topic is unreadable from delaying the start.
+     * Completes when current heartbeats are published, or after 2 s. Heartbeats from a previous run
+     * are stale and would make live agents appear unreachable. The timeout keeps a site with an
+     * unreadable topic from delaying startup.
      */
-    private Future<?> currentBeats() {
+    private Future<?> currentHeartbeats() {
         List<Future<Void>> started = routers.values().stream().map(DrbdRouter::started).toList();
         return Future.all(started)
                 .compose(done -> routed.settled())
-                .timeout(BEATS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .timeout(HEARTBEAT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .otherwiseEmpty();
     }
 
@@ -215,7 +221,7 @@ final class TenantWatchers implements TenantPart, ClusterWatch.Listener {
         }
     }
 
-    /** The sites whose facts came from another physical cluster than the present one. */
+    /** The sites whose facts came from another physical cluster than the current one. */
     private List<KubernetesCluster> replaced(Map<String, ReachabilityFact> before) {
         return Stream.of(tenant.primary(), tenant.dr())
                 .filter(
@@ -248,6 +254,14 @@ final class TenantWatchers implements TenantPart, ClusterWatch.Listener {
     private static String clusterOf(String key) {
         int slash = key.indexOf('/');
         return slash < 0 ? key : key.substring(0, slash);
+    }
+
+    /**
+     * Readers may have missed the last facts of the old topic. The DRBD topic shows the loss first,
+     * because it has heartbeats. The agents publish their own states again.
+     */
+    private void topicRecreated() {
+        facts.publishAgain();
     }
 
     private void factOverwritten(String key) {
@@ -306,7 +320,7 @@ final class TenantWatchers implements TenantPart, ClusterWatch.Listener {
         return tenant.tenant().usesDrbdOperator()
                 ? all
                 : all.stream()
-                        // A call that is made by mistake is answered.
+                        // A ProtectionRequest that was created by mistake still gets a status.
                         .filter(kind -> !kind.isOfDrbdOperator() || kind == PROTECTION_REQUEST)
                         .toList();
     }
@@ -336,7 +350,7 @@ final class TenantWatchers implements TenantPart, ClusterWatch.Listener {
     }
 
     private boolean isInDoubt() {
-        // This runs for each heartbeat of each agent, and a stream costs more than the answer.
+        // This runs for every heartbeat of every agent, so it avoids the overhead of a stream.
         for (ReachabilityMonitor monitor : monitors.values()) {
             if (monitor.isInDoubt()) {
                 return true;

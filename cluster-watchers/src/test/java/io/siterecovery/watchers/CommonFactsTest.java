@@ -51,16 +51,6 @@ class CommonFactsTest {
     }
 
     @Test
-    void idle_facts_drop_their_listing_and_give_the_same_one_again() {
-        facts.put("a", volume("ours"));
-        CommonFacts.Listing first = facts.listing();
-        facts.rest();
-        facts.rest();
-        assertThat(facts.listing()).isNotSameAs(first);
-        assertThat(ours()).containsExactly("a");
-    }
-
-    @Test
     void the_same_fact_again_is_no_change() {
         assertThat(facts.put("a", volume("ours"))).isTrue();
         assertThat(facts.put("a", volume("ours"))).isFalse();

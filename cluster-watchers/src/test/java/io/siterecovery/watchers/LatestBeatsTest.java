@@ -17,16 +17,16 @@ class LatestBeatsTest {
 
     private final Queue<Runnable> tenant = new ArrayDeque<>();
     private final List<Object> received = new ArrayList<>();
-    private final LatestBeats beats = new LatestBeats(tenant::add, received::add);
+    private final LatestHeartbeats heartbeats = new LatestHeartbeats(tenant::add, received::add);
 
     @Test
     void of_waiting_heartbeats_only_the_latest_is_delivered() {
         Map<String, RoutedBeat> latest = Map.of("n1", beat(2));
-        beats.add(FIRST);
-        beats.add(latest);
+        heartbeats.add(FIRST);
+        heartbeats.add(latest);
         run();
         assertThat(received).containsExactly(latest);
-        beats.add(FIRST);
+        heartbeats.add(FIRST);
         run();
         assertThat(received).containsExactly(latest, FIRST);
     }
@@ -34,10 +34,10 @@ class LatestBeatsTest {
     @Test
     void a_heartbeat_does_not_overtake_the_state_that_it_confirms() {
         Map<String, RoutedBeat> confirming = Map.of("n1", beat(2));
-        beats.add(FIRST);
+        heartbeats.add(FIRST);
         tenant.add(() -> received.add("state"));
-        beats.stateFollows();
-        beats.add(confirming);
+        heartbeats.stateFollows();
+        heartbeats.add(confirming);
         run();
         assertThat(received).containsExactly(FIRST, "state", confirming);
     }

@@ -47,11 +47,17 @@ class LatestStatesTest {
     private final List<String> overwritten = new ArrayList<>();
     private final Map<String, String> stored = new HashMap<>();
     private Handler<ReceivedEvent> records = event -> {};
+    private long offset = TERM;
     private LatestStates states;
 
     @BeforeEach
     void start(Vertx vertx) {
-        states = new LatestStates(outlet(vertx), "dr-prod.clusters", overwritten::add);
+        states =
+                new LatestStates(
+                        outlet(vertx),
+                        "dr-prod.clusters",
+                        overwritten::add,
+                        () -> states.publishAgain());
     }
 
     @Test
@@ -154,6 +160,20 @@ class LatestStatesTest {
         assertThat(writes).extracting(Write::term).containsOnly(TERM);
     }
 
+    @Test
+    void a_state_is_sent_although_an_earlier_writer_has_sent_the_same() {
+        states.readBack((key, data) -> {});
+        put("k", "1");
+        put("gone", "1");
+        record("k", "2", "earlier-1", 3L);
+        record("gone", null, "earlier-2", 3L);
+
+        put("k", "2");
+        states.remove("gone", "/");
+
+        assertThat(written()).containsExactly("k=1", "gone=1", "k=2", "-gone");
+    }
+
     /** Two writers that began at the same end of the topic must not correct each other forever. */
     @Test
     void of_two_writers_of_one_term_one_gives_way() {
@@ -176,6 +196,25 @@ class LatestStatesTest {
         assertThat(overwritten).containsExactly("k");
     }
 
+    @Test
+    void all_states_are_sent_again_after_the_topic_was_recreated() {
+        states.readBack((key, data) -> {});
+        put("a", "1");
+        put("b", "1");
+        record("a", "1", "instance-1", TERM);
+        assertThat(overwritten).isEmpty();
+
+        offset = 0;
+        record("b", "1", "instance-2", TERM);
+        assertThat(overwritten).containsExactly("a", "b");
+
+        put("a", "1");
+        states.remove("b", "/");
+        record("a", "1", "instance-3", TERM);
+        assertThat(written()).containsExactly("a=1", "b=1", "a=1", "-b");
+        assertThat(overwritten).hasSize(2);
+    }
+
     /** A record of the topic; one without a text is a tombstone. */
     private void record(String key, @Nullable String detail, String id, @Nullable Long term) {
         Map<String, String> headers = new HashMap<>(Map.of("ce_id", id));
@@ -183,7 +222,8 @@ class LatestStatesTest {
             headers.put("ce_term", term.toString());
         }
         Record data = detail == null ? null : fact(detail);
-        records.handle(new ReceivedEvent("dr-prod.clusters", key, 0, Instant.EPOCH, data, headers));
+        records.handle(
+                new ReceivedEvent("dr-prod.clusters", key, offset++, Instant.EPOCH, data, headers));
     }
 
     private static ReachabilityFact fact(String detail) {
@@ -210,7 +250,7 @@ class LatestStatesTest {
         return writes.stream().map(Write::toString).toList();
     }
 
-    private LatestStates.Outlet outlet(Vertx vertx) {
+    private LatestStates.Channel outlet(Vertx vertx) {
         EventWriter writer =
                 new EventWriter() {
                     @Override
@@ -232,7 +272,7 @@ class LatestStatesTest {
                     stored.forEach((key, detail) -> record(key, detail, "earlier-1", 3L));
                     return new ReadUpTo(TERM);
                 };
-        return new LatestStates.Outlet(
+        return new LatestStates.Channel(
                 vertx, reader, writer, Clock.systemUTC(), "instance", "prod");
     }
 }

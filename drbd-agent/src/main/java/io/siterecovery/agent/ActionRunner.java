@@ -22,8 +22,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Checks a request against the kernel's present state, and runs its commands. Each call blocks its
- * own thread. It holds a permit only while a command runs, so an action that waits delays no other.
+ * Validates a request against the kernel's current state and runs its commands. Each call blocks
+ * its own thread and holds a permit only while a command runs, so a waiting action does not delay
+ * others.
  */
 final class ActionRunner {
 
@@ -54,7 +55,9 @@ final class ActionRunner {
         this.timeouts = timeouts;
     }
 
-    /** Starts no further action. One that is half done tries its second half once more. */
+    /**
+     * Stops accepting actions. A half-finished action makes one more attempt at its second step.
+     */
     void stop() {
         stopping = true;
     }
@@ -63,19 +66,20 @@ final class ActionRunner {
      * Runs a request.
      *
      * @param guard the failed checks for a state
-     * @param wake ends the wait for a connection: it is there, or the agent stops
-     * @param running told when the first half is done and the action has to wait
+     * @param wake ends the wait for a connection, when the peer connects or the agent stops
+     * @param running notified when the first step is done and the action has to wait
      */
     Report run(
             DrbdActionRequest request,
             Function<Optional<DrbdResourceState>, List<Refusal>> guard,
             CompletableFuture<?> wake,
             Consumer<String> running) {
-        // One permit covers the check and the commands, so that no queue lies between them.
+        // One permit covers both the check and the commands, so the check cannot go stale in a
+        // queue.
         processes.acquireUninterruptibly();
         try {
             if (stopping) {
-                return new Report(ActionOutcome.REFUSED, "the agent is stopping");
+                return new Report(ActionOutcome.REFUSED, "the agent is shutting down");
             }
             boolean discards = request.action().is(DrbdAction.DISCARD_DIVERGED_DATA);
             List<Refusal> refusals = guard.apply(drbdsetup.state(request.resource(), discards));
@@ -100,7 +104,7 @@ final class ActionRunner {
             }
             case RELEASE_FROZEN_SOURCE -> {
                 drbdsetup.run("secondary", resource, "--force=yes");
-                yield "demoted the node, and failed its suspended I/O";
+                yield "demoted the node and failed its suspended I/O";
             }
             case DEMOTE -> {
                 drbdsetup.run("secondary", resource);
@@ -161,7 +165,7 @@ final class ActionRunner {
         drbdsetup.run("connect", request.resource(), peerId(request));
     }
 
-    /** The flag stays armed until the next connection, and DRBD shows it nowhere. */
+    /** The flag stays armed until the next connection, and DRBD does not report it. */
     private void discard(
             DrbdActionRequest request, CompletableFuture<?> wake, Consumer<String> running)
             throws Failure {

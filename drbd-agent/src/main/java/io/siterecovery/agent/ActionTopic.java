@@ -171,7 +171,7 @@ final class ActionTopic implements AutoCloseable {
                     .addKeyValue("topic", partition.topic())
                     .addKeyValue("reason", KafkaLogin.reason(cause))
                     .log(
-                            "cannot read DRBD action requests; upgrade the tenant-manager, or allow the agent's Kafka user to read and describe the topic");
+                            "cannot read DRBD action requests; upgrade the tenant-manager, or grant the agent's Kafka user Read and Describe on the topic");
         }
     }
 

@@ -14,11 +14,11 @@ import java.util.Optional;
  * @param drbdsetup command and leading arguments; {@code events2 …} is appended
  * @param drbdadm command and leading arguments, for the versions; empty: versions are not read
  * @param kafka properties of the Kafka client: {@code bootstrap.servers} and security
- * @param statisticsInterval how often figures are read that DRBD does not push
- * @param kubernetes access for the start-up taint; absent: no taint is set
+ * @param statisticsInterval how often to poll the statistics that DRBD does not push
+ * @param kubernetes access for the startup taint; absent: no taint is set
  * @param notReadyLimit maximum duration of the taint, except for resources that were Primary
- * @param goneAfter how long an agent must be silent before its records are deleted, if its Node no
- *     longer exists
+ * @param goneAfter how long an agent must be unreachable before its records are deleted, if its
+ *     Node no longer exists
  * @param actions access for the ownership check of DRBD actions; absent: actions are switched off
  * @param bootId identifies this boot of the node; empty if it is unknown
  */

@@ -48,7 +48,7 @@ final class AgentEnvironment {
         List<String> drbdsetup = drbdsetup(environment);
         List<String> drbdadm = drbdadm(environment, drbdsetup);
         Duration statistics = seconds(Setting.STATISTICS_INTERVAL, AgentConfig.STATISTICS_INTERVAL);
-        Duration beat = seconds(Setting.BEAT_INTERVAL, AgentConfig.BEAT_INTERVAL);
+        Duration heartbeat = seconds(Setting.BEAT_INTERVAL, AgentConfig.BEAT_INTERVAL);
         String server = apiServer();
         boolean taint = isOn(Setting.STARTUP_TAINT, !server.isEmpty(), server);
         boolean actions = isOn(Setting.DRBD_ACTIONS, false, server);
@@ -67,7 +67,7 @@ final class AgentEnvironment {
                 drbdadm,
                 kafka,
                 statistics,
-                beat,
+                heartbeat,
                 kubernetes.filter(_ -> taint),
                 limit,
                 gone,
@@ -100,10 +100,10 @@ final class AgentEnvironment {
     private boolean isOn(Setting name, boolean fallback, String server) {
         String value = optional(name, fallback ? "on" : "off");
         if (!value.equals("on") && !value.equals("off")) {
-            faults.add(name + " is neither on nor off: " + value);
+            faults.add(name + " must be on or off, not " + value);
         }
         if (!value.equals("off") && server.isEmpty()) {
-            faults.add("KUBERNETES_API_SERVER is not set, and " + name + " is on");
+            faults.add("KUBERNETES_API_SERVER is not set, but " + name + "=on requires it");
         }
         return value.equals("on") && !server.isEmpty();
     }
@@ -119,7 +119,7 @@ final class AgentEnvironment {
                             file(Setting.KUBERNETES_CLIENT_CERTIFICATE_FILE, null),
                             file(Setting.KUBERNETES_CLIENT_KEY_FILE, null)));
         } catch (URISyntaxException e) {
-            faults.add("KUBERNETES_API_SERVER is no address: " + server);
+            faults.add("KUBERNETES_API_SERVER is not a valid URL: " + server);
             return Optional.empty();
         }
     }
@@ -146,7 +146,7 @@ final class AgentEnvironment {
                         login.getOrDefault(KafkaLogin.PROTOCOL, "SASL_SSL"));
         if (!KafkaLogin.PROTOCOLS.contains(protocol)) {
             faults.add(
-                    "KAFKA_SECURITY_PROTOCOL is none of %s: %s"
+                    "KAFKA_SECURITY_PROTOCOL must be one of %s, not %s"
                             .formatted(KafkaLogin.PROTOCOLS, protocol));
         }
         login.put(KafkaLogin.PROTOCOL, protocol);
@@ -184,7 +184,9 @@ final class AgentEnvironment {
         String brokers = setting(Setting.KAFKA_BOOTSTRAP_SERVERS, found);
         for (String broker : brokers.split(",", -1)) {
             if (!brokers.isEmpty() && !broker.strip().matches("\\S+:[0-9]{1,5}")) {
-                faults.add("KAFKA_BOOTSTRAP_SERVERS has no host:port at: " + broker.strip());
+                faults.add(
+                        "KAFKA_BOOTSTRAP_SERVERS has an entry that is not host:port: "
+                                + broker.strip());
             }
         }
         return brokers;
@@ -204,7 +206,7 @@ final class AgentEnvironment {
         }
     }
 
-    /** A setting that is required, unless it was found in the folder of the login. */
+    /** A setting that is required unless the login directory provides it. */
     private String setting(Setting name, @Nullable String found) {
         return found == null ? required(name) : optional(name, found);
     }
@@ -228,17 +230,17 @@ final class AgentEnvironment {
     }
 
     static List<String> drbdsetup(Map<String, String> environment) {
-        return words(optional(environment, Setting.DRBDSETUP, "drbdsetup"));
+        return splitArguments(optional(environment, Setting.DRBDSETUP, "drbdsetup"));
     }
 
     /** The command for drbdadm; empty if it is not known. */
     static List<String> drbdadm(Map<String, String> environment, List<String> drbdsetup) {
         return environment.containsKey(Setting.DRBDADM.name())
-                ? words(optional(environment, Setting.DRBDADM, ""))
+                ? splitArguments(optional(environment, Setting.DRBDADM, ""))
                 : AgentConfig.drbdadmBeside(drbdsetup);
     }
 
-    private static List<String> words(String text) {
+    private static List<String> splitArguments(String text) {
         return text.isBlank() ? List.of() : List.of(text.strip().split("\\s+", -1));
     }
 
@@ -255,7 +257,7 @@ final class AgentEnvironment {
         } catch (NumberFormatException e) {
             // The fault is reported below.
         }
-        faults.add(name + " is not a number of seconds: " + value);
+        faults.add(name + " is not a valid number of seconds: " + value);
         return fallback;
     }
 }

@@ -16,7 +16,7 @@ public final class AgentMain {
     private static final int DONE = 0;
     private static final int FAILED = 1;
     private static final int USAGE = 2;
-    private static final int LOOK_SECONDS = 10;
+    private static final int RELOAD_INTERVAL_SECONDS = 10;
 
     private final Map<String, String> environment;
     private final PrintStream out;
@@ -50,18 +50,19 @@ public final class AgentMain {
             return DONE;
         }
         return switch (command) {
-            case "run" -> rest.isEmpty() ? follow() : usage("run takes no arguments");
-            case "replay" -> rest.isEmpty() ? usage("replay needs a file") : replay(rest);
+            case "run" -> rest.isEmpty() ? runAgent() : usage("run takes no arguments");
+            case "replay" ->
+                    rest.isEmpty() ? usage("replay requires at least one file") : replay(rest);
             case "status" -> rest.isEmpty() ? status() : usage("status takes no arguments");
-            case "" -> usage("what is to be done?");
-            default -> usage("there is no command " + command);
+            case "" -> usage("missing command");
+            default -> usage("unknown command \"" + command + "\"");
         };
     }
 
-    private int follow() throws InterruptedException {
-        RenewedAgent agent;
+    private int runAgent() throws InterruptedException {
+        ReloadingAgent agent;
         try {
-            agent = new RenewedAgent(environment);
+            agent = new ReloadingAgent(environment);
         } catch (AgentEnvironment.Refused e) {
             err.println("drbd-agent cannot start: " + e.getMessage());
             return USAGE;
@@ -69,12 +70,14 @@ public final class AgentMain {
         Runtime.getRuntime().addShutdownHook(new Thread(agent::close, "drbd-agent-shutdown"));
         agent.start();
         CountDownLatch ended = new CountDownLatch(1);
-        for (boolean warm = false; !ended.await(LOOK_SECONDS, TimeUnit.SECONDS); warm = true) {
+        for (boolean warm = false;
+                !ended.await(RELOAD_INTERVAL_SECONDS, TimeUnit.SECONDS);
+                warm = true) {
             if (!warm) {
-                // A start creates more garbage than days of normal operation.
+                // Startup creates more garbage than days of normal operation.
                 System.gc();
             }
-            agent.look();
+            agent.reload();
         }
         return DONE;
     }
@@ -105,12 +108,12 @@ public final class AgentMain {
         StringBuilder help = new StringBuilder();
         help.append(
                 """
-                drbd-agent run              publishes the DRBD state of this node to Kafka until it is stopped
-                drbd-agent replay FILE...   prints the final state of recorded events2 streams as JSON;
-                                            each starts without a state; - is standard input
-                drbd-agent status           prints the DRBD state of this node as a table
+                drbd-agent run              Publish this node's DRBD state to Kafka until stopped.
+                drbd-agent replay FILE...   Print the final state of recorded events2 streams as JSON.
+                                            Each stream starts from an empty state. Use - for standard input.
+                drbd-agent status           Print this node's DRBD state as a table.
 
-                run is configured by environment variables (status reads DRBDSETUP and DRBDADM):
+                run is configured with these environment variables (status uses DRBDSETUP and DRBDADM):
 
                 """);
         int name = width(Arrays.stream(Setting.values()).map(Setting::name).toList());

@@ -14,15 +14,15 @@ import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
- * The training run for the agent's AOT cache. It needs no node, broker or cluster. Classes that
- * only answers of a broker need are loaded by name. A missing class in the cache only costs
- * milliseconds.
+ * The training run for the agent's AOT cache. It needs no node, broker or cluster. Classes that are
+ * used only for broker responses are loaded by name. A class that is missing from the cache costs
+ * only milliseconds.
  */
 final class AotTraining {
 
     private static final int SECONDS = 2;
 
-    private static final String SAID =
+    private static final String EVENTS =
             """
             exists resource name:r0 role:Primary suspended:no force-io-failures:no may_promote:no promotion_score:10102
             exists connection name:r0 peer-node-id:1 conn-name:n2 connection:Connected role:Secondary congested:no ap-in-flight:0 rs-in-flight:0
@@ -51,8 +51,8 @@ final class AotTraining {
             while read -r _; do :; done
             """;
 
-    /** Classes for a broker's answers and the errors in them. */
-    private static final List<String> ANSWERS =
+    /** Classes for broker responses and their errors. */
+    private static final List<String> RESPONSE_CLASSES =
             List.of(
                     "org.apache.kafka.common.protocol.Errors",
                     "org.apache.kafka.common.requests.AbstractRequest",
@@ -65,7 +65,7 @@ final class AotTraining {
     public static void main(String[] arguments)
             throws AgentEnvironment.Refused, IOException, InterruptedException {
         Path dir = Files.createTempDirectory("drbd-agent-training");
-        Path said = Files.writeString(dir.resolve("said"), SAID);
+        Path said = Files.writeString(dir.resolve("said"), EVENTS);
         Files.writeString(dir.resolve("show"), OPTIONS);
         Files.writeString(dir.resolve("versions"), VERSIONS);
         Path drbdsetup = Files.writeString(dir.resolve("drbdsetup"), DRBDSETUP);
@@ -86,7 +86,7 @@ final class AotTraining {
                                         "DRBDSETUP", "sh " + drbdsetup,
                                         "DRBDADM", "sh " + drbdsetup)));
         agent.start();
-        ANSWERS.forEach(AotTraining::load);
+        RESPONSE_CLASSES.forEach(AotTraining::load);
         boolean _ = new CountDownLatch(1).await(SECONDS, TimeUnit.SECONDS);
         agent.close();
         try (Stream<Path> files = Files.list(dir)) {
@@ -102,7 +102,7 @@ final class AotTraining {
             Class.forName(name);
         } catch (ClassNotFoundException e) {
             LoggerFactory.getLogger(AotTraining.class)
-                    .warn("not in this version of Kafka: {}", name);
+                    .warn("class not found in this Kafka version: {}", name);
         }
     }
 

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 /** Runs short commands one after the other. Their thread exists only while it is needed. */
 final class Commands implements AutoCloseable {
 
-    static final Duration LONGEST = Duration.ofSeconds(5);
-    private static final int MOST_BYTES = 16 << 20;
-    private static final int MOST_WAITING = 16;
+    static final Duration MAX = Duration.ofSeconds(5);
+    private static final int MAX_BYTES = 16 << 20;
+    private static final int MAX_WAITING = 16;
     private static final long IDLE_SECONDS = 2;
 
     /** Exit codes above this mean that a signal ended the command. */
@@ -47,7 +47,7 @@ final class Commands implements AutoCloseable {
                         1,
                         IDLE_SECONDS,
                         TimeUnit.SECONDS,
-                        new LinkedBlockingQueue<>(MOST_WAITING),
+                        new LinkedBlockingQueue<>(MAX_WAITING),
                         task -> AgentLoop.daemon(task, name));
         executor.allowCoreThreadTimeOut(true);
     }
@@ -56,7 +56,7 @@ final class Commands implements AutoCloseable {
      * Runs a command.
      *
      * @param done called on the loop with the output. It is empty if the command could not run,
-     *     took longer than {@link #LONGEST}, or printed more than any DRBD command does
+     *     took longer than {@link #MAX}, or printed more than any DRBD command does
      */
     void run(List<String> command, Consumer<Optional<Output>> done) {
         try {
@@ -85,7 +85,7 @@ final class Commands implements AutoCloseable {
                     command,
                     process -> {
                         running = process;
-                        loop.later(LONGEST, () -> kill(process));
+                        loop.later(MAX, () -> kill(process));
                     });
         } finally {
             running = null;
@@ -104,9 +104,9 @@ final class Commands implements AutoCloseable {
             try (InputStream stdout = process.getInputStream();
                     InputStream stderr = process.getErrorStream()) {
                 process.getOutputStream().close();
-                byte[] printed = stdout.readNBytes(MOST_BYTES);
-                byte[] complained = stderr.readNBytes(MOST_BYTES);
-                boolean whole = printed.length < MOST_BYTES && complained.length < MOST_BYTES;
+                byte[] printed = stdout.readNBytes(MAX_BYTES);
+                byte[] complained = stderr.readNBytes(MAX_BYTES);
+                boolean whole = printed.length < MAX_BYTES && complained.length < MAX_BYTES;
                 int exitCode = process.waitFor();
                 return whole
                         ? Optional.of(new Output(exitCode, text(printed), text(complained)))

@@ -15,18 +15,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes the DRBD state of one node to Kafka. It follows {@code drbdsetup events2} and sends the
- * merged state of each resource. Heartbeats say up to which record readers have everything.
+ * Publishes the DRBD state of one node to Kafka. It reads {@code drbdsetup events2} and sends the
+ * merged state of each resource. A heartbeat tells consumers up to which record the state is
+ * complete.
  *
- * <p>When the stream ends, its states are void. A new incarnation starts without any state, and
- * resources that the new stream does not name are deleted. Only one thread, the loop, accesses the
- * state.
+ * <p>When the stream ends, its states become invalid. A new incarnation starts empty, and resources
+ * that the new stream does not list are deleted. Only one thread, the loop, accesses the state.
  */
 public final class DrbdAgent implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(DrbdAgent.class);
 
-    /** How long the other parts wait for the start-up taint. */
+    /** How long the other parts wait for the startup taint. */
     private static final Duration TAINT_FIRST = Duration.ofSeconds(1);
 
     private static final Duration GUARD_SOON = Duration.ofMillis(100);
@@ -41,11 +41,11 @@ public final class DrbdAgent implements AutoCloseable {
     private final Commands commands;
     private final SiteTopic topic;
     private final UnparsedLines unparsed = new UnparsedLines();
-    private final StreamFollower follower;
+    private final StreamSupervisor supervisor;
     private final StatisticsPoller poller;
     private final StatePublisher publisher;
     private final HeartbeatSchedule heartbeats;
-    private final GoneNodes goneNodes;
+    private final RemovedNodeCleaner goneNodes;
     private final Optional<NodeGuard> guard;
     private final GenerationPoller generations;
     private final Optional<NodeActions> actions;
@@ -59,21 +59,21 @@ public final class DrbdAgent implements AutoCloseable {
         this.loop = new AgentLoop("drbd-agent-" + config.node(), this::failed);
         this.commands = new Commands("drbd-commands-" + config.node(), loop);
         this.topic = new SiteTopic(config);
-        this.follower =
-                new StreamFollower(
+        this.supervisor =
+                new StreamSupervisor(
                         config,
                         loop,
                         commands,
                         unparsed,
-                        new RestartDelay(RestartDelay.LONGEST),
+                        new RestartDelay(RestartDelay.MAX),
                         new FromStream());
-        this.poller = new StatisticsPoller(config, loop, commands, follower, this::publish);
+        this.poller = new StatisticsPoller(config, loop, commands, supervisor, this::publish);
         this.publisher =
                 new StatePublisher(
                         config,
                         topic,
                         loop,
-                        follower.incarnation(),
+                        supervisor.incarnation(),
                         this::report,
                         this::statesLost);
         this.heartbeats =
@@ -82,7 +82,7 @@ public final class DrbdAgent implements AutoCloseable {
                         config.beatInterval(),
                         publisher::mayBeAwaited,
                         loop::later,
-                        publisher::beat);
+                        publisher::sendHeartbeat);
         this.generations = new GenerationPoller(config, commands, this::publish);
         this.actions = config.actions().map(this::actions);
         this.requests =
@@ -93,7 +93,7 @@ public final class DrbdAgent implements AutoCloseable {
                                         (request, backlog) ->
                                                 loop.execute(
                                                         () -> target.received(request, backlog))));
-        this.goneNodes = new GoneNodes(config, topic, loop);
+        this.goneNodes = new RemovedNodeCleaner(config, topic, loop);
         this.guard = config.kubernetes().map(access -> new NodeGuard(config, access, loop));
     }
 
@@ -105,17 +105,17 @@ public final class DrbdAgent implements AutoCloseable {
                         new VolumeOwners(access)::confirm,
                         new ActionRunner(
                                 config.drbdsetup(), config.node(), ActionRunner.Timeouts.DEFAULT),
-                        resource -> follower.view().given(resource),
+                        resource -> supervisor.view().published(resource),
                         this::publishResult);
-        made.restarted(follower.incarnation());
+        made.restarted(supervisor.incarnation());
         return made;
     }
 
     /** Starts the agent without waiting. It runs until it is closed. */
     public void start() {
         guard.ifPresentOrElse(
-                first -> loop.execute(() -> first.start(TAINT_FIRST, follower::start)),
-                () -> loop.execute(follower::start));
+                first -> loop.execute(() -> first.start(TAINT_FIRST, supervisor::start)),
+                () -> loop.execute(supervisor::start));
         loop.execute(heartbeats::send);
         poller.start();
         loop.later(HISTORY_AFTER, this::readHistory);
@@ -126,7 +126,7 @@ public final class DrbdAgent implements AutoCloseable {
     /** Stops the child process and discards records that Kafka has not accepted. */
     @Override
     public void close() {
-        loop.execute(follower::stop);
+        loop.execute(supervisor::stop);
         requests.ifPresent(ActionTopic::close);
         loop.close();
         actions.ifPresent(NodeActions::stop);
@@ -137,7 +137,7 @@ public final class DrbdAgent implements AutoCloseable {
 
     private void statesLost() {
         requests.ifPresent(ActionTopic::reopen);
-        follower.renew("Kafka has lost the states of this node");
+        supervisor.restartStream("Kafka lost this node's state records");
     }
 
     private void readHistory() {
@@ -146,7 +146,7 @@ public final class DrbdAgent implements AutoCloseable {
                         () -> {
                             TopicHistory.Result result = TopicHistory.read(config);
                             loop.execute(() -> remember(result));
-                            goneNodes.look(result);
+                            goneNodes.check(result);
                         },
                         "drbd-history-" + config.node());
         reading.start();
@@ -155,35 +155,36 @@ public final class DrbdAgent implements AutoCloseable {
     private void remember(TopicHistory.Result result) {
         switch (result) {
             case TopicHistory.Result.Read(var nodes) -> {
-                TopicHistory.Left own = nodes.get(config.node());
+                TopicHistory.NodeRecords own = nodes.get(config.node());
                 Set<String> gone =
                         own == null
                                 ? Set.of()
-                                : publisher.found(own.resources(), follower.view().names());
+                                : publisher.found(own.resources(), supervisor.view().names());
                 publisher.send();
                 guard.ifPresent(g -> g.expect(own == null ? Set.of() : own.resources()));
                 LOG.atInfo()
                         .addKeyValue("node", config.node())
                         .addKeyValue("earlier", own == null ? 0 : own.resources().size())
                         .addKeyValue("gone", gone)
-                        .log("records of earlier runs read");
+                        .log("read records from previous runs");
             }
             case TopicHistory.Result.Refused(String reason) ->
                     LOG.atWarn()
                             .addKeyValue("node", config.node())
                             .addKeyValue("reason", reason)
-                            .log("cannot read the topic; records of earlier runs stay");
+                            .log(
+                                    "cannot read the topic, so stale records from previous runs will not be deleted");
             case TopicHistory.Result.Failed(String reason) -> {
                 LOG.atDebug()
                         .addKeyValue("node", config.node())
                         .addKeyValue("reason", reason)
-                        .log("reading the topic failed; retrying");
+                        .log("failed to read the topic; retrying");
                 loop.later(HISTORY_AGAIN, this::readHistory);
             }
         }
     }
 
-    private final class FromStream implements StreamFollower.Listener {
+    private final class FromStream implements StreamSupervisor.Listener {
         @Override
         public void restarted(String incarnation) {
             dumpPublished = false;
@@ -200,7 +201,7 @@ public final class DrbdAgent implements AutoCloseable {
     }
 
     private void publish() {
-        NodeView view = follower.view();
+        NodeView view = supervisor.view();
         if (!view.complete()) {
             return;
         }
@@ -218,8 +219,8 @@ public final class DrbdAgent implements AutoCloseable {
         if (changes.reconfigured()) {
             poller.options();
         }
-        if (view.takeDoubt()) {
-            poller.doubt();
+        if (view.takeNeedsRecheck()) {
+            poller.scheduleRecheck();
         }
     }
 
@@ -229,7 +230,7 @@ public final class DrbdAgent implements AutoCloseable {
     }
 
     private void publishResult(String resource) {
-        Optional<DrbdResourceState> state = follower.view().given(resource);
+        Optional<DrbdResourceState> state = supervisor.view().published(resource);
         if (state.isPresent()) {
             put(resource, state);
             publisher.send();
@@ -243,9 +244,9 @@ public final class DrbdAgent implements AutoCloseable {
                     GUARD_SOON,
                     () -> {
                         guardPlanned = false;
-                        NodeView view = follower.view();
-                        boolean module = !follower.health().equals(AgentBeat.NO_KERNEL_MODULE);
-                        guard.get().look(view.complete(), module, view.states());
+                        NodeView view = supervisor.view();
+                        boolean module = !supervisor.health().equals(AgentBeat.NO_KERNEL_MODULE);
+                        guard.get().observe(view.complete(), module, view.states());
                     });
         }
     }
@@ -256,23 +257,23 @@ public final class DrbdAgent implements AutoCloseable {
                 .addKeyValue("node", config.node())
                 .addKeyValue("resources", view.names().size())
                 .addKeyValue("gone", gone.size())
-                .log("the DRBD stream is complete");
+                .log("received the initial DRBD state");
     }
 
     private StatePublisher.Report report() {
         return new StatePublisher.Report(
-                follower.versions().words(),
-                follower.health(),
+                supervisor.versions().words(),
+                supervisor.health(),
                 unparsed.total(),
                 requests.map(ActionTopic::support).orElse(ActionSupport.DISABLED));
     }
 
     /**
-     * Handles a bug of the agent. Its published states may be wrong, so it starts again without any
-     * state.
+     * Handles an internal error. The published states may be wrong, so the agent restarts from an
+     * empty state.
      */
     private void failed(RuntimeException bug) {
-        LOG.atError().addKeyValue("node", config.node()).setCause(bug).log("agent failed");
-        follower.renew("the agent failed");
+        LOG.atError().addKeyValue("node", config.node()).setCause(bug).log("internal error");
+        supervisor.restartStream("internal error in the agent");
     }
 }

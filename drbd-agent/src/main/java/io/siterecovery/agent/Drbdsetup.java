@@ -36,13 +36,13 @@ record Drbdsetup(List<String> command, String node, Duration timeout) {
         }
     }
 
-    /** The kernel's present state; absent if there is no such resource. */
+    /** The kernel's current state; absent if there is no such resource. */
     Optional<DrbdResourceState> state(String resource, boolean withGenerations) throws Failure {
         List<String> dump = List.of("events2", "--statistics", "--now", resource);
         NodeView view = new NodeView(node, "", new UnparsedLines());
         run(dump).lines().forEach(line -> view.read(line, null));
-        // A peer whose line is missing would pass for one that is not connected.
-        if (!view.complete() || view.takeDoubt()) {
+        // A peer whose line is missing would be mistaken for a disconnected one.
+        if (!view.complete() || view.takeNeedsRecheck()) {
             throw new Failure(dump, "printed an incomplete state", false);
         }
         for (Optional<Query> due = view.generationDue();
@@ -69,14 +69,14 @@ record Drbdsetup(List<String> command, String node, Duration timeout) {
                 if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                     Commands.kill(process);
                     throw new Failure(
-                            arguments, "did not finish in " + timeout.toSeconds() + " s", true);
+                            arguments, "timed out after " + timeout.toSeconds() + " s", true);
                 }
                 String text =
                         new String(output.readNBytes(MAX_OUTPUT_BYTES), StandardCharsets.UTF_8);
                 if (process.exitValue() != 0) {
                     throw new Failure(
                             arguments,
-                            "exited with %d: %s"
+                            "exited with code %d: %s"
                                     .formatted(
                                             process.exitValue(),
                                             text.strip().lines().findFirst().orElse("")),

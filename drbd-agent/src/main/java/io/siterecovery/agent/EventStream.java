@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A running {@code drbdsetup events2}. Its output is passed to the agent's loop in order. At most
- * {@link #MOST_CHUNKS} pieces wait there; above that, the pipe fills and the child process waits.
+ * {@link #MAX_CHUNKS} pieces wait there; above that, the pipe fills and the child process waits.
  */
 final class EventStream implements AutoCloseable {
 
@@ -43,7 +43,7 @@ final class EventStream implements AutoCloseable {
     }
 
     private static final int CHUNK_BYTES = 32 << 10;
-    private static final int MOST_CHUNKS = 64;
+    private static final int MAX_CHUNKS = 64;
     private static final long END_GRACE_MILLIS = 500;
     private static final long KILL_AFTER_MILLIS = 1000;
     private static final long READER_STACK_BYTES = 128 << 10;
@@ -54,7 +54,7 @@ final class EventStream implements AutoCloseable {
     private final Executor loop;
     private final Listener listener;
     private final AtomicInteger waiting = new AtomicInteger();
-    private final Semaphore permits = new Semaphore(MOST_CHUNKS);
+    private final Semaphore permits = new Semaphore(MAX_CHUNKS);
 
     private EventStream(Process child, Executor loop, Listener listener) {
         this.child = child;
@@ -69,11 +69,12 @@ final class EventStream implements AutoCloseable {
         EventStream stream = new EventStream(child, loop, listener);
         CompletableFuture<Void> outputEnded = new CompletableFuture<>();
         stream.thread(name + "-events", () -> stream.readOutput(outputEnded));
-        stream.thread(name + "-stderr", stream::readComplaints);
+        stream.thread(name + "-stderr", stream::readStderr);
         CompletableFuture<?> exited = child.onExit();
         CompletableFuture<?> both = CompletableFuture.allOf(exited, outputEnded);
-        // A grandchild may keep the pipe open, or the child may run on without it. The first of
-        // both ends counts.
+        // A grandchild may keep the pipe open, or the child may outlive the pipe. The stream ends
+        // with
+        // whichever comes first.
         CompletableFuture<Void> _ =
                 CompletableFuture.anyOf(exited, outputEnded)
                         .thenCompose(
@@ -87,7 +88,7 @@ final class EventStream implements AutoCloseable {
         return stream;
     }
 
-    /** Makes the child process print the figures that have changed. */
+    /** Makes the child process print the statistics that have changed. */
     void askForStatistics() {
         try {
             stdin.write(STATISTICS);
@@ -136,7 +137,7 @@ final class EventStream implements AutoCloseable {
         listener.read(bytes, waiting.decrementAndGet() > 0);
     }
 
-    private void readComplaints() {
+    private void readStderr() {
         try (BufferedReader err =
                 new BufferedReader(
                         new InputStreamReader(child.getErrorStream(), StandardCharsets.UTF_8))) {

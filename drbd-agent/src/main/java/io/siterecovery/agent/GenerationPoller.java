@@ -5,7 +5,7 @@ import io.siterecovery.agent.core.NodeView;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Reads the generation UUIDs that the view asks for, one at a time. Belongs to the loop. */
+/** Reads the generation UUIDs that the view needs, one at a time. Confined to the loop. */
 final class GenerationPoller {
 
     private final AgentConfig config;

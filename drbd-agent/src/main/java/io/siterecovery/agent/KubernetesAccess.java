@@ -5,9 +5,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Access to the API server of the agent's own cluster. A pod has all parts.
+ * Access to the API server of the agent's own cluster. In a pod, everything has a default.
  *
- * @param tokenFile read for each call, because it is replaced from time to time
+ * @param tokenFile read for each call, because the token is rotated
  * @param certificateFile client certificate, PEM, for clusters without tokens
  * @param keyFile its key, PKCS 8 in PEM
  */

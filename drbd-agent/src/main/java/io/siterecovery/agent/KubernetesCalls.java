@@ -3,12 +3,14 @@ package io.siterecovery.agent;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.fabric8.kubernetes.client.RequestConfigBuilder;
+import io.fabric8.kubernetes.client.http.HttpClient;
+import io.fabric8.kubernetes.client.http.HttpRequest;
+import io.fabric8.kubernetes.client.http.HttpResponse;
+import io.fabric8.kubernetes.client.okhttp.OkHttpClientFactory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,34 +25,36 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Collection;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import okhttp3.OkHttpClient;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends plain HTTPS calls to the API server. Each uses a connection of its own, because they are
- * rare.
+ * Calls the API server through fabric8's HTTP client. Each call is sent once, on a connection of
+ * its own: calls are rare, and credentials are read again for each.
  */
 final class KubernetesCalls {
 
-    private static final Duration LONGEST = Duration.ofSeconds(5);
-    private static final int MOST_BYTES = 4 << 20;
+    private static final Duration MAX = Duration.ofSeconds(5);
+    private static final int MAX_BYTES = 4 << 20;
     private static final int PAGE_ITEMS = 50;
     private static final int MAX_PAGES = 400;
     private static final String JSON_TYPE = "application/json";
     private static final JsonMapper JSON = new JsonMapper();
 
     /**
-     * An answer of the API server.
+     * A response from the API server.
      *
      * @param body missing if it is not JSON
      */
-    record Answer(int status, JsonNode body) {
+    record Response(int status, JsonNode body) {
         boolean succeeded() {
             return status / 100 == 2;
         }
@@ -78,12 +82,12 @@ final class KubernetesCalls {
         this.access = access;
     }
 
-    Answer get(String path) throws IOException, InterruptedException {
+    Response get(String path) throws IOException, InterruptedException {
         return call("GET", path, JSON_TYPE, null, null);
     }
 
     /** Lists a collection without the specs of its items. */
-    private Answer listMetadata(String path) throws IOException, InterruptedException {
+    private Response listMetadata(String path) throws IOException, InterruptedException {
         return call(
                 "GET",
                 path,
@@ -105,7 +109,7 @@ final class KubernetesCalls {
                                     ? ""
                                     : "&continue="
                                             + URLEncoder.encode(next, StandardCharsets.UTF_8));
-            Answer answer = metadataOnly ? listMetadata(query) : get(query);
+            Response answer = metadataOnly ? listMetadata(query) : get(query);
             if (answer.status() == 403 || answer.status() == 404) {
                 throw new NotListable("GET " + path + " returned " + answer.reason());
             }
@@ -133,74 +137,68 @@ final class KubernetesCalls {
                 });
     }
 
-    Answer post(String path, JsonNode body) throws IOException, InterruptedException {
+    Response post(String path, JsonNode body) throws IOException, InterruptedException {
         return call("POST", path, JSON_TYPE, JSON_TYPE, body);
     }
 
-    Answer patch(String path, JsonNode operations) throws IOException, InterruptedException {
+    Response patch(String path, JsonNode operations) throws IOException, InterruptedException {
         return call("PATCH", path, JSON_TYPE, "application/json-patch+json", operations);
     }
 
-    private Answer call(
+    private Response call(
             String method,
             String path,
             String accept,
             @Nullable String contentType,
             @Nullable JsonNode body)
             throws IOException, InterruptedException {
-        HttpRequest.Builder request =
-                HttpRequest.newBuilder(access.server().resolve(path))
-                        .timeout(LONGEST)
-                        .header("Accept", accept)
-                        .header("User-Agent", "drbd-agent")
-                        .method(
-                                method,
-                                body == null
-                                        ? HttpRequest.BodyPublishers.noBody()
-                                        : HttpRequest.BodyPublishers.ofByteArray(
-                                                JSON.writeValueAsBytes(body)));
-        if (contentType != null) {
-            request.header("Content-Type", contentType);
-        }
-        if (access.tokenFile().isPresent()) {
-            String token = Files.readString(access.tokenFile().get()).strip();
-            request.header("Authorization", "Bearer " + token);
-        }
         try (HttpClient client = client()) {
-            HttpResponse<InputStream> response =
-                    client.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
-            try (InputStream in = response.body()) {
-                return new Answer(response.statusCode(), json(in.readNBytes(MOST_BYTES)));
-            } finally {
-                client.shutdownNow();
+            HttpRequest.Builder request =
+                    client.newHttpRequestBuilder()
+                            .uri(access.server().resolve(path).toString())
+                            .timeout(MAX.toMillis(), TimeUnit.MILLISECONDS)
+                            .header("Accept", accept)
+                            .header("User-Agent", "drbd-agent")
+                            .method(method, contentType, body == null ? null : body.toString());
+            if (access.tokenFile().isPresent()) {
+                String token = Files.readString(access.tokenFile().get()).strip();
+                request.header("Authorization", "Bearer " + token);
             }
+            HttpResponse<InputStream> response =
+                    client.sendAsync(request.build(), InputStream.class).get();
+            try (InputStream in = response.body()) {
+                return new Response(response.code(), json(in.readNBytes(MAX_BYTES)));
+            }
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof IOException io ? io : new IOException(e.getCause());
         } catch (GeneralSecurityException e) {
-            throw new IOException("the credentials for the API server cannot be used", e);
+            throw new IOException("cannot load the API server credentials", e);
         }
     }
 
+    /** Built without fabric8's Config, which would trust the public authorities as well. */
     private HttpClient client() throws IOException, GeneralSecurityException {
+        HttpClient.Factory factory =
+                new OkHttpClientFactory() {
+                    @Override
+                    protected void additionalConfig(OkHttpClient.Builder transport) {
+                        transport.followRedirects(false).retryOnConnectionFailure(false);
+                    }
+                };
         HttpClient.Builder builder =
-                HttpClient.newBuilder()
-                        .version(HttpClient.Version.HTTP_1_1)
-                        .connectTimeout(LONGEST);
-        if ("https".equals(access.server().getScheme())) {
-            SSLContext tls = SSLContext.getInstance("TLS");
-            tls.init(keys(), authorities(), null);
-            builder.sslContext(tls);
-        }
+                factory.newBuilder().preferHttp11().sslContext(keys(), authorities());
+        builder.tag(new RequestConfigBuilder().withRequestRetryBackoffLimit(0).build());
         return builder.build();
     }
 
-    /** The configured certificate authorities; null: those of the JVM. */
-    private TrustManager @Nullable [] authorities() throws IOException, GeneralSecurityException {
-        if (access.authorityFile().isEmpty()) {
-            return null;
-        }
-        KeyStore store = emptyStore();
-        int n = 0;
-        for (Certificate authority : certificates(access.authorityFile().get())) {
-            store.setCertificateEntry("authority-" + n++, authority);
+    /** The configured certificate authorities, or else those of the JVM. */
+    private TrustManager[] authorities() throws IOException, GeneralSecurityException {
+        KeyStore store = null;
+        if (access.authorityFile().isPresent()) {
+            store = emptyStore();
+            for (Certificate authority : certificates(access.authorityFile().get())) {
+                store.setCertificateEntry("authority-" + store.size(), authority);
+            }
         }
         TrustManagerFactory factory =
                 TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());

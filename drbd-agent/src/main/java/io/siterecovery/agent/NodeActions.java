@@ -31,9 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes this node's requests through the ownership check and their commands, one at a time for each
- * resource, and keeps their results. A request that cannot be taken now is dropped: the control
- * plane repeats it until it sees a result. Belongs to the loop.
+ * Runs this node's action requests, one at a time per resource: verifies ownership, runs the
+ * commands and stores the result. A request that cannot be handled now is dropped, because the
+ * control plane repeats it until it sees a result. Confined to the loop.
  */
 final class NodeActions {
 
@@ -83,7 +83,7 @@ final class NodeActions {
 
     /**
      * @param states the published state of a resource
-     * @param resultChanged told which resource must be published again
+     * @param resultChanged called with the resource that must be republished
      */
     NodeActions(
             String node,
@@ -104,7 +104,7 @@ final class NodeActions {
         incarnation = newIncarnation;
     }
 
-    /** Notes a state that is about to be published, and adds the last result to it. */
+    /** Records a state that is about to be published, and attaches the last result to it. */
     Optional<DrbdResourceState> observed(String name, Optional<DrbdResourceState> state) {
         Resource resource = resources.get(name);
         if (resource == null) {
@@ -143,7 +143,7 @@ final class NodeActions {
                 && request.action().raw().length() <= MAX_TEXT_LENGTH;
     }
 
-    /** A result is part of a resource's state, so there is no answer for an unknown resource. */
+    /** A result is part of a resource's state, so a request for an unknown resource gets none. */
     private boolean isNew(DrbdActionRequest request) {
         Resource resource = resources.get(request.resource());
         return states.apply(request.resource()).isPresent()
@@ -178,7 +178,7 @@ final class NodeActions {
             resource.deployment = request.deployment();
         } else if (resource.deployment != null
                 && !resource.deployment.equals(request.deployment())) {
-            // An answer would replace the result that the owner is waiting for.
+            // Publishing a result would replace the one that the owner is waiting for.
             log(
                     request,
                     new Report(ActionOutcome.REFUSED, "the volume belongs to another deployment"));
@@ -192,7 +192,7 @@ final class NodeActions {
                     resource,
                     new Report(
                             ActionOutcome.REFUSED,
-                            "the agent cannot verify the volume's owner at its API server: "
+                            "the agent cannot verify the volume's owner with its API server: "
                                     + lookupFailure));
             return;
         }
@@ -261,7 +261,7 @@ final class NodeActions {
         resultChanged.accept(request.resource());
     }
 
-    /** Once for each link, and never one that this process has acted on. */
+    /** Runs once per link, and skips links that this process has already acted on. */
     private void disarm(DrbdActionRequest request) {
         if (!request.action().is(DrbdAction.DISCARD_DIVERGED_DATA)
                 || request.peer() == null

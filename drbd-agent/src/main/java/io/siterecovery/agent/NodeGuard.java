@@ -2,11 +2,11 @@ package io.siterecovery.agent;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.siterecovery.agent.KubernetesCalls.Answer;
+import io.siterecovery.agent.KubernetesCalls.Response;
 import io.siterecovery.agent.core.NodeReadiness;
-import io.siterecovery.agent.core.NodeReadiness.Matter;
+import io.siterecovery.agent.core.NodeReadiness.DesiredState;
 import io.siterecovery.agent.core.NodeReadiness.Warning;
-import io.siterecovery.agent.core.NodeReadiness.Wish;
+import io.siterecovery.agent.core.NodeReadiness.WarningReason;
 import io.siterecovery.agent.core.SiteSurvey;
 import io.siterecovery.events.drbd.DrbdResourceState;
 import java.io.IOException;
@@ -32,9 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sets the node's start-up taint and its list of former primaries as {@link NodeReadiness} decides.
- * It sends one call at a time and reads the Node before each change. Failed calls are repeated. Its
- * state belongs to the loop; the calls run on a thread of their own.
+ * Applies the startup taint and the former-primary annotations that {@link NodeReadiness} decides
+ * on. It makes one call at a time, reads the Node before each change, and retries failed calls. Its
+ * state is confined to the loop; the calls run on a separate thread.
  */
 final class NodeGuard implements AutoCloseable {
 
@@ -42,7 +42,7 @@ final class NodeGuard implements AutoCloseable {
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final Duration FIRST_RETRY = Duration.ofMillis(200);
     private static final Duration LAST_RETRY = Duration.ofSeconds(10);
-    private static final Duration LOOK_FOR_RELEASE = Duration.ofSeconds(1);
+    private static final Duration RELEASE_POLL_INTERVAL = Duration.ofSeconds(1);
     private static final int CONFLICTS = 5;
     private static final Pattern NODE_NAME = Pattern.compile("[a-z0-9]([-a-z0-9.]*[a-z0-9])?");
     private static final long IDLE_SECONDS = 2;
@@ -50,14 +50,14 @@ final class NodeGuard implements AutoCloseable {
     /** The result of a round of calls. */
     private sealed interface Outcome {
         /**
-         * The wish was carried out.
+         * The desired state was applied.
          *
          * @param node as it was read
          */
-        record Done(NodeObject node, Wish wish) implements Outcome {}
+        record Done(NodeObject node, DesiredState wish) implements Outcome {}
 
         /**
-         * @param peers whether each is a node of this cluster; empty if the API server does not say
+         * @param peers whether each is a node of this cluster; empty if that cannot be determined
          */
         record Located(Map<String, Optional<Boolean>> peers) implements Outcome {}
 
@@ -73,7 +73,7 @@ final class NodeGuard implements AutoCloseable {
     private final NodeReadiness readiness;
     private final ThreadPoolExecutor calls;
     private @Nullable Runnable whenClosed;
-    private @Nullable Wish done;
+    private @Nullable DesiredState done;
     private @Nullable Warning unsent;
     private Instant lastRead = Instant.EPOCH;
     private Duration retry = FIRST_RETRY;
@@ -101,23 +101,23 @@ final class NodeGuard implements AutoCloseable {
     /**
      * Starts to enforce the taint.
      *
-     * @param closed called when the node is known to be tainted, or after the timeout
+     * @param tainted called when the node is known to be tainted, or after the timeout
      */
     void start(Duration timeout, Runnable closed) {
         whenClosed = closed;
-        loop.later(timeout, this::go);
-        loop.every(TICK, this::act);
+        loop.later(timeout, this::enqueue);
+        loop.every(TICK, this::reconcile);
     }
 
-    void look(boolean complete, boolean module, Collection<DrbdResourceState> states) {
+    void observe(boolean complete, boolean module, Collection<DrbdResourceState> states) {
         readiness.moduleIsMissing(!module);
-        readiness.look(complete, states, Instant.now());
-        act();
+        readiness.observe(complete, states, Instant.now());
+        reconcile();
     }
 
     void expect(Set<String> resources) {
         readiness.expect(resources);
-        act();
+        reconcile();
     }
 
     @Override
@@ -125,7 +125,7 @@ final class NodeGuard implements AutoCloseable {
         calls.shutdownNow();
     }
 
-    private void go() {
+    private void enqueue() {
         Runnable next = whenClosed;
         whenClosed = null;
         if (next != null) {
@@ -133,20 +133,20 @@ final class NodeGuard implements AutoCloseable {
         }
     }
 
-    private void act() {
-        Wish wish = readiness.decide(Instant.now());
+    private void reconcile() {
+        DesiredState wish = readiness.decide(Instant.now());
         wish.warning().ifPresent(warning -> unsent = warning);
         boolean askForRelease =
                 !readiness.held().isEmpty()
-                        && Instant.now().isAfter(lastRead.plus(LOOK_FOR_RELEASE));
+                        && Instant.now().isAfter(lastRead.plus(RELEASE_POLL_INTERVAL));
         boolean same =
                 done != null
-                        && done.closed() == wish.closed()
+                        && done.tainted() == wish.tainted()
                         && isSame(wish.primaries(), done.primaries())
                         && isSame(wish.nearby(), done.nearby())
                         && isSame(wish.demoted(), done.demoted())
                         && isSame(wish.unreleased(), done.unreleased());
-        // First of all the taint.
+        // The taint comes before anything else.
         Set<String> unknownPeers = done == null ? Set.of() : readiness.unknownPeers();
         boolean survey = readiness.needsSurvey(Instant.now());
         if (calling
@@ -170,7 +170,7 @@ final class NodeGuard implements AutoCloseable {
         Warning warning = unsent;
         // A release that is older than the agent's start is ignored, because its age is unknown.
         Set<String> open = done == null ? Set.of() : readiness.held();
-        call(() -> carryOut(wish, warning, open), warning);
+        call(() -> applyToNode(wish, warning, open), warning);
     }
 
     /** Whether an annotation needs no write. */
@@ -193,16 +193,16 @@ final class NodeGuard implements AutoCloseable {
     private void ended(Outcome outcome, @Nullable Warning sent) {
         calling = false;
         switch (outcome) {
-            case Outcome.Done(NodeObject read, Wish wish) -> {
+            case Outcome.Done(NodeObject read, DesiredState wish) -> {
                 Set<String> released = done == null ? Set.of() : read.released();
                 if (done == null && read.hasRebooted(bootId)) {
                     readiness.nodeRebooted();
                 }
-                if (done == null || done.closed() != wish.closed()) {
+                if (done == null || done.tainted() != wish.tainted()) {
                     LOG.atInfo()
                             .addKeyValue("node", node)
-                            .addKeyValue("taint", wish.closed() ? "set" : "removed")
-                            .log("start-up taint changed");
+                            .addKeyValue("taint", wish.tainted() ? "set" : "removed")
+                            .log("startup taint changed");
                 }
                 done = wish;
                 lastRead = Instant.now();
@@ -212,18 +212,18 @@ final class NodeGuard implements AutoCloseable {
                     unsent = null;
                 }
                 readiness.nodeRead(read.memory(), released);
-                go();
-                act();
+                enqueue();
+                reconcile();
             }
             case Outcome.Located(var peers) -> {
                 retry = FIRST_RETRY;
                 readiness.located(peers);
-                act();
+                reconcile();
             }
             case Outcome.Surveyed(SiteSurvey survey) -> {
                 retry = FIRST_RETRY;
                 readiness.surveyed(survey, Instant.now());
-                act();
+                reconcile();
             }
             case Outcome.Failed(String reason) -> {
                 if (!reason.equals(lastFailure)) {
@@ -231,14 +231,14 @@ final class NodeGuard implements AutoCloseable {
                     LOG.atWarn()
                             .addKeyValue("node", node)
                             .addKeyValue("reason", reason)
-                            .log("the Node cannot be written; trying again");
+                            .log("failed to update the Node; retrying");
                 }
                 retryPlanned = true;
                 loop.later(
                         retry,
                         () -> {
                             retryPlanned = false;
-                            act();
+                            reconcile();
                         });
                 Duration doubled = retry.multipliedBy(2);
                 retry = doubled.compareTo(LAST_RETRY) < 0 ? doubled : LAST_RETRY;
@@ -254,7 +254,7 @@ final class NodeGuard implements AutoCloseable {
                     .addKeyValue("node", node)
                     .addKeyValue("reason", e.getMessage())
                     .log(
-                            "cannot list protected VMs, so only DRBD's state keeps this node closed; upgrade the drbd-agent chart");
+                            "cannot list protected VMs, so the startup taint depends on DRBD state alone; upgrade the drbd-agent chart");
             return new Outcome.Surveyed(SiteSurvey.EMPTY);
         } catch (IOException e) {
             return new Outcome.Failed(e.getClass().getSimpleName() + ": " + e.getMessage());
@@ -273,7 +273,7 @@ final class NodeGuard implements AutoCloseable {
                     located.put(peer, Optional.of(false));
                     continue;
                 }
-                Answer answer = kubernetes.get("/api/v1/nodes/" + peer);
+                Response answer = kubernetes.get("/api/v1/nodes/" + peer);
                 if (answer.status() == 429 || answer.status() >= 500) {
                     return new Outcome.Failed(answer.reason());
                 }
@@ -293,13 +293,13 @@ final class NodeGuard implements AutoCloseable {
     }
 
     /**
-     * Carries out a wish.
+     * Applies the desired state to the Node.
      *
      * @param held resources that can still be released; a release of others is removed
      */
-    private Outcome carryOut(Wish wish, @Nullable Warning warning, Set<String> held) {
+    private Outcome applyToNode(DesiredState wish, @Nullable Warning warning, Set<String> held) {
         try {
-            Answer answer = new Answer(0, JsonNodeFactory.instance.missingNode());
+            Response answer = new Response(0, JsonNodeFactory.instance.missingNode());
             for (int i = 0; i < CONFLICTS; i++) {
                 answer = kubernetes.get("/api/v1/nodes/" + node);
                 if (!answer.succeeded()) {
@@ -344,7 +344,7 @@ final class NodeGuard implements AutoCloseable {
                 .put("name", node)
                 .put("uid", read.uid());
         event.put("type", "Warning")
-                .put("reason", reason(warning.matter()))
+                .put("reason", reason(warning.kind()))
                 .put("message", message)
                 .put("firstTimestamp", now)
                 .put("lastTimestamp", now)
@@ -352,16 +352,16 @@ final class NodeGuard implements AutoCloseable {
                 .put("reportingComponent", "siterecovery.trilio.io/drbd-agent")
                 .put("reportingInstance", node);
         event.putObject("source").put("component", "drbd-agent").put("host", node);
-        Answer answer = kubernetes.post("/api/v1/namespaces/default/events", event);
+        Response answer = kubernetes.post("/api/v1/namespaces/default/events", event);
         if (!answer.succeeded()) {
             LOG.atWarn()
                     .addKeyValue("node", node)
                     .addKeyValue("reason", answer.reason())
-                    .log("the warning could not be published as an Event");
+                    .log("failed to publish the warning as an Event");
         }
     }
 
-    private static String reason(Matter matter) {
+    private static String reason(WarningReason matter) {
         return switch (matter) {
             case OPENED -> "DRBDNotConnected";
             case PEERS_UNSEEN -> "DRBDPeersUnseen";
@@ -379,14 +379,14 @@ final class NodeGuard implements AutoCloseable {
                                                 ? entry.getValue()
                                                 : entry.getKey() + " (" + entry.getValue() + ")")
                         .collect(Collectors.joining("; "));
-        if (warning.matter() == Matter.OPENED) {
-            return "Taint %s removed although not everything is connected: %s"
+        if (warning.kind() == WarningReason.OPENED) {
+            return "Removed taint %s although some DRBD resources are not connected: %s"
                     .formatted(NodeObject.TAINT, resources);
         }
-        return ("Taint %s stays, because VMs with these DRBD resources may run at the other site: %s."
-                        + " The control plane releases those of protected VMs as soon as the VMs are"
-                        + " halted here. For all others, make sure that no VM here starts with them,"
-                        + " then type: kubectl annotate node %s %s=%s --overwrite")
+        return ("Keeping taint %s because VMs that use these DRBD resources may be running at the other site: %s."
+                        + " The control plane releases the resources of protected VMs once those VMs are"
+                        + " stopped at this site. For any others, make sure that no VM at this site will start with them,"
+                        + " then run: kubectl annotate node %s %s=%s --overwrite")
                 .formatted(
                         NodeObject.TAINT,
                         resources,

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.agent.core.NodeReadiness.DesiredState;
 import io.siterecovery.agent.core.NodeReadiness.Memory;
-import io.siterecovery.agent.core.NodeReadiness.Wish;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -24,14 +24,14 @@ record NodeObject(JsonNode json) {
     static final String UNRELEASED = "siterecovery.trilio.io/drbd-unreleased";
 
     /** The boot ID of the node when the agent last removed the taint. */
-    static final String OPENED_BOOT = "siterecovery.trilio.io/drbd-opened-boot";
+    static final String UNTAINTED_BOOT = "siterecovery.trilio.io/drbd-opened-boot";
 
     /** The taint's value while the control plane has to release resources. */
     static final String AWAITS_RELEASE = "unreleased";
 
     private static final String NO_SCHEDULE = "NoSchedule";
 
-    /** The notes of an earlier run of the agent. */
+    /** The state that a previous run of the agent stored in annotations. */
     Memory memory() {
         return new Memory(
                 names(annotation(PRIMARIES)),
@@ -45,18 +45,21 @@ record NodeObject(JsonNode json) {
         return names(annotation(RELEASE));
     }
 
-    /** Whether the node has rebooted since it was last open. Without a note that is not assumed. */
+    /**
+     * Whether the node has rebooted since the taint was last removed. False if no boot ID is
+     * recorded.
+     */
     boolean hasRebooted(String bootId) {
         return !bootId.isEmpty()
-                && !annotation(OPENED_BOOT).isEmpty()
-                && !annotation(OPENED_BOOT).equals(bootId);
+                && !annotation(UNTAINTED_BOOT).isEmpty()
+                && !annotation(UNTAINTED_BOOT).equals(bootId);
     }
 
-    /** Whether the agent has opened the node in the boot that its kubelet reports. */
+    /** Whether the agent has removed the taint during the boot that the kubelet reports. */
     boolean isOpenSinceBoot() {
         return !tainted()
-                && !annotation(OPENED_BOOT).isEmpty()
-                && annotation(OPENED_BOOT).equals(json.at("/status/nodeInfo/bootID").asText());
+                && !annotation(UNTAINTED_BOOT).isEmpty()
+                && annotation(UNTAINTED_BOOT).equals(json.at("/status/nodeInfo/bootID").asText());
     }
 
     String uid() {
@@ -78,13 +81,13 @@ record NodeObject(JsonNode json) {
     }
 
     /**
-     * The JSON patch for the wanted state; empty if nothing has to change.
+     * The JSON patch for the desired state; empty if nothing has to change.
      *
      * @param held resources for which a release still has an effect
      */
-    Optional<ArrayNode> patch(Wish wish, Set<String> held, String bootId) {
+    Optional<ArrayNode> patch(DesiredState wish, Set<String> held, String bootId) {
         Optional<String> value =
-                !wish.closed()
+                !wish.tainted()
                         ? Optional.empty()
                         : wish.unreleased().orElse(Set.of()).isEmpty()
                                 ? Optional.of("")
@@ -100,8 +103,8 @@ record NodeObject(JsonNode json) {
         wish.nearby().ifPresent(names -> annotate(annotations, NEARBY, names));
         wish.demoted().ifPresent(names -> annotate(annotations, DEMOTED, names));
         wish.unreleased().ifPresent(names -> annotate(annotations, UNRELEASED, names));
-        if (!wish.closed() && !bootId.isEmpty()) {
-            annotations.put(OPENED_BOOT, bootId);
+        if (!wish.tainted() && !bootId.isEmpty()) {
+            annotations.put(UNTAINTED_BOOT, bootId);
         }
         Set<String> meaningful = released();
         if (meaningful.removeIf(

@@ -35,8 +35,8 @@ final class ReplayCommand {
 
         private static String reason(IOException cause) {
             return switch (cause) {
-                case NoSuchFileException _ -> "there is no such file";
-                case AccessDeniedException _ -> "access is denied";
+                case NoSuchFileException _ -> "no such file";
+                case AccessDeniedException _ -> "permission denied";
                 default -> String.valueOf(cause.getMessage());
             };
         }
@@ -50,7 +50,7 @@ final class ReplayCommand {
     static void run(List<String> recordings, InputStream stdin, PrintStream out) throws Unreadable {
         Replay replay = new Replay();
         for (String recording : recordings) {
-            replay.startAnew();
+            replay.startNext();
             try (InputStream in =
                     recording.equals("-") ? stdin : Files.newInputStream(Path.of(recording))) {
                 feed(replay, in);

@@ -31,7 +31,7 @@ final class SiteSurveyor {
     }
 
     SiteSurvey read(Instant now) throws IOException, InterruptedException {
-        List<Set<String>> claims = claimsOfProtectedVms();
+        List<Set<String>> claims = pvcsOfProtectedVms();
         if (claims.isEmpty()) {
             return SiteSurvey.EMPTY;
         }
@@ -54,7 +54,7 @@ final class SiteSurveyor {
                     noted.addAll(node.memory().nearby());
                     noted.addAll(node.memory().demoted());
                     noted.addAll(node.memory().moved());
-                    // The notes of any other node may be from before the site was lost.
+                    // The annotations of any other node may predate the loss of the site.
                     if (node.isOpenSinceBoot()
                             && running.contains(json.at("/metadata/name").asText())) {
                         inUse.addAll(primaries);
@@ -81,7 +81,7 @@ final class SiteSurveyor {
      * member needs no token once its group has an active site: it may have been created again while
      * the control plane could not reach this site.
      */
-    private List<Set<String>> claimsOfProtectedVms() throws IOException, InterruptedException {
+    private List<Set<String>> pvcsOfProtectedVms() throws IOException, InterruptedException {
         Map<String, Set<String>> members = new HashMap<>();
         Set<String> managed = new HashSet<>();
         calls.forEach(
@@ -105,7 +105,7 @@ final class SiteSurveyor {
                                 && (vm.at("/metadata/annotations").has(FENCING_TOKEN)
                                         || managed.contains(key(vm.path("metadata"))))
                                 && isSetToRun(vm.path("spec"))) {
-                            claims.add(claimsOf(namespace.getKey(), vm));
+                            claims.add(pvcsOf(namespace.getKey(), vm));
                         }
                     });
         }
@@ -117,7 +117,7 @@ final class SiteSurveyor {
                 || SELF_STARTING.contains(spec.path("runStrategy").asText());
     }
 
-    private static Set<String> claimsOf(String namespace, JsonNode vm) {
+    private static Set<String> pvcsOf(String namespace, JsonNode vm) {
         return vm.at("/spec/template/spec/volumes")
                 .valueStream()
                 .map(

@@ -63,7 +63,7 @@ final class SiteTopic implements AutoCloseable {
         settings.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, true);
         settings.put(ProducerConfig.LINGER_MS_CONFIG, 0);
         settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 0);
-        // An undeliverable record fails soon and is replaced by the present state. A heartbeat that
+        // An undeliverable record fails soon and is replaced by the current state. A heartbeat that
         // waited in the client during an outage would look fresh by its append time.
         settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, DELIVERY_TIMEOUT_MILLIS);
         settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, REQUEST_TIMEOUT_MILLIS);
@@ -78,7 +78,7 @@ final class SiteTopic implements AutoCloseable {
      *
      * @throws KafkaException if a certificate cannot be read or no broker's name is known
      */
-    static void tryOut(AgentConfig config) {
+    static void validate(AgentConfig config) {
         try (SiteTopic trial = new SiteTopic(config)) {
             trial.settings.put(ProducerConfig.CLIENT_ID_CONFIG, "drbd-agent-trial");
             KafkaProducer<String, byte[]> _ = trial.open();
@@ -119,7 +119,7 @@ final class SiteTopic implements AutoCloseable {
      * again.
      */
     private KafkaProducer<String, byte[]> open() {
-        if (producer != null && isUseless(producer)) {
+        if (producer != null && isStuck(producer)) {
             producer.close(Duration.ZERO);
             producer = null;
         }
@@ -144,11 +144,11 @@ final class SiteTopic implements AutoCloseable {
     }
 
     /**
-     * Whether the producer must be replaced. One whose user was refused at the start may wait for
-     * its producer id forever, even after the user was created. It then only reports its records as
-     * late. It has sent nothing, so none of its records can land after those of the next producer.
+     * Whether the producer must be replaced. If authentication failed at startup, it may wait for
+     * its producer ID forever, even after the user is created, and only report timeouts. It has
+     * sent nothing, so none of its records can arrive after those of its replacement.
      */
-    private boolean isUseless(KafkaProducer<String, byte[]> open) {
+    private boolean isStuck(KafkaProducer<String, byte[]> open) {
         if (sentAny || System.nanoTime() - openedNanos < LET_IN_WITHIN.toNanos()) {
             return false;
         }

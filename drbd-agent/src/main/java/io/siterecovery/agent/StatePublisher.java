@@ -29,10 +29,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends states and heartbeats to Kafka, and repeats what was not acknowledged. A heartbeat says
- * that all observed changes are in Kafka, so none is sent while one is missing. When the last one
- * is acknowledged, a heartbeat follows at once, because readers count a change only after a later
- * heartbeat. Belongs to the loop.
+ * Sends states and heartbeats to Kafka, and retries unacknowledged records. A heartbeat asserts
+ * that all observed changes are in Kafka, so none is sent while a change is outstanding. One is
+ * sent as soon as the last change is acknowledged, because consumers count a change only after a
+ * later heartbeat. Confined to the loop.
  */
 final class StatePublisher {
 
@@ -70,11 +70,11 @@ final class StatePublisher {
     private final Set<String> dump = new HashSet<>();
 
     private boolean dumpEnded;
-    private boolean completenessTold;
-    private boolean beatOnTheWay;
-    private boolean beatPlanned;
+    private boolean completenessReported;
+    private boolean heartbeatInFlight;
+    private boolean heartbeatScheduled;
     private boolean retryPlanned;
-    private long beats;
+    private long heartbeats;
     private final HeartbeatLimiter pace = new HeartbeatLimiter();
 
     /** Resources with a peer that is not connected. */
@@ -87,8 +87,8 @@ final class StatePublisher {
     private final TopicProgress progress = new TopicProgress();
     private final Runnable statesLost;
 
-    private @Nullable Instant troubleSince;
-    private boolean troubleTold;
+    private @Nullable Instant failingSince;
+    private boolean failureLogged;
 
     /**
      * @param statesLost Kafka has lost what it had acknowledged: all states are needed again
@@ -109,12 +109,12 @@ final class StatePublisher {
         this.outbox = new Outbox(incarnation);
     }
 
-    /** Starts a new incarnation. All earlier states are void. */
+    /** Starts a new incarnation, which invalidates all earlier states. */
     void restart(String newIncarnation) {
         incarnation = newIncarnation;
         dump.clear();
         dumpEnded = false;
-        completenessTold = false;
+        completenessReported = false;
         cutOff.clear();
         outbox.restart(newIncarnation);
     }
@@ -180,26 +180,26 @@ final class StatePublisher {
                     sending.state(),
                     (offset, error) -> loop.execute(() -> done(sending, offset, error)));
         }
-        if (streamComplete() && !completenessTold) {
-            beat();
+        if (streamComplete() && !completenessReported) {
+            sendHeartbeat();
         }
     }
 
     /** Sends a heartbeat, unless a change has waited too long for Kafka. */
-    void beat() {
+    void sendHeartbeat() {
         Instant now = Instant.now();
         boolean behind =
                 outbox.oldestUnsettled()
                         .filter(since -> since.isBefore(now.minus(BEHIND)))
                         .isPresent();
-        if (beatOnTheWay || behind) {
+        if (heartbeatInFlight || behind) {
             return;
         }
         if (outbox.oldestUnsettled().isEmpty()) {
             progress.settle();
         }
         Report said = report.get();
-        AgentBeat beat =
+        AgentBeat heartbeat =
                 new AgentBeat(
                         config.node(),
                         incarnation,
@@ -214,41 +214,47 @@ final class StatePublisher {
                         config.kubernetes().isPresent());
         EventHeaders headers =
                 new EventHeaders(
-                        incarnation + "-beat-" + ++beats,
+                        incarnation + "-beat-" + ++heartbeats,
                         EventType.AGENT_BEAT,
                         source(),
                         config.node(),
                         now,
                         null,
-                        beat.sequence(),
+                        heartbeat.sequence(),
                         null);
-        beatOnTheWay = true;
+        heartbeatInFlight = true;
         pace.sent(now);
         beatenIncarnation = incarnation;
-        beatenSequence = beat.sequence();
-        completenessTold = streamComplete();
-        topic.send(headers, beat, (offset, error) -> loop.execute(() -> beatDone(offset, error)));
+        beatenSequence = heartbeat.sequence();
+        completenessReported = streamComplete();
+        topic.send(
+                headers,
+                heartbeat,
+                (offset, error) -> loop.execute(() -> heartbeatDone(offset, error)));
     }
 
     /** Sends a heartbeat after the last change was acknowledged, if none has covered it yet. */
-    private void beatForChanges() {
+    private void sendHeartbeatForChanges() {
         boolean told =
                 beatenIncarnation.equals(incarnation)
                         && beatenSequence >= outbox.acknowledgedUpTo();
-        if (told || beatOnTheWay || beatPlanned || outbox.oldestUnsettled().isPresent()) {
+        if (told
+                || heartbeatInFlight
+                || heartbeatScheduled
+                || outbox.oldestUnsettled().isPresent()) {
             return;
         }
         Duration wait = pace.delay(Instant.now());
         if (wait.isNegative() || wait.isZero()) {
-            beat();
+            sendHeartbeat();
             return;
         }
-        beatPlanned = true;
+        heartbeatScheduled = true;
         loop.later(
                 wait,
                 () -> {
-                    beatPlanned = false;
-                    beatForChanges();
+                    heartbeatScheduled = false;
+                    sendHeartbeatForChanges();
                 });
     }
 
@@ -256,19 +262,19 @@ final class StatePublisher {
         return dumpEnded && dump.isEmpty();
     }
 
-    private void beatDone(OptionalLong offset, @Nullable Exception error) {
-        beatOnTheWay = false;
+    private void heartbeatDone(OptionalLong offset, @Nullable Exception error) {
+        heartbeatInFlight = false;
         note(error);
         if (error != null) {
-            completenessTold = false;
+            completenessReported = false;
             beatenSequence = 0;
             planRetry(error);
             return;
         }
         arrived(offset);
-        beatForChanges();
-        if (!beatOnTheWay && pace.isFollowed(!cutOff.isEmpty())) {
-            beat();
+        sendHeartbeatForChanges();
+        if (!heartbeatInFlight && pace.isFollowed(!cutOff.isEmpty())) {
+            sendHeartbeat();
         }
     }
 
@@ -288,7 +294,7 @@ final class StatePublisher {
             held.remove(sending.resource());
         }
         send();
-        beatForChanges();
+        sendHeartbeatForChanges();
     }
 
     private void arrived(OptionalLong offset) {
@@ -314,26 +320,26 @@ final class StatePublisher {
     private void note(@Nullable Exception error) {
         Instant now = Instant.now();
         if (error == null) {
-            if (troubleTold) {
+            if (failureLogged) {
                 LOG.atInfo()
                         .addKeyValue("node", config.node())
                         .addKeyValue("site", config.siteId())
-                        .log("Kafka takes records again");
+                        .log("publishing to Kafka has resumed");
             }
-            troubleSince = null;
-            troubleTold = false;
+            failingSince = null;
+            failureLogged = false;
             return;
         }
-        if (troubleSince == null) {
-            troubleSince = now;
+        if (failingSince == null) {
+            failingSince = now;
         }
-        if (!troubleTold && troubleSince.isBefore(now.minus(TOLERATED))) {
-            troubleTold = true;
+        if (!failureLogged && failingSince.isBefore(now.minus(TOLERATED))) {
+            failureLogged = true;
             LOG.atWarn()
                     .addKeyValue("node", config.node())
                     .addKeyValue("site", config.siteId())
                     .addKeyValue("reason", KafkaLogin.reason(error))
-                    .log("Kafka takes no records; the latest states are kept");
+                    .log("cannot publish to Kafka; keeping the latest states to retry");
         }
     }
 

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls what DRBD does not push: figures and options. It also compares the stream with a dump of
- * the kernel's state. Belongs to the loop.
+ * Polls what DRBD does not push: statistics and options. It also compares the stream with a dump of
+ * the kernel's state. Confined to the loop.
  */
 final class StatisticsPoller {
 
@@ -26,12 +26,12 @@ final class StatisticsPoller {
     private static final Duration OPTIONS_APART = Duration.ofSeconds(1);
     private static final Duration OPTIONS_ANYHOW = Duration.ofSeconds(60);
     private static final Duration DOUBTS_APART = Duration.ofSeconds(10);
-    private static final Duration DOUBT_AGAIN = Duration.ofSeconds(1);
+    private static final Duration RECHECK_DELAY = Duration.ofSeconds(1);
 
     private final AgentConfig config;
     private final AgentLoop loop;
     private final Commands commands;
-    private final StreamFollower follower;
+    private final StreamSupervisor supervisor;
     private final Runnable answered;
     private final DemotionWatch demotions = new DemotionWatch();
 
@@ -39,7 +39,7 @@ final class StatisticsPoller {
     private boolean dumpRunning;
     private boolean settlingPlanned;
     private boolean optionsPlanned;
-    private boolean doubtPlanned;
+    private boolean recheckScheduled;
     private Instant optionsRead = Instant.EPOCH;
     private Instant doubtChecked = Instant.EPOCH;
     private Set<String> disputed = Set.of();
@@ -53,35 +53,35 @@ final class StatisticsPoller {
             AgentConfig config,
             AgentLoop loop,
             Commands commands,
-            StreamFollower follower,
+            StreamSupervisor supervisor,
             Runnable answered) {
         this.config = config;
         this.loop = loop;
         this.commands = commands;
-        this.follower = follower;
+        this.supervisor = supervisor;
         this.answered = answered;
     }
 
     void start() {
-        loop.every(config.statisticsInterval(), this::figures);
+        loop.every(config.statisticsInterval(), this::pollStatistics);
         loop.every(OPTIONS_ANYHOW, this::options);
     }
 
-    /** Discards answers that belong to an earlier stream. */
+    /** Discards results that belong to an earlier stream. */
     void restarted() {
         asked = null;
         demotions.clear();
         disputed = Set.of();
     }
 
-    void figures() {
-        NodeView view = follower.view();
+    void pollStatistics() {
+        NodeView view = supervisor.view();
         if (!view.complete()) {
             return;
         }
         Instant now = Instant.now();
-        if (!follower.dialect().asksOnStdin()) {
-            figuresFromADump(view, now);
+        if (!supervisor.dialect().asksOnStdin()) {
+            readStatisticsFromDump(view, now);
             return;
         }
         if (asked != null && asked.plus(ANSWERED).isBefore(now)) {
@@ -91,23 +91,24 @@ final class StatisticsPoller {
         if (asked == null) {
             asked = now;
         }
-        follower.stream().ifPresent(EventStream::askForStatistics);
+        supervisor.stream().ifPresent(EventStream::askForStatistics);
     }
 
     /**
-     * Polls the figures of demoted resources, because a planned failover waits until they are zero.
+     * Polls the statistics of demoted resources, because a planned failover waits for them to reach
+     * zero.
      */
     void watch(Set<String> demoted) {
         if (!demoted.isEmpty()) {
-            figures();
+            pollStatistics();
         }
-        if (demotions.isBusy(follower.view(), demoted, Instant.now()) && !settlingPlanned) {
+        if (demotions.isBusy(supervisor.view(), demoted, Instant.now()) && !settlingPlanned) {
             settlingPlanned = true;
             loop.later(
                     SETTLING,
                     () -> {
                         settlingPlanned = false;
-                        figures();
+                        pollStatistics();
                         watch(Set.of());
                     });
         }
@@ -115,7 +116,7 @@ final class StatisticsPoller {
 
     /** Reads the options soon. Several requests cause one read. */
     void options() {
-        if (optionsPlanned || !follower.view().complete()) {
+        if (optionsPlanned || !supervisor.view().complete()) {
             return;
         }
         optionsPlanned = true;
@@ -129,26 +130,26 @@ final class StatisticsPoller {
     }
 
     /** Compares the stream with the kernel's state, because the stream may have lost a message. */
-    void doubt() {
-        if (doubtPlanned) {
+    void scheduleRecheck() {
+        if (recheckScheduled) {
             return;
         }
-        doubtPlanned = true;
+        recheckScheduled = true;
         Duration apart = Duration.between(Instant.now(), doubtChecked.plus(DOUBTS_APART));
         loop.later(apart.isNegative() ? Duration.ZERO : apart, this::compare);
     }
 
-    private void figuresFromADump(NodeView view, Instant now) {
+    private void readStatisticsFromDump(NodeView view, Instant now) {
         if (dumpRunning) {
             return;
         }
         dumpRunning = true;
         commands.run(
-                command(follower.dialect().dumpArguments()),
+                command(supervisor.dialect().dumpArguments()),
                 output -> {
                     dumpRunning = false;
                     if (isCurrent(view) && output.filter(Commands.Output::succeeded).isPresent()) {
-                        view.figures(output.get().stdout(), now);
+                        view.applyStatistics(output.get().stdout(), now);
                         view.sampled(now);
                         answered.run();
                     }
@@ -156,7 +157,7 @@ final class StatisticsPoller {
     }
 
     private void readOptions() {
-        NodeView view = follower.view();
+        NodeView view = supervisor.view();
         optionsRead = Instant.now();
         commands.run(
                 command(List.of("show", "--json")),
@@ -173,52 +174,53 @@ final class StatisticsPoller {
                                     said ->
                                             ShowDocument.read(
                                                     said.stdout(),
-                                                    follower.versions().showsDefaults()))
+                                                    supervisor.versions().showsDefaults()))
                             .ifPresentOrElse(
                                     view::configured,
                                     () ->
                                             LOG.atDebug()
                                                     .addKeyValue("node", config.node())
-                                                    .log("drbdsetup shows no options"));
+                                                    .log(
+                                                            "cannot read resource options from drbdsetup show"));
                     answered.run();
                 });
     }
 
     private void compare() {
-        NodeView view = follower.view();
+        NodeView view = supervisor.view();
         doubtChecked = Instant.now();
         commands.run(
-                command(follower.dialect().dumpArguments()),
+                command(supervisor.dialect().dumpArguments()),
                 output -> {
-                    doubtPlanned = false;
+                    recheckScheduled = false;
                     if (!isCurrent(view) || output.filter(Commands.Output::succeeded).isEmpty()) {
                         return;
                     }
                     NodeView dumped = new NodeView(config.node(), "", new UnparsedLines());
                     output.get().stdout().lines().forEach(line -> dumped.read(line, null));
                     view.settle();
-                    judge(dumped.complete() ? view.differences(dumped) : Set.of());
+                    evaluate(dumped.complete() ? view.differences(dumped) : Set.of());
                 });
     }
 
     /**
-     * Restarts the stream if a difference was seen twice. A single one may be a change between
-     * stream and dump.
+     * Restarts the stream if the same difference is found twice. A single difference may be a
+     * change that happened between reading the stream and the dump.
      */
-    private void judge(Set<String> different) {
+    private void evaluate(Set<String> different) {
         List<String> twice = different.stream().filter(disputed::contains).toList();
         disputed = different;
         if (!twice.isEmpty()) {
             disputed = Set.of();
-            follower.renew("the stream has missed a change of " + String.join(", ", twice));
+            supervisor.restartStream("the stream missed a change to " + String.join(", ", twice));
         } else if (!different.isEmpty()) {
-            doubtPlanned = true;
-            loop.later(DOUBT_AGAIN, this::compare);
+            recheckScheduled = true;
+            loop.later(RECHECK_DELAY, this::compare);
         }
     }
 
     private boolean isCurrent(NodeView view) {
-        return view == follower.view();
+        return view == supervisor.view();
     }
 
     private List<String> command(List<String> arguments) {

@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 /** The command {@code drbd-agent status}: prints the present DRBD state of this node as a table. */
 final class StatusCommand {
 
-    private static final int SEEN = 0;
-    private static final int NOT_SEEN = 1;
+    private static final int EXIT_OK = 0;
+    private static final int EXIT_FAILED = 1;
 
     /**
      * Prints the table.
@@ -32,20 +32,20 @@ final class StatusCommand {
         out.println(versions(drbdadm) + "\n");
         Optional<Commands.Output> dump = call(drbdsetup, EventsArguments.FULL.dumpArguments());
         if (dump.isEmpty() || !dump.get().succeeded()) {
-            err.println("cannot read the state of DRBD: " + reason(dump));
-            return NOT_SEEN;
+            err.println("cannot read DRBD state: " + reason(dump));
+            return EXIT_FAILED;
         }
         NodeView view = new NodeView("", "", new UnparsedLines());
         dump.get().stdout().lines().forEach(line -> view.read(line, Instant.now()));
         view.settle();
         if (!view.complete()) {
-            err.println("drbdsetup did not tell everything");
-            return NOT_SEEN;
+            err.println("cannot read DRBD state: the output of drbdsetup is incomplete");
+            return EXIT_FAILED;
         }
         List<DrbdResourceState> states = new ArrayList<>();
         view.names().stream().sorted().forEach(name -> view.state(name).ifPresent(states::add));
-        out.print(states.isEmpty() ? "no resource is configured\n" : StatusTable.of(states));
-        return SEEN;
+        out.print(states.isEmpty() ? "no DRBD resources are configured\n" : StatusTable.of(states));
+        return EXIT_OK;
     }
 
     private static String versions(List<String> drbdadm) {
@@ -56,7 +56,7 @@ final class StatusCommand {
                         .map(said -> Versions.read(said.stdout()))
                         .orElse(Versions.UNKNOWN);
         return versions.words().isEmpty()
-                ? "versions unknown: drbdadm does not tell"
+                ? "versions unknown: drbdadm did not report them"
                 : versions.words().entrySet().stream()
                         .sorted(Map.Entry.comparingByKey())
                         .map(entry -> entry.getKey() + " " + entry.getValue())
@@ -70,7 +70,7 @@ final class StatusCommand {
                                                 Optional.of(said.exitCode()),
                                                 said.stderr().lines().toList())
                                         .text())
-                .orElse("drbdsetup could not be run, or did not answer");
+                .orElse("drbdsetup could not be run or timed out");
     }
 
     private static Optional<Commands.Output> call(List<String> program, List<String> arguments) {
@@ -83,7 +83,7 @@ final class StatusCommand {
                         () -> {
                             try {
                                 if (!process.waitFor(
-                                        Commands.LONGEST.toMillis(), TimeUnit.MILLISECONDS)) {
+                                        Commands.MAX.toMillis(), TimeUnit.MILLISECONDS)) {
                                     Commands.kill(process);
                                 }
                             } catch (InterruptedException e) {

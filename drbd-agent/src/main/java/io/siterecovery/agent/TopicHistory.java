@@ -25,7 +25,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
  */
 final class TopicHistory {
 
-    private static final Duration LONGEST = Duration.ofSeconds(60);
+    private static final Duration MAX = Duration.ofSeconds(60);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int FETCH_BYTES = 256 << 10;
 
@@ -36,7 +36,7 @@ final class TopicHistory {
          *
          * @param nodes remaining records of each node
          */
-        record Read(Map<String, Left> nodes) implements Result {}
+        record Read(Map<String, NodeRecords> nodes) implements Result {}
 
         /** The agent's credential may not read the topic. */
         record Refused(String reason) implements Result {}
@@ -48,13 +48,13 @@ final class TopicHistory {
      * The remaining records of a node.
      *
      * @param resources those with a state
-     * @param lastWord append time of the latest record
+     * @param lastRecordAt append time of the latest record
      */
-    record Left(Set<String> resources, boolean beat, Instant lastWord) {}
+    record NodeRecords(Set<String> resources, boolean hasHeartbeat, Instant lastRecordAt) {}
 
     private final Map<String, Set<String>> resources = new HashMap<>();
-    private final Set<String> beats = new TreeSet<>();
-    private final Map<String, Instant> lastWords = new HashMap<>();
+    private final Set<String> heartbeats = new TreeSet<>();
+    private final Map<String, Instant> lastRecordTimes = new HashMap<>();
 
     /** Reads the topic up to its end at the time of the call. Blocks. */
     static Result read(AgentConfig config) {
@@ -83,23 +83,23 @@ final class TopicHistory {
         consumer.assign(List.of(partition));
         consumer.seekToBeginning(List.of(partition));
         long end = consumer.endOffsets(List.of(partition)).getOrDefault(partition, 0L);
-        long deadline = System.nanoTime() + LONGEST.toNanos();
+        long deadline = System.nanoTime() + MAX.toNanos();
         while (consumer.position(partition) < end) {
             if (System.nanoTime() > deadline) {
-                return new Result.Failed("not read to its end within " + LONGEST);
+                return new Result.Failed("did not reach the end of the topic within " + MAX);
             }
             for (ConsumerRecord<String, byte[]> record : consumer.poll(Duration.ofSeconds(1))) {
                 note(record);
             }
         }
-        Map<String, Left> nodes = new TreeMap<>();
-        lastWords.forEach(
+        Map<String, NodeRecords> nodes = new TreeMap<>();
+        lastRecordTimes.forEach(
                 (node, at) ->
                         nodes.put(
                                 node,
-                                new Left(
+                                new NodeRecords(
                                         resources.getOrDefault(node, Set.of()),
-                                        beats.contains(node),
+                                        heartbeats.contains(node),
                                         at)));
         return new Result.Read(nodes);
     }
@@ -112,12 +112,12 @@ final class TopicHistory {
         int slash = key.indexOf('/');
         boolean gone = record.serializedValueSize() < 0;
         String node = slash < 0 ? key : key.substring(0, slash);
-        lastWords.merge(
+        lastRecordTimes.merge(
                 node,
                 Instant.ofEpochMilli(record.timestamp()),
                 (one, other) -> one.isAfter(other) ? one : other);
         Set<String> known =
-                slash < 0 ? beats : resources.computeIfAbsent(node, none -> new TreeSet<>());
+                slash < 0 ? heartbeats : resources.computeIfAbsent(node, none -> new TreeSet<>());
         String what = slash < 0 ? node : key.substring(slash + 1);
         if (gone) {
             known.remove(what);

@@ -74,7 +74,7 @@ final class VolumeOwners {
     /** LINSTOR names a resource after its volume. Other volumes are found by their handles. */
     private Set<String> namespaces(String resource) throws IOException, InterruptedException {
         if (listed.isEmpty() && ++singleReads <= MAX_SINGLE_READS) {
-            KubernetesCalls.Answer named = calls.get(VOLUMES + "/" + resource);
+            KubernetesCalls.Response named = calls.get(VOLUMES + "/" + resource);
             if (named.succeeded() && resourceOf(named.body()).equals(resource)) {
                 return Set.of(namespaceOf(named.body()));
             }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class AgentEnvironmentTest {
 
-    private static final Map<String, String> LEAST =
+    private static final Map<String, String> MIN =
             Map.of(
                     "NODE_NAME", "n1",
                     "CLUSTER_NAME", "primary",
@@ -24,7 +24,7 @@ class AgentEnvironmentTest {
 
     @Test
     void the_least_is_enough_and_the_rest_has_defaults() throws Exception {
-        AgentConfig config = AgentEnvironment.read(LEAST);
+        AgentConfig config = AgentEnvironment.read(MIN);
         assertThat(config.node()).isEqualTo("n1");
         assertThat(config.drbdsetup()).containsExactly("drbdsetup");
         assertThat(config.beatInterval()).isEqualTo(Duration.ofSeconds(1));
@@ -51,7 +51,7 @@ class AgentEnvironmentTest {
 
     @Test
     void the_child_and_the_intervals_can_be_set() throws Exception {
-        Map<String, String> environment = new HashMap<>(LEAST);
+        Map<String, String> environment = new HashMap<>(MIN);
         environment.put("DRBDSETUP", "nsenter -t 1 drbdsetup");
         environment.put("STATISTICS_INTERVAL", "0.5");
         AgentConfig config = AgentEnvironment.read(environment);
@@ -61,7 +61,7 @@ class AgentEnvironmentTest {
 
     @Test
     void the_password_is_never_printed() throws Exception {
-        assertThat(AgentEnvironment.read(LEAST).toString()).doesNotContain("a\"b");
+        assertThat(AgentEnvironment.read(MIN).toString()).doesNotContain("a\"b");
     }
 
     @Test
@@ -98,7 +98,7 @@ class AgentEnvironmentTest {
 
     @Test
     void a_mechanism_that_cannot_be_used_is_refused_with_others() {
-        Map<String, String> environment = new HashMap<>(LEAST);
+        Map<String, String> environment = new HashMap<>(MIN);
         environment.put("KAFKA_SASL_MECHANISM", "OAUTHBEARER");
         assertThatThrownBy(() -> AgentEnvironment.read(environment))
                 .hasMessageContaining("OAUTHBEARER is not supported; use SCRAM-SHA-512");

@@ -116,7 +116,7 @@ class NodeActionsTest {
         start(new Timeouts(Duration.ofSeconds(3), LONG, LONG));
         Files.createFile(dir.resolve("primary.r0.hangs"));
         send(request("a", REGAIN_QUORUM, "r0"));
-        assertThat(result("a", FAILED).message()).contains("did not finish");
+        assertThat(result("a", FAILED).message()).contains("timed out after");
         assertThat(commands()).containsExactly("primary r0 --force=yes", "secondary r0");
     }
 

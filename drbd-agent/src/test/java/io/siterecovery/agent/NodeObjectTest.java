@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.siterecovery.agent.core.NodeReadiness.DesiredState;
 import io.siterecovery.agent.core.NodeReadiness.Memory;
-import io.siterecovery.agent.core.NodeReadiness.Wish;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -16,8 +16,8 @@ class NodeObjectTest {
     private static final JsonMapper JSON = new JsonMapper();
 
     /** The state of an agent that has just started. */
-    private static final Wish UNKNOWN =
-            new Wish(
+    private static final DesiredState UNKNOWN =
+            new DesiredState(
                     true,
                     Optional.empty(),
                     Optional.empty(),
@@ -82,8 +82,8 @@ class NodeObjectTest {
                         {"taints": [
                           {"key": "siterecovery.trilio.io/not-ready", "effect": "NoSchedule"}]}
                         """);
-        Wish held =
-                new Wish(
+        DesiredState held =
+                new DesiredState(
                         true,
                         names("r0", "r1"),
                         names("r2"),
@@ -162,8 +162,9 @@ class NodeObjectTest {
                 """);
     }
 
-    private static Wish open(String... primaries) {
-        return new Wish(false, names(primaries), names(), names(), names(), Optional.empty());
+    private static DesiredState open(String... primaries) {
+        return new DesiredState(
+                false, names(primaries), names(), names(), names(), Optional.empty());
     }
 
     private static Optional<Set<String>> names(String... names) {

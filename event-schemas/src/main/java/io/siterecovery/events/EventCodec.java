@@ -20,16 +20,13 @@ import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.siterecovery.events.drbd.Word;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** Turns event data into Kafka values and headers, and back. */
 public final class EventCodec {
 
-    /**
-     * A record that fits no schema. Its reader parks it in the poison topic instead of guessing.
-     */
+    /** A record that matches no schema. Readers move it to the poison topic instead of guessing. */
     public static final class Unreadable extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -41,7 +38,7 @@ public final class EventCodec {
     private static final JsonMapper MAPPER = mapper();
 
     private static JsonMapper mapper() {
-        EqualParts equalParts = new EqualParts();
+
         JsonMapper mapper =
                 JsonMapper.builder(
                                 // Thread-local buffers are useless with virtual threads: each
@@ -50,12 +47,7 @@ public final class EventCodec {
                                         .recyclerPool(JsonRecyclerPools.sharedConcurrentDequePool())
                                         .build())
                         .addModule(new JavaTimeModule())
-                        .addModule(
-                                new SimpleModule("instants")
-                                        .addDeserializer(Instant.class, new InstantReader()))
                         .addModule(wordModule())
-                        .addModule(equalParts.module())
-                        .nodeFactory(equalParts.nodes())
                         .defaultPropertyInclusion(
                                 JsonInclude.Value.construct(
                                         JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS))
@@ -129,8 +121,8 @@ public final class EventCodec {
 
     /**
      * @param ceType the value of the header {@code ce_type}
-     * @throws Unreadable if the type is unknown or the value does not fit it; the message has the
-     *     JSON pointer of the fault
+     * @throws Unreadable if the type is unknown or the value does not match it; the message
+     *     contains the JSON pointer of the error
      */
     public static Record decode(String ceType, byte[] value) throws Unreadable {
         EventType type =
@@ -169,8 +161,8 @@ public final class EventCodec {
 
     private static SimpleModule wordModule() {
         SimpleModule module = new SimpleModule("drbd-words");
-        module.addSerializer(Word.class, new WordJson.Writer());
-        module.addDeserializer(Word.class, new WordJson.Reader());
+        module.addSerializer(Word.class, new DrbdValueJson.Writer());
+        module.addDeserializer(Word.class, new DrbdValueJson.Reader());
         return module;
     }
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param time of the observation
  * @param tenant the deployment; absent in topics of a physical cluster
  * @param correlationId uid of the Failover that caused the event; absent if there is none
- * @param term number of the writer in topics where one writer succeeds another; it grows with each
+ * @param term writer generation, in topics where one writer succeeds another; increases each time
  */
 public record EventHeaders(
         String id,

@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The login of a Kafka client. Its entries have the names that they have in a Secret: {@link
- * #PROTOCOL}; {@link #USER}, {@link #PASSWORD} and {@link #MECHANISM}, or {@link #CERTIFICATE} and
- * {@link #KEY}; and {@link #AUTHORITY}, if no public authority vouches for the brokers.
+ * The credentials of a Kafka client, keyed as in a Secret: {@link #PROTOCOL}; either {@link #USER},
+ * {@link #PASSWORD} and {@link #MECHANISM}, or {@link #CERTIFICATE} and {@link #KEY}; and {@link
+ * #AUTHORITY} if the brokers use a private CA.
  */
 public final class KafkaLogin {
 
-    /** Where the brokers are. */
+    /** The broker addresses. */
     public static final String BROKERS = "bootstrap.servers";
 
     public static final String PROTOCOL = "security.protocol";
@@ -23,7 +23,7 @@ public final class KafkaLogin {
     public static final String USER = "user";
     public static final String PASSWORD = "password";
 
-    /** The client's certificate, and those of the authorities between it and a root, as PEM. */
+    /** The client certificate and its intermediate CAs, as PEM. */
     public static final String CERTIFICATE = "user.crt";
 
     /** The key of the client's certificate, as PEM. */
@@ -35,10 +35,10 @@ public final class KafkaLogin {
     public static final List<String> PROTOCOLS =
             List.of("SASL_SSL", "SSL", "SASL_PLAINTEXT", "PLAINTEXT");
 
-    /** The mechanism of a login that names none. */
+    /** The default SASL mechanism. */
     public static final String USUAL_MECHANISM = "SCRAM-SHA-512";
 
-    private static final int MOST_CAUSES = 5;
+    private static final int MAX_CAUSES = 5;
     private static final String SCRAM = "org.apache.kafka.common.security.scram.ScramLoginModule";
     private static final Map<String, String> MODULES =
             Map.of(
@@ -60,13 +60,13 @@ public final class KafkaLogin {
     }
 
     /**
-     * Reads the entries that a folder has as files, such as a mounted Secret.
+     * Reads the entries from files in a directory, such as a mounted Secret.
      *
      * @throws IOException if a file or the folder cannot be read; its message names it
      */
     public static Map<String, String> read(Path folder) throws IOException {
         if (!Files.isDirectory(folder)) {
-            throw new IOException("there is no folder " + folder);
+            throw new IOException("directory not found: " + folder);
         }
         Map<String, String> login = new HashMap<>();
         for (String entry :
@@ -110,7 +110,7 @@ public final class KafkaLogin {
         return needed.stream().filter(entry -> !has(login, entry)).toList();
     }
 
-    /** Entries that do not fit each other, each with what to do. */
+    /** Validation errors for conflicting entries, each with a fix. */
     public static List<String> faults(Map<String, String> login) {
         List<String> faults = new ArrayList<>();
         String protocol = login.getOrDefault(PROTOCOL, "");
@@ -131,22 +131,23 @@ public final class KafkaLogin {
         if (hasPassword(protocol) && certificate && !has(login, USER)) {
             faults.add(
                     protocol
-                            + " needs a user and a password; to log in with the certificate, use"
+                            + " requires a user and a password; to authenticate with the certificate, use"
                             + " the security protocol SSL");
         }
         if (certificate != has(login, KEY)) {
-            faults.add("a client certificate needs user.crt and user.key; one of them is missing");
+            faults.add(
+                    "a client certificate requires both user.crt and user.key, but one is missing");
         }
         if (has(login, KEY)
                 && !login.getOrDefault(KEY, "").contains("-----BEGIN PRIVATE KEY-----")) {
             faults.add(
-                    "user.key must be an unencrypted PKCS 8 key; this makes one: openssl pkcs8"
+                    "user.key must be an unencrypted PKCS 8 key; convert it with: openssl pkcs8"
                             + " -topk8 -nocrypt -in user.key");
         }
         return faults;
     }
 
-    /** The settings of Kafka's client for a login without faults. */
+    /** The Kafka client settings for a valid login. */
     public static Map<String, String> settings(Map<String, String> login) {
         Map<String, String> settings = new HashMap<>();
         String protocol = login.getOrDefault(PROTOCOL, "");
@@ -175,13 +176,13 @@ public final class KafkaLogin {
     }
 
     /**
-     * Describes why Kafka could not be used. What is wrong with a certificate is in a cause: an
-     * unknown authority, a name that does not match, the end of its validity.
+     * Describes a Kafka failure, including its causes: that is where certificate problems appear,
+     * such as an unknown CA, a hostname mismatch or expiry.
      */
     public static String reason(Throwable failure) {
         StringBuilder reason = new StringBuilder(failure.getClass().getSimpleName());
         Throwable cause = failure;
-        for (int depth = 0; cause != null && depth < MOST_CAUSES; depth++) {
+        for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
             String message = String.valueOf(cause.getMessage()).lines().findFirst().orElse("");
             if (!message.equals("null") && reason.indexOf(message) < 0) {
                 reason.append(": ").append(message);

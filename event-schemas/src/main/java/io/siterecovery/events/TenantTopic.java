@@ -18,9 +18,9 @@ import java.util.TreeMap;
 public enum TenantTopic {
     CLUSTERS(
             "clusters",
-            "The observed state of the deployment's clusters. The last record of a key is the"
-                    + " present state of its object. A key without a value means that the object was"
-                    + " removed.",
+            "The observed state of the deployment's clusters. The latest record for a key is the"
+                    + " current state of that object. A tombstone (a record without a value) means"
+                    + " that the object was deleted.",
             new Keeping.LatestOfKey(Duration.ofHours(1)),
             List.of(
                     new Carried(EventType.VIRTUAL_MACHINE, OBJECT),
@@ -37,17 +37,16 @@ public enum TenantTopic {
                     new Carried(EventType.REACHABILITY, CLUSTER))),
     DRBD(
             "drbd",
-            "The state of the deployment's DRBD resources, with one key for each node that has the"
-                    + " resource. Once a second, the last heartbeats of the nodes' agents. A key"
-                    + " without a value means that the node no longer has the resource.",
+            "The state of the deployment's DRBD resources, with one key per resource and node, and"
+                    + " the latest node agent heartbeats once per second. A tombstone means that the"
+                    + " resource was removed from the node.",
             new Keeping.LatestOfKey(Duration.ofHours(1)),
             List.of(
                     new Carried(EventType.ROUTED_DRBD_RESOURCE, REPLICA),
                     new Carried(EventType.ROUTED_BEATS, CLUSTER))),
     OPERATIONS(
             "operations",
-            "Each step of each operation, each change of a site's verdict, and the report of each"
-                    + " test failover.",
+            "Operation steps, site status changes and test failover reports.",
             new Keeping.For(Duration.ofDays(30)),
             List.of(
                     new Carried(EventType.OPERATION_STEP, GROUP),
@@ -55,9 +54,9 @@ public enum TenantTopic {
                     new Carried(EventType.TEST_FAILOVER_ENDED, GROUP))),
     POISON(
             "poison",
-            "Records of the deployment that fit no schema, as they were received. The header"
-                    + " siterecovery-poison-reason has the reason, siterecovery-poison-origin the"
-                    + " original position (topic@offset).",
+            "Dead-letter topic for records that failed schema validation, stored unmodified. The"
+                    + " siterecovery-poison-reason header gives the reason, and"
+                    + " siterecovery-poison-origin the original position (topic@offset).",
             new Keeping.For(Duration.ofDays(7)),
             List.of());
 

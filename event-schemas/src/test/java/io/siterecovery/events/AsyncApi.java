@@ -27,14 +27,14 @@ final class AsyncApi {
                     .build();
     private static final String INTRODUCTION =
             """
-            Everything that Site Recovery sees and does for one deployment, as CloudEvents 1.0 in Kafka's binary mode: the attributes are headers (ce_*), the value is JSON.
+            All observations and actions of Site Recovery for one deployment, as CloudEvents 1.0 in Kafka binary mode: attributes are headers (ce_*), and the value is JSON.
 
-            How to read it:
-            - A deployment's topics can be read with its own reader credential (Secret kafka-reader in its namespace), and with no other. It may use consumer groups that begin with dr-<deployment>. and may not write.
-            - Order holds within a key. Each topic has one partition.
-            - A record's timestamp is the time at which the broker appended it; ce_time is the time of the observation.
-            - An event is delivered at least once. Copies of it have the same ce_id.
-            - Later versions add event types, properties and words. Ignore those that you do not know. Existing ones do not change as long as the type ends in the same .v<n>.
+            Notes for consumers:
+            - A deployment's topics can only be read with its own reader credential (the kafka-reader Secret in its namespace). The credential is read-only and can use consumer groups that start with dr-<deployment>.
+            - Records with the same key are ordered. Each topic has one partition.
+            - The record timestamp is the broker's append time; ce_time is the time of the observation.
+            - Delivery is at least once. Duplicates have the same ce_id.
+            - Later versions may add event types, properties and enum values; ignore any that you do not recognize. Existing ones do not change while the type keeps its .v<n> suffix.
             """;
 
     private final ObjectNode document = object();
@@ -73,7 +73,7 @@ final class AsyncApi {
     private ObjectNode made() throws IOException {
         document.put("asyncapi", "3.0.0");
         document.putObject("info")
-                .put("title", "Site Recovery: the event stream of a deployment")
+                .put("title", "Site Recovery deployment event stream")
                 .put("version", "1.0.0")
                 .put("description", INTRODUCTION);
         document.put("defaultContentType", "application/json");
@@ -89,13 +89,13 @@ final class AsyncApi {
                 .put("type", "scramSha512")
                 .put(
                         "description",
-                        "The keys user and password of the Secret kafka-reader. If it has the key"
-                                + " sasl.mechanism, that names the mechanism; with user.crt and"
-                                + " user.key it is a client certificate.");
+                        "The user and password keys of the kafka-reader Secret. Its optional"
+                                + " sasl.mechanism key selects the mechanism. If it has user.crt and"
+                                + " user.key, use them as a client certificate.");
         components
                 .putObject("correlationIds")
                 .putObject("failover")
-                .put("description", "uid of the Failover that the event is part of")
+                .put("description", "UID of the Failover that the event belongs to")
                 .put("location", "$message.header#/ce_correlationid");
         schemas.set("headers", headers());
         for (TenantTopic topic : TenantTopic.values()) {
@@ -109,7 +109,7 @@ final class AsyncApi {
         kafka.put("host", "{bootstrapServers}").put("protocol", "kafka-secure");
         kafka.putObject("variables")
                 .putObject("bootstrapServers")
-                .put("description", "The key bootstrap.servers of the Secret kafka-reader.");
+                .put("description", "The bootstrap.servers key of the kafka-reader Secret.");
         kafka.putArray("security").add(reference("components/securitySchemes/reader"));
     }
 
@@ -143,7 +143,7 @@ final class AsyncApi {
                 operations.putObject(
                         "tell" + name.substring(0, 1).toUpperCase(Locale.ROOT) + name.substring(1));
         operation.put("action", "send").set("channel", reference("channels/" + name));
-        operation.put("summary", "Site Recovery writes; you read.");
+        operation.put("summary", "Published by Site Recovery; read-only for consumers.");
     }
 
     private static void settings(ObjectNode configuration, Map<String, String> settings) {
@@ -185,24 +185,31 @@ final class AsyncApi {
     private static ObjectNode gone() {
         ObjectNode message = object();
         message.put("name", "gone")
-                .put("summary", "The object of the key was removed.")
+                .put("summary", "Tombstone: the object with this key was deleted.")
                 .putObject("payload")
                 .put("type", "null");
-        key(message, "the key of the removed object", "^.+$");
+        key(message, "the key of the deleted object", "^.+$");
         return message;
     }
 
     private static ObjectNode asReceived() {
         ObjectNode message = object();
-        message.put("name", "as received").put("summary", "A record that fits no schema.");
+        message.put("name", "as received")
+                .put("summary", "A record that failed schema validation.");
         message.put("contentType", "application/octet-stream");
         ObjectNode headers = message.putObject("headers").put("type", "object");
         headers.putArray("required")
                 .add("siterecovery-poison-reason")
                 .add("siterecovery-poison-origin");
         ObjectNode properties = headers.putObject("properties");
-        text(properties, "siterecovery-poison-reason", "The fault and its position in the record");
-        text(properties, "siterecovery-poison-origin", "The record: <topic>@<offset>");
+        text(
+                properties,
+                "siterecovery-poison-reason",
+                "The validation error and its location in the record");
+        text(
+                properties,
+                "siterecovery-poison-origin",
+                "Position of the original record: <topic>@<offset>");
         message.putObject("payload").put("description", "Any bytes.");
         return message;
     }
@@ -224,12 +231,12 @@ final class AsyncApi {
         text(properties, "ce_subject", "The record's key");
         text(properties, "ce_time", "Time of the observation, RFC 3339").put("format", "date-time");
         text(properties, "ce_tenant", "The deployment");
-        text(properties, "ce_sequence", "Grows with each event of one source; optional");
-        text(properties, "ce_correlationid", "uid of the Failover that the event is part of");
+        text(properties, "ce_sequence", "Increases with each event from the same source; optional");
+        text(properties, "ce_correlationid", "UID of the Failover that the event belongs to");
         text(
                 properties,
                 "ce_term",
-                "Number of the writer of a compacted topic; it grows with each new writer");
+                "Writer generation of a compacted topic; increases with each new writer");
         text(properties, "content-type", "application/json");
         return headers;
     }

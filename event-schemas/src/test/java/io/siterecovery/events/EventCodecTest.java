@@ -137,12 +137,12 @@ class EventCodecTest {
 
     @Test
     void two_values_in_one_and_an_unknown_type_are_refused() throws Exception {
-        String beat = Published.golden(EventType.AGENT_BEAT).toString();
+        String heartbeat = Published.golden(EventType.AGENT_BEAT).toString();
         assertThatThrownBy(
                         () ->
                                 EventCodec.decode(
                                         EventType.AGENT_BEAT.type(),
-                                        (beat + beat).getBytes(StandardCharsets.UTF_8)))
+                                        (heartbeat + heartbeat).getBytes(StandardCharsets.UTF_8)))
                 .isInstanceOf(EventCodec.Unreadable.class);
         assertThatThrownBy(() -> EventCodec.decode("io.example.v1", new byte[0]))
                 .isInstanceOf(EventCodec.Unreadable.class)
@@ -150,7 +150,7 @@ class EventCodecTest {
     }
 
     @Test
-    void an_unknown_word_survives_the_wire_as_it_was_said() throws Exception {
+    void an_unknown_drbd_value_survives_a_round_trip() throws Exception {
         DrbdResourceState state =
                 (DrbdResourceState)
                         decode(EventType.DRBD_RESOURCE, Published.golden(EventType.DRBD_RESOURCE));

@@ -66,8 +66,8 @@ class KafkaLoginTest {
                 "SASL_SSL       | sasl.mechanism=OAUTHBEARER | OAUTHBEARER is not supported; use",
                 "SASL_SSL       | sasl.mechanism=GSSAPI      | GSSAPI is not supported; use",
                 "SASL_PLAINTEXT | sasl.mechanism=PLAIN       | send the password unencrypted; use",
-                "SASL_SSL       | user.crt=C                 | to log in with the certificate, use",
-                "SSL            | user.crt=C                 | one of them is missing",
+                "SASL_SSL       | user.crt=C                 | authenticate with the certificate",
+                "SSL            | user.crt=C                 | one is missing",
                 "SSL            | user.key=BEGIN RSA PRIVATE | openssl pkcs8",
             })
     void what_does_not_fit_is_refused_with_a_remedy(String protocol, String entry, String says) {

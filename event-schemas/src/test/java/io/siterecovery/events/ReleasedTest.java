@@ -112,8 +112,8 @@ class ReleasedTest {
                         + " | drbd/io.siterecovery.drbd-resource.routed.v1/state/volumes/[]/volume:"
                         + " was of type [integer]",
             })
-    void a_break_is_told_with_its_path(String at, String name, String value, String told)
-            throws IOException {
+    void a_breaking_change_is_reported_with_its_path(
+            String at, String name, String value, String told) throws IOException {
         ObjectNode broken = released();
         ObjectNode parent = (ObjectNode) broken.at(JsonPointer.compile(at));
         if (value == null) {

@@ -1,8 +1,6 @@
 package io.siterecovery.failover;
 
 import io.siterecovery.failover.metrics.InstanceMetrics;
-import io.siterecovery.failover.runtime.ActiveTenantLimiter;
-import io.siterecovery.failover.runtime.FailoverActivity;
 import io.siterecovery.platform.ServiceModule;
 import io.siterecovery.platform.TenantContext;
 import io.siterecovery.platform.TenantPart;
@@ -11,12 +9,10 @@ import io.vertx.core.Future;
 import io.vertx.core.ThreadingModel;
 import java.util.Optional;
 
-/** Starts the verticle of a deployment, which decides and acts for its groups. */
+/** Deploys one verticle per deployment, which reconciles that deployment's groups. */
 public final class FailoverModule implements ServiceModule {
 
     private final InstanceMetrics instanceMetrics = new InstanceMetrics();
-    private final ActiveTenantLimiter limiter = ActiveTenantLimiter.ofProcess();
-    private final FailoverActivity failovers = new FailoverActivity(System::nanoTime);
 
     @Override
     public String name() {
@@ -24,20 +20,9 @@ public final class FailoverModule implements ServiceModule {
     }
 
     @Override
-    public boolean hasRoom() {
-        return !limiter.isFull();
-    }
-
-    @Override
-    public void startsWait(boolean now) {
-        limiter.startsWait(now);
-    }
-
-    @Override
     public Future<? extends TenantPart> start(TenantContext tenant) {
-        instanceMetrics.shownIn(tenant.metrics());
-        FailoverVerticle verticle =
-                new FailoverVerticle(tenant, instanceMetrics, limiter, failovers);
+        instanceMetrics.register(tenant.metrics());
+        FailoverVerticle verticle = new FailoverVerticle(tenant, instanceMetrics);
         DeploymentOptions options =
                 new DeploymentOptions().setThreadingModel(ThreadingModel.VIRTUAL_THREAD);
         return tenant.vertx()
@@ -55,7 +40,9 @@ public final class FailoverModule implements ServiceModule {
 
         @Override
         public Optional<String> notReady() {
-            return verticle.isReady() ? Optional.empty() : Optional.of("the view is being rebuilt");
+            return verticle.isReady()
+                    ? Optional.empty()
+                    : Optional.of("loading cluster state from Kafka");
         }
     }
 }

@@ -2,6 +2,10 @@ package io.siterecovery.failover;
 
 import static io.vertx.core.Future.await;
 
+import io.siterecovery.events.cluster.ClusterFact;
+import io.siterecovery.events.cluster.FactKey;
+import io.siterecovery.events.drbd.RoutedBeats;
+import io.siterecovery.events.drbd.RoutedDrbdState;
 import io.siterecovery.failover.adapter.DrbdActionLog;
 import io.siterecovery.failover.adapter.DrbdRequests;
 import io.siterecovery.failover.adapter.FencePolicies;
@@ -17,8 +21,8 @@ import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.definitions.Definitions;
 import io.siterecovery.failover.failovers.Failovers;
-import io.siterecovery.failover.groups.Departures;
 import io.siterecovery.failover.groups.InvalidGroupReports;
+import io.siterecovery.failover.groups.MemberRemovals;
 import io.siterecovery.failover.groups.ProtectionGroups;
 import io.siterecovery.failover.history.History;
 import io.siterecovery.failover.protection.ProtectionRequests;
@@ -36,6 +40,7 @@ import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.failover.zones.FenceRepair;
+import io.siterecovery.failover.zones.OutageReads;
 import io.siterecovery.failover.zones.Zones;
 import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.ReceivedEvent;
@@ -52,81 +57,66 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All work of one deployment, given its ports: the view of its facts and its capabilities. It runs
- * on the deployment's serial executor.
+ * Wires a deployment's view to its capabilities and dispatches changes to them. Runs on the
+ * deployment's serial executor.
  */
 public final class TenantWork {
 
-    /** Interval of the full pass, which finds changes that were missed. */
-    private static final Duration FULL_PASS = Duration.ofMinutes(5);
+    /** Interval of the periodic resync, which catches missed changes. */
+    private static final Duration RESYNC_INTERVAL = Duration.ofMinutes(5);
 
-    /** The answers to the writes for one group, and their consequences, come in bursts. */
-    private static final Duration BURST = Duration.ofMillis(20);
+    /** Debounce window: the writes for one group and their watch events arrive in bursts. */
+    private static final Duration DEBOUNCE = Duration.ofMillis(20);
 
     private static final Duration ALL_GROUPS_DELAY = Duration.ofMillis(250);
 
-    /** A look before the sites are listed would have to be repeated a moment later. */
-    private static final Duration UNTIL_LISTED = Duration.ofSeconds(2);
+    /** Reconciling before the sites are listed would have to be repeated moments later. */
+    private static final Duration INITIAL_LIST_TIMEOUT = Duration.ofSeconds(2);
 
-    /**
-     * A deployment that has not started protects nothing, while the statuses of a started one are
-     * rarely outdated. So its first statuses wait for the other starts, for at most this long.
-     */
-    private static final Duration UNTIL_OTHERS_STARTED = Duration.ofMinutes(2);
-
-    private static final Duration A_SECOND = Duration.ofSeconds(1);
+    private static final Duration ONE_SECOND = Duration.ofSeconds(1);
 
     private final Ports ports;
+    private final WriterFilter writers;
     private final TenantExecutor executor;
     private final TenantRuntime runtime;
     private final TenantView view = new TenantView(this::changed);
     private final GroupViews views;
     private final OwnershipStore ownerships;
     private final FencePolicies policies;
-    private final ProtectionGroups groups;
     private final Definitions definitions;
     private final Failovers failovers;
-    private final PlaceInMemory place;
-    private final FactIntake intake;
 
-    /** Each change is passed to them in this order. */
+    /** Changes are dispatched in this order. */
     private final List<Capability> capabilities;
 
     private final ReconcileQueue<KubernetesApi> policyQueue;
-    private final ReconcileLoop beginning;
+    private final ReconcileLoop startup;
     private Set<Change> dirty = new LinkedHashSet<>();
     private boolean scheduled;
     private boolean scheduledLater;
-    private boolean everyGroupAwaited;
-    private boolean begun;
-
-    /** Until when the first look at all groups waits for the lists of the sites. */
-    private Instant listedBy = Instant.MIN;
-
-    /** Until when the first statuses wait for the starts of other deployments. */
-    private Optional<Instant> statusesBy = Optional.empty();
-
-    private TenantExecutor.@Nullable Timer fullPass;
+    private boolean allGroupsScheduled;
+    private boolean started;
 
     /**
-     * @param jitter spreads retries, so that many do not come at once
+     * Deadline until which the initial reconcile of all groups waits for the sites to be listed.
+     */
+    private Instant initialListDeadline = Instant.MIN;
+
+    private TenantExecutor.@Nullable Timer resync;
+
+    /**
+     * @param jitter randomizes retry delays
      */
     public TenantWork(
             Ports ports, TenantExecutor executor, Decisions decisions, RandomGenerator jitter) {
         this.ports = ports;
+        this.writers = new WriterFilter(ports.instanceId());
         this.executor = executor;
         Tenant tenant = ports.tenant();
         runtime = new TenantRuntime(ports, executor, jitter);
         policies = new FencePolicies(tenant);
-        views = new GroupViews(view, tenant, policies::inForce, this::findings);
+        views = new GroupViews(view, tenant, policies::isEnforced, this::findings);
         ownerships = new OwnershipStore(ports.quorum(), tenant.namespace(), view);
-        place =
-                new PlaceInMemory(
-                        executor,
-                        tenant.isAutomatic(),
-                        this::mayWaitForAPlace,
-                        this::everythingChanged);
-        intake = new FactIntake(view, place);
         DeploymentServices services =
                 new DeploymentServices(
                         ports,
@@ -138,22 +128,22 @@ public final class TenantWork {
                         policies,
                         new FenceWrites(ports, view),
                         new GroupObjects(ports, view),
-                        new DrbdRequests(ports, new DrbdActionLog(ports, this::afterwards)),
-                        this::afterwards,
-                        place::enter,
+                        new DrbdRequests(ports, new DrbdActionLog(ports, this::defer)),
+                        this::defer,
                         this::everythingChanged);
-        groups = new ProtectionGroups(services, () -> statusesBy.isPresent());
+        ProtectionGroups groups = new ProtectionGroups(services);
         definitions = new Definitions(services, groups::compared);
         failovers = new Failovers(services);
-        // Failovers are first, because users wait for them.
+        // Failovers come first because users are waiting for them.
         capabilities =
                 List.of(
                         failovers,
                         new Zones(services),
+                        new OutageReads(services),
                         new FenceRepair(services),
                         groups,
                         definitions,
-                        new Departures(services),
+                        new MemberRemovals(services),
                         new Requests(services),
                         new TestFailovers(services),
                         new ProtectionRequests(services),
@@ -162,57 +152,63 @@ public final class TenantWork {
                         new History(services),
                         new RestoredClusters(services));
         policyQueue = runtime.queue(_ -> Urgency.NORMAL, this::installPolicies);
-        beginning = runtime.loop("beginning", this::readOwnerships);
+        startup = runtime.loop("startup", this::readOwnerships);
     }
 
-    /** A record of {@code dr-<d>.clusters}. */
+    /** Handles a record from {@code dr-<d>.clusters}. */
     public void fact(ReceivedEvent event) {
-        intake.fact(event);
+        if (event.data() == null || event.data() instanceof ClusterFact) {
+            FactKey key = FactKey.parse(event.key());
+            // During the initial read, compaction may have left only another instance's record.
+            if (writers.accepts(event)
+                    || (!started && !key.isReachability() && view.get(key).isEmpty())) {
+                view.apply(key, (ClusterFact) event.data());
+            }
+        }
     }
 
-    /** A record of {@code dr-<d>.drbd}. */
+    /** Handles a record from {@code dr-<d>.drbd}. */
     public void drbd(ReceivedEvent event) {
-        intake.drbd(event);
+        String[] key = event.key().split("/", 3);
+        if (event.data() instanceof RoutedBeats heartbeats) {
+            view.applyHeartbeats(heartbeats);
+        } else if (key.length == 3) {
+            view.applyDrbd(key[0], key[1], key[2], (RoutedDrbdState) event.data());
+        }
     }
 
     /**
-     * Starts all loops. Called when both topics were read to their ends; before that, nothing may
-     * be decided.
+     * Starts all loops. Call only after both topics have been read to the end, so that no decision
+     * uses a partial view.
      */
-    public void begin() {
-        begun = true;
-        place.occupy();
-        listedBy = runtime.now().plus(UNTIL_LISTED);
-        if (executor.doOthersWaitToStart()) {
-            statusesBy = Optional.of(runtime.now().plus(UNTIL_OTHERS_STARTED));
-        }
-        sites().forEach(policyQueue::wake);
-        fullPassLater();
-        beginning.wake();
+    public void start() {
+        started = true;
+        initialListDeadline = runtime.now().plus(INITIAL_LIST_TIMEOUT);
+        sites().forEach(policyQueue::enqueue);
+        scheduleResync();
+        startup.enqueue();
     }
 
-    /** Reads all ownerships. Before that, no loop may act for a group. */
+    /** Reads all ownerships. No loop may act on a group until this completes. */
     private Optional<Instant> readOwnerships() {
-        runtime.begin(await(ownerships.readAll()));
+        runtime.start(await(ownerships.readAll()));
         everythingChanged();
         return Optional.empty();
     }
 
     public void close() {
-        begun = false;
-        executor.leave();
+        started = false;
         runtime.close();
-        if (fullPass != null) {
-            fullPass.cancel();
+        if (resync != null) {
+            resync.cancel();
         }
         capabilities.forEach(Capability::close);
         policyQueue.close();
-        beginning.close();
+        startup.close();
     }
 
     /**
-     * Each site has a loop of its own, so that a silent site does not delay the fence of the other
-     * one.
+     * Each site has its own loop, so that an unreachable site does not delay fencing at the other.
      */
     private Optional<Instant> installPolicies(KubernetesApi site) {
         await(policies.install(site, views.namespaces()));
@@ -220,8 +216,8 @@ public final class TenantWork {
         return Optional.empty();
     }
 
-    private void afterwards(Runnable work) {
-        executor.after(A_SECOND, work);
+    private void defer(Runnable work) {
+        executor.after(ONE_SECOND, work);
     }
 
     private Findings findings(GroupId group) {
@@ -232,66 +228,33 @@ public final class TenantWork {
         return List.of(ports.primary(), ports.dr());
     }
 
-    private void fullPassLater() {
-        fullPass = executor.after(FULL_PASS, this::fullPass);
+    private void scheduleResync() {
+        resync = executor.after(RESYNC_INTERVAL, this::resync);
     }
 
-    private void fullPass() {
-        if (begun) {
-            fullPassLater();
+    private void resync() {
+        if (started) {
+            scheduleResync();
             sites().forEach(policies::repair);
-            if (executor.isCrowded() && !place.enter()) {
-                // Everything is looked at when the deployment gets its place.
-                return;
-            }
-            place.occupy();
+            views.dropCaches();
             Change everything = new Change.Everything();
             views.changed(everything);
             capabilities.forEach(capability -> capability.changed(ChangeBatch.EVERYTHING));
             List<GroupId> all = List.copyOf(views.groups());
-            lookAt(all, 1 + all.size() / (int) FULL_PASS.toSeconds());
+            enqueue(all, 1 + all.size() / (int) RESYNC_INTERVAL.toSeconds());
         }
     }
 
-    /** Wakes the groups over the time until the next pass, so that other work is not delayed. */
-    private void lookAt(List<GroupId> left, int eachSecond) {
-        if (!begun) {
+    /** Spreads the groups over the resync interval, so that other work is not delayed. */
+    private void enqueue(List<GroupId> left, int eachSecond) {
+        if (!started) {
             return;
         }
         int now = Math.min(eachSecond, left.size());
-        left.subList(0, now).forEach(this::lookAt);
+        left.subList(0, now).forEach(this::enqueue);
         if (now < left.size()) {
-            executor.after(A_SECOND, () -> lookAt(left.subList(now, left.size()), eachSecond));
+            executor.after(ONE_SECOND, () -> enqueue(left.subList(now, left.size()), eachSecond));
         }
-    }
-
-    /**
-     * Compresses the facts if they were not read since the last call, and drops everything derived
-     * from them. The caller repeats this every few seconds. The only deployment of an instance
-     * keeps its facts uncompressed: no other needs the memory, and its next failover would wait.
-     */
-    public void rest() {
-        views.forgetObservations();
-        // The answers would uncompress the facts again, while another deployment has the place.
-        boolean awaitsAnswers = executor.isCrowded() && !view.isAtRest() && groups.isAnyStatusDue();
-        if (!awaitsAnswers && (executor.isAlone() ? view.isIdle() : view.rest())) {
-            place.leave();
-            views.rest();
-            capabilities.forEach(Capability::rest);
-        } else if (begun) {
-            place.occupy();
-        }
-        if (statusesBy.filter(this::areStatusesDue).isPresent()) {
-            statusesBy = Optional.empty();
-            everythingChanged();
-        }
-    }
-
-    /**
-     * They do not queue for a place, because the starts of another takeover would wait behind them.
-     */
-    private boolean areStatusesDue(Instant latest) {
-        return executor.hasSpareRoom() || runtime.now().isAfter(latest);
     }
 
     private void everythingChanged() {
@@ -300,49 +263,47 @@ public final class TenantWork {
 
     private void changed(Change change) {
         views.changed(change);
-        // The first look at everything covers the others.
-        if (begun || change instanceof Change.Overtaken || change instanceof Change.Operation) {
+        // The initial reconcile covers all other kinds of change.
+        if (started || change instanceof Change.Overtaken || change instanceof Change.Operation) {
             dirty.add(change);
         }
-        if (!begun || scheduled) {
+        if (!started || scheduled) {
             return;
         }
-        Duration window = mayWait(change) ? BURST : ChangeWindow.of(views.groupSize(change));
+        Duration window = canDebounce(change) ? DEBOUNCE : ChangeWindow.of(views.groupSize(change));
         if (window.isZero()) {
             scheduled = true;
-            executor.take(this::dispatch);
+            executor.execute(this::dispatch);
         } else if (!scheduledLater) {
             scheduledLater = true;
-            executor.after(window, this::dispatchBurst);
+            executor.after(window, this::dispatchDebounced);
         }
     }
 
     /**
-     * Whether a change is handled together with those of the next milliseconds. While a failover is
-     * open, only a large group has a {@link ChangeWindow}.
+     * Whether a change can be debounced. While a failover is in progress, only large groups are
+     * debounced, by their {@link ChangeWindow}.
      */
-    private boolean mayWait(Change change) {
+    private boolean canDebounce(Change change) {
         return switch (change) {
             case Change.Machines _,
                     Change.Running _,
                     Change.Namespace _,
                     Change.Group _,
-                    Change.Wish _,
-                    Change.Told _ ->
+                    Change.GroupSpec _,
+                    Change.GroupStatus _ ->
                     !failovers.isAnyOpen();
             case Change.Everything _,
                     Change.Rewritten _,
                     Change.Operation _,
                     Change.Overtaken _,
-                    Change.Beats _,
-                    Change.Test _,
-                    Change.Protection _,
-                    Change.Edge _ ->
+                    Change.HeartbeatsReceived _,
+                    Change.Resource _ ->
                     false;
         };
     }
 
-    private void dispatchBurst() {
+    private void dispatchDebounced() {
         scheduledLater = false;
         if (!scheduled && !dirty.isEmpty()) {
             dispatch();
@@ -351,16 +312,16 @@ public final class TenantWork {
 
     private void dispatch() {
         scheduled = false;
-        if (!begun) {
+        if (!started) {
             return;
         }
         Set<Change> changes = dirty;
         dirty = new LinkedHashSet<>();
-        boolean everything = changes.remove(new Change.Everything()) && place.enter();
+        boolean everything = changes.remove(new Change.Everything());
         if (!everything && changes.isEmpty()) {
             return;
         }
-        List<GroupId> concerned = views.concerned(changes);
+        List<GroupId> concerned = views.affected(changes);
         List<Change> besidesPower =
                 changes.stream().filter(change -> !(change instanceof Change.Running)).toList();
         ChangeBatch batch =
@@ -370,51 +331,51 @@ public final class TenantWork {
                         concerned,
                         besidesPower.size() == changes.size()
                                 ? concerned
-                                : views.concerned(besidesPower));
+                                : views.affected(besidesPower));
         capabilities.forEach(capability -> capability.changed(batch));
-        sites().stream().filter(this::hasOldPolicies).forEach(policyQueue::wake);
+        sites().stream().filter(this::hasStalePolicies).forEach(policyQueue::enqueue);
         if (everything) {
-            everyGroupSoon();
+            scheduleAllGroups();
         }
     }
 
-    /** Whether the policies there are for other namespaces than the deployment has now. */
-    private boolean hasOldPolicies(KubernetesApi site) {
+    /**
+     * Whether the deployment's namespaces have changed since the site's policies were installed.
+     */
+    private boolean hasStalePolicies(KubernetesApi site) {
         List<String> now = Objects.requireNonNullElse(views.namespaces(), List.of());
         return policies.installedFor(new ClusterId(site.name()))
                 .filter(before -> !before.equals(now))
                 .isPresent();
     }
 
-    private boolean mayWaitForAPlace() {
-        return view.isAtRest() && !failovers.isAnyOpen();
-    }
-
     /**
-     * Looks at every group, once for many changes. Changes that concern all groups come in bursts,
-     * for example when a site answers again.
+     * Enqueues every group, debounced: changes that affect all groups arrive in bursts, for example
+     * when a site becomes reachable again.
      */
-    private void everyGroupSoon() {
-        if (!everyGroupAwaited) {
-            everyGroupAwaited = true;
-            executor.after(ALL_GROUPS_DELAY, this::everyGroup);
+    private void scheduleAllGroups() {
+        if (!allGroupsScheduled) {
+            allGroupsScheduled = true;
+            executor.after(ALL_GROUPS_DELAY, this::enqueueAllGroups);
         }
     }
 
-    private void everyGroup() {
-        everyGroupAwaited = false;
-        if (!begun) {
+    private void enqueueAllGroups() {
+        allGroupsScheduled = false;
+        if (!started) {
             return;
         }
-        if (runtime.now().isBefore(listedBy) && views.isBeingListed() && !failovers.isAnyOpen()) {
-            everyGroupSoon();
+        if (runtime.now().isBefore(initialListDeadline)
+                && views.isBeingListed()
+                && !failovers.isAnyOpen()) {
+            scheduleAllGroups();
             return;
         }
-        views.keepOnly(views.groups());
-        views.concerned(Set.of(new Change.Everything())).forEach(this::lookAt);
+        views.retainOnly(views.groups());
+        views.affected(Set.of(new Change.Everything())).forEach(this::enqueue);
     }
 
-    private void lookAt(GroupId group) {
-        capabilities.forEach(capability -> capability.lookAt(group));
+    private void enqueue(GroupId group) {
+        capabilities.forEach(capability -> capability.enqueue(group));
     }
 }

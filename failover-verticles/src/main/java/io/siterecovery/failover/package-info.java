@@ -1,4 +1,4 @@
-/** Runs one deployment: the module's entry, and the wiring of its capabilities. */
+/** The module's entry point, and the wiring of one deployment's capabilities. */
 @NullMarked
 package io.siterecovery.failover;
 

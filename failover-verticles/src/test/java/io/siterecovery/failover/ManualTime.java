@@ -18,13 +18,6 @@ public final class ManualTime extends Clock implements TenantExecutor {
 
     private final List<Due> waiting = new ArrayList<>();
     private Instant now;
-    private boolean othersFailOver;
-    private int failoverSteps;
-    private boolean othersWaitToStart;
-    private boolean crowded;
-    private boolean hasPlace;
-    private int placesGiven;
-    private Runnable admitted = () -> {};
 
     public ManualTime(Instant start) {
         now = start;
@@ -47,7 +40,7 @@ public final class ManualTime extends Clock implements TenantExecutor {
     }
 
     @Override
-    public void take(Runnable work) {
+    public void execute(Runnable work) {
         waiting.add(new Due(now, work));
     }
 
@@ -56,82 +49,6 @@ public final class ManualTime extends Clock implements TenantExecutor {
         Due due = new Due(now.plus(delay), work);
         waiting.add(due);
         return () -> waiting.remove(due);
-    }
-
-    @Override
-    public void failoverStepped() {
-        failoverSteps++;
-    }
-
-    /** How many steps of failovers other deployments were told of. */
-    public int failoverSteps() {
-        return failoverSteps;
-    }
-
-    public void letOthersFailOver(boolean theyDo) {
-        othersFailOver = theyDo;
-    }
-
-    @Override
-    public boolean doOthersFailOver() {
-        return othersFailOver;
-    }
-
-    public void letOthersWaitToStart(boolean theyDo) {
-        othersWaitToStart = theyDo;
-    }
-
-    @Override
-    public boolean doOthersWaitToStart() {
-        return othersWaitToStart;
-    }
-
-    @Override
-    public boolean hasSpareRoom() {
-        return !othersWaitToStart && !crowded;
-    }
-
-    public void letOthersTakeAllPlaces() {
-        crowded = true;
-    }
-
-    /** Gives a place to the deployment that waits for one. */
-    public void freeAPlace() {
-        wake();
-        admitted.run();
-    }
-
-    public boolean hasGivenAPlace() {
-        return hasPlace;
-    }
-
-    public int placesGiven() {
-        return placesGiven;
-    }
-
-    @Override
-    public boolean isCrowded() {
-        return crowded;
-    }
-
-    @Override
-    public boolean enter(boolean urgent, Runnable whenAdmitted) {
-        admitted = whenAdmitted;
-        if (!crowded) {
-            wake();
-        }
-        return !crowded;
-    }
-
-    @Override
-    public void wake() {
-        hasPlace = true;
-        placesGiven++;
-    }
-
-    @Override
-    public void leave() {
-        hasPlace = false;
     }
 
     @Override

@@ -57,7 +57,7 @@ public final class SampleServices {
                                         }),
                         time);
         TenantRuntime runtime = new TenantRuntime(ports, time, new Random(1));
-        runtime.begin(Map.of());
+        runtime.start(Map.of());
         return new DeploymentServices(
                 ports,
                 runtime,
@@ -70,7 +70,6 @@ public final class SampleServices {
                 new GroupObjects(ports, view),
                 new DrbdRequests(ports, new DrbdActionLog(ports, Runnable::run)),
                 Runnable::run,
-                () -> true,
                 () -> {});
     }
 

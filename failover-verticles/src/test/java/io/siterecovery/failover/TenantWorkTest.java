@@ -11,7 +11,7 @@ import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.events.cluster.ReachabilityFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.failover.core.Decisions;
-import io.siterecovery.failover.core.group.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.EventWriter;
@@ -32,11 +32,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks what a deployment does while it shares an instance with many others. */
+/** Checks when a deployment reconciles its groups and writes their statuses. */
 class TenantWorkTest {
 
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
-    private static final Duration IDLE_TIME = Duration.ofSeconds(3);
 
     private final ManualTime time = new ManualTime(START);
     private final List<Instant> decided = new ArrayList<>();
@@ -45,86 +44,38 @@ class TenantWorkTest {
     private int version;
 
     @Test
-    void a_lost_site_does_not_uncompress_the_facts_before_there_is_a_place() {
-        startAndRest();
-        time.letOthersTakeAllPlaces();
-
-        reach("east", false, false);
-        work.drbd(event("west/node/disk", null));
-        work.fact(event(new FactKey("west", ResourceKind.NODE.qualified(), "", "node"), null));
-        run(Duration.ofMinutes(6));
-
-        assertThat(time.placesGiven()).as("only that of the start").isEqualTo(1);
-    }
-
-    @Test
-    void a_changed_group_does_not_wait_for_a_place() {
-        startAndRest();
-        time.letOthersTakeAllPlaces();
-
-        group("other-vm");
-        time.pass(Duration.ofMillis(50));
-
-        assertThat(decided).isNotEmpty();
-    }
-
-    @Test
-    void the_count_of_limits_takes_no_place_that_others_wait_for() {
-        reach(FactKey.QUORUM, true, true);
-        work.begin();
-        time.pass(Duration.ofSeconds(1));
-        reach("east", true, true);
-        time.letOthersTakeAllPlaces();
-
-        run(Duration.ofSeconds(30));
-
-        assertThat(time.placesGiven()).isEqualTo(1);
-    }
-
-    @Test
-    void a_place_is_kept_until_the_statuses_are_written() {
-        start(false);
-        time.letOthersTakeAllPlaces();
-
-        run(Duration.ofSeconds(15));
-
-        assertThat(statuses).contains("web");
-        assertThat(time.placesGiven()).isEqualTo(1);
-    }
-
-    @Test
-    void no_status_of_a_group_is_sent_to_a_silent_quorum_cluster() {
+    void no_group_status_is_sent_to_an_unreachable_quorum_cluster() {
         reach(FactKey.QUORUM, false, false);
         object(FactKey.QUORUM, ResourceKind.PROTECTION_GROUP, "dr-prod", "web", spec("vm"));
-        work.begin();
+        work.start();
 
-        run(Duration.ofSeconds(30));
+        time.pass(Duration.ofSeconds(30));
         assertThat(statuses).isEmpty();
 
         reach(FactKey.QUORUM, true, true);
-        run(Duration.ofSeconds(30));
+        time.pass(Duration.ofSeconds(30));
         assertThat(statuses).contains("web");
     }
 
     @Test
-    void a_verdict_that_the_quorum_cluster_cannot_take_does_not_keep_a_place() {
+    void the_status_of_the_zone_is_written_when_the_quorum_cluster_is_reachable_again() {
         object(FactKey.QUORUM, ResourceKind.PROTECTION_ZONE, "dr-prod", "prod", object());
         reach(FactKey.QUORUM, false, false);
         reach("east", true, true);
         reach("west", true, true);
-        work.begin();
+        work.start();
 
-        run(Duration.ofSeconds(30));
-        assertThat(time.hasGivenAPlace()).isFalse();
+        time.pass(Duration.ofSeconds(30));
+
         assertThat(statuses).isEmpty();
 
         reach(FactKey.QUORUM, true, true);
-        run(IDLE_TIME);
+        time.pass(Duration.ofSeconds(3));
         assertThat(statuses).contains("prod");
     }
 
     @Test
-    void the_first_look_at_groups_waits_for_the_lists_of_the_sites() {
+    void the_initial_reconcile_waits_until_the_sites_are_listed() {
         start(false);
         time.pass(Duration.ofSeconds(1));
         assertThat(decided).isEmpty();
@@ -135,49 +86,12 @@ class TenantWorkTest {
     }
 
     @Test
-    void a_site_that_is_never_listed_delays_the_first_look_by_two_seconds() {
+    void a_site_that_is_never_listed_delays_the_initial_reconcile_by_two_seconds() {
         start(false);
 
-        time.pass(IDLE_TIME);
+        time.pass(Duration.ofSeconds(3));
 
         assertThat(decided).startsWith(START.plusSeconds(2));
-    }
-
-    @Test
-    void groups_are_decided_at_once_and_their_statuses_follow_the_starts_of_others() {
-        time.letOthersWaitToStart(true);
-        start(true);
-        run(Duration.ofMinutes(1));
-        assertThat(decided).startsWith(START.plusMillis(250));
-        assertThat(statuses).isEmpty();
-
-        time.letOthersWaitToStart(false);
-        run(IDLE_TIME.multipliedBy(2));
-
-        assertThat(statuses).contains("web");
-    }
-
-    @Test
-    void the_status_of_a_changed_group_does_not_wait_for_the_starts_of_others() {
-        time.letOthersWaitToStart(true);
-        start(true);
-        run(IDLE_TIME);
-
-        group("other-vm");
-        run(IDLE_TIME);
-
-        assertThat(statuses).contains("web");
-    }
-
-    @Test
-    void starts_that_never_end_delay_the_first_statuses_by_two_minutes() {
-        time.letOthersWaitToStart(true);
-        start(true);
-
-        run(Duration.ofMinutes(2));
-        assertThat(statuses).isEmpty();
-        run(IDLE_TIME.multipliedBy(2));
-        assertThat(statuses).contains("web");
     }
 
     @ParameterizedTest
@@ -190,7 +104,7 @@ class TenantWorkTest {
         object("east", ResourceKind.PROTECTION_GROUP, "shop", "web", spec);
         reach("east", true, true);
         reach("west", true, true);
-        work.begin();
+        work.start();
         // Its status cannot be written, so it stays open.
         object(FactKey.QUORUM, ResourceKind.FAILOVER, "dr-prod", "open", object());
         time.pass(Duration.ofSeconds(3));
@@ -213,27 +127,11 @@ class TenantWorkTest {
         assertThat(decided.stream().distinct()).hasSize(moments);
     }
 
-    private void startAndRest() {
-        reach("east", true, true);
-        reach("west", true, true);
-        work.begin();
-        run(Duration.ofSeconds(30));
-        assertThat(time.hasGivenAPlace()).isFalse();
-        decided.clear();
-    }
-
     private void start(boolean listed) {
         group("vm");
         reach("east", true, true);
         reach("west", true, listed);
-        work.begin();
-    }
-
-    private void run(Duration howLong) {
-        for (long i = 0; i < howLong.dividedBy(IDLE_TIME); i++) {
-            time.pass(IDLE_TIME);
-            work.rest();
-        }
+        work.start();
     }
 
     private void group(String vm) {

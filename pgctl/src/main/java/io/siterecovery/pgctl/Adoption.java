@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The new GroupOwnership of a frozen group: the site whose VMs have the newest fencing token
- * becomes the active site. Pure.
+ * Determines the new GroupOwnership of a frozen group: the site whose VMs have the newest fencing
+ * token becomes the active site. Pure.
  *
  * @param notRecovered members that are missing or still fenced there. They stay stopped at both
  *     sites until a failover has verified their data
@@ -17,7 +17,7 @@ record Adoption(GroupAtSite at, FencingToken token, List<String> notRecovered) {
      * Empty unless exactly one site qualifies. A token alone is not enough, because any user of the
      * namespace can write one, and a site also gets one when a failover fences it.
      *
-     * @param sites the reachable ones
+     * @param sites the group as observed at each reachable site
      */
     static Optional<Adoption> of(List<GroupAtSite> sites) {
         long newest =
@@ -54,7 +54,7 @@ record Adoption(GroupAtSite at, FencingToken token, List<String> notRecovered) {
                         at.group().names().stream().filter(vm -> !at.mayRun(vm)).toList()));
     }
 
-    /** Whether the record is still older than the token, so that the group is frozen. */
+    /** Whether the GroupOwnership is still older than the token, which keeps the group frozen. */
     boolean isAheadOf(JsonNode ownership) {
         long epoch = ownership.at("/spec/epoch").asLong();
         return token.epoch() > epoch
@@ -69,9 +69,10 @@ record Adoption(GroupAtSite at, FencingToken token, List<String> notRecovered) {
         ObjectNode spec = ownership.withObject("/spec");
         spec.putObject("holder").put("at", site);
         spec.put("epoch", token.epoch() + 1);
-        // An operation that was running cannot continue: its facts are older than the token.
+        // An operation in progress cannot resume: its observations predate the token.
         spec.remove(List.of("operation", "operationName", "meant", "leftBehind"));
-        // The group's object at that site may still say "stopped", as it did while on standby.
+        // The ProtectionGroup at that site may still have desiredState: stopped from its time on
+        // standby.
         if (at.group().names().stream()
                 .anyMatch(vm -> at.mayRun(vm) && (at.isForced(vm) || !at.isHalted(vm)))) {
             spec.put("meant", "running");

@@ -9,12 +9,12 @@ import java.util.stream.Collectors;
 /**
  * A finding of {@code pgctl status}, and the command that resolves it.
  *
- * @param reason one word for programs, which {@code pgctl explain} knows
- * @param next absent if no command helps now. A command that would be refused is never offered
+ * @param reason a machine-readable identifier that {@code pgctl explain} can look up
+ * @param next empty if no command would help. A command that would be refused is never suggested
  */
 record Advice(Severity severity, String reason, String message, Optional<NextStep> next) {
 
-    /** Maximum number of names in a list, and of findings of one kind. The rest is counted. */
+    /** Maximum number of names in a list, and of findings per reason. The rest are only counted. */
     static final int MAX_NAMED = 5;
 
     enum Severity {
@@ -73,12 +73,12 @@ record Advice(Severity severity, String reason, String message, Optional<NextSte
         return new Advice(severity, reason, message, Optional.of(new NextStep(label, command)));
     }
 
-    /** For a finding that no command resolves: the runbook says what to do. */
+    /** Points to the runbook, for a finding that no single command resolves. */
     Advice explained() {
         return then("What to do", "pgctl explain " + reason);
     }
 
-    /** Keeps the first findings for each reason, so that hundreds of groups hide nothing else. */
+    /** Limits the findings per reason, so that hundreds of groups cannot hide other findings. */
     static List<Advice> bounded(List<Advice> ofGroups) {
         List<Advice> kept = new ArrayList<>();
         for (String reason : ofGroups.stream().map(Advice::reason).distinct().toList()) {

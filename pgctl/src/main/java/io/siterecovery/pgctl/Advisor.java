@@ -3,8 +3,8 @@ package io.siterecovery.pgctl;
 import java.util.List;
 
 /**
- * One kind of advice in {@code pgctl status}. To add a kind, write a class and list it in {@link
- * Advice#of}. Pure: it reads the overview and nothing else.
+ * Produces one kind of finding for {@code pgctl status}. Implementations are pure, and are
+ * registered in {@link Advice#of}.
  */
 @FunctionalInterface
 interface Advisor {

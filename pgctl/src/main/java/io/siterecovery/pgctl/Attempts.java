@@ -11,48 +11,49 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outcomes of the same task for many groups. A task that fails does not hold up the others.
+ * The results of running one task for many groups. A failed task does not block the others.
  *
  * @param done the results, in the order of the groups
  * @param failed the groups without a result
  */
 record Attempts<A, B>(Map<A, B> done, Map<A, Failure> failed) {
 
-    /** Tasks that run at the same time. */
-    static final int AT_ONCE = 16;
+    /** Maximum number of concurrent tasks. */
+    static final int MAX_CONCURRENT = 16;
 
     /** The outcome of one task. */
     private record Result<B>(@Nullable B value, @Nullable Failure failure) {
 
-        boolean isSilence() {
+        boolean isUnreachable() {
             return failure != null && failure.kind() == Failure.Kind.UNREACHABLE;
         }
     }
 
     /**
-     * Runs the task for each element, a limited number at a time. While the API server does not
-     * answer, no further ones are begun, because each could take as long.
+     * Runs the task for each element, in batches. Once a whole batch finds the API server
+     * unreachable, the remaining elements fail immediately instead of timing out one batch after
+     * another.
      *
-     * @throws Failure the first one, if there is no result at all
+     * @throws Failure the first failure, if no task succeeded
      */
     static <A, B> Attempts<A, B> of(List<A> all, Function<A, B> task) {
         Attempts<A, B> attempts = new Attempts<>(new LinkedHashMap<>(), new LinkedHashMap<>());
-        Optional<Failure> silence = Optional.empty();
-        for (int from = 0; from < all.size(); from += AT_ONCE) {
-            List<A> part = all.subList(from, Math.min(all.size(), from + AT_ONCE));
-            if (silence.isPresent()) {
-                Failure common = silence.get();
+        Optional<Failure> unreachable = Optional.empty();
+        for (int from = 0; from < all.size(); from += MAX_CONCURRENT) {
+            List<A> part = all.subList(from, Math.min(all.size(), from + MAX_CONCURRENT));
+            if (unreachable.isPresent()) {
+                Failure common = unreachable.get();
                 part.forEach(one -> attempts.failed.put(one, common));
                 continue;
             }
             List<Callable<Result<B>>> tasks = new ArrayList<>();
             part.forEach(one -> tasks.add(() -> attempt(one, task)));
-            List<Result<B>> results = ClusterSurvey.together(tasks);
+            List<Result<B>> results = ClusterSurvey.inParallel(tasks);
             for (int i = 0; i < part.size(); i++) {
                 attempts.add(part.get(i), results.get(i));
             }
-            if (results.stream().allMatch(Result::isSilence)) {
-                silence = Optional.ofNullable(results.getFirst().failure());
+            if (results.stream().allMatch(Result::isUnreachable)) {
+                unreachable = Optional.ofNullable(results.getFirst().failure());
             }
         }
         if (attempts.done.isEmpty() && !attempts.failed.isEmpty()) {

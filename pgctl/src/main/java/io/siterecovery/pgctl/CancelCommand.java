@@ -10,58 +10,64 @@ import io.siterecovery.pgctl.failover.Outcome;
 import io.siterecovery.pgctl.output.Terminal;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
 
-/** {@code pgctl cancel}: gives a group back to the cluster that it is leaving. */
-final class CancelCommand implements CommandSyntax.Command {
+/** {@code pgctl cancel}: rolls a failover back to its source cluster. */
+@Command(
+        name = "cancel",
+        description =
+                "Cancel a failover and roll it back. Possible until ownership is transferred to the target.")
+final class CancelCommand implements Callable<Integer> {
 
-    /** The Failover may be changed at the same moment. */
+    /** The control plane may update the Failover concurrently, so conflicts are retried. */
     private static final int ATTEMPTS = 10;
 
+    @Parameters(
+            index = "0",
+            paramLabel = "FAILOVER",
+            description = "Name of the failover, as shown by pgctl list failovers.")
     private String failover = "";
 
-    private Connection clusters = new Connection();
-
-    @Override
-    public void declare(CommandSyntax syntax) {
-        syntax.about("Cancels a failover. This is possible until the target is granted the group.")
-                .parameter("FAILOVER", "Its name: pgctl list failovers", value -> failover = value);
-        clusters.declare(syntax, "Its namespace.");
-    }
+    @Mixin private final Connection clusters = new Connection();
 
     @Override
     public Integer call() {
-        String where = clusters.namespace();
-        FailoverSearch found = FailoverSearch.find(clusters, where, failover);
+        String namespace = clusters.namespace();
+        FailoverSearch found = FailoverSearch.find(clusters, namespace, failover);
         Terminal terminal = clusters.terminal();
         Optional<FailoverStatus> before =
                 ResourceJson.status(found.failover(), FailoverStatus.class)
                         .filter(status -> status.state() != null);
         if (before.isPresent()) {
             throw new Failure(
-                    Failure.Kind.REFUSED, failover + " has ended before: " + first(before.get()));
+                    Failure.Kind.REFUSED,
+                    "failover " + failover + " has already finished: " + first(before.get()));
         }
-        order(found);
+        requestCancellation(found);
         FailoverStatus end;
-        try (WaitingLine waitingLine = new WaitingLine(terminal, "cancelling")) {
+        try (StatusLine waitingLine = new StatusLine(terminal, "cancelling")) {
             end =
                     found.location()
                             .watch(failover)
                             .untilEnd(
-                                    status -> waitingLine.now(first(status)),
-                                    waitingLine::now,
+                                    status -> waitingLine.update(first(status)),
+                                    waitingLine::update,
                                     null)
                             .orElseThrow();
         }
         boolean cancelled = Outcome.reason(end).equals("Cancelled");
         if (cancelled) {
-            terminal.good(first(end));
+            terminal.success(first(end));
         } else {
-            terminal.bad("It was too late to cancel: " + first(end));
+            terminal.failure("Too late to cancel: " + first(end));
         }
         return cancelled ? 0 : Pgctl.FAILED;
     }
 
-    private void order(FailoverSearch found) {
+    private void requestCancellation(FailoverSearch found) {
         String path = ApiServer.path(ResourceKind.FAILOVER, found.namespace(), failover);
         for (int attempt = 1; ; attempt++) {
             ObjectNode latest = (ObjectNode) found.api().get(path);

@@ -15,7 +15,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Delivers all changes of one object or of a kind, from now on until the reader stops. */
+/** Streams changes to one object, or to all objects of a kind, until standard output is closed. */
 final class ChangeFeed {
 
     private static final int ROUND_SECONDS = 60;
@@ -26,10 +26,8 @@ final class ChangeFeed {
     private final Terminal terminal;
 
     /**
-     * Begins now.
-     *
-     * @param namespace null for all
-     * @param name null for all
+     * @param namespace null for all namespaces
+     * @param name null for all objects
      */
     ChangeFeed(
             Terminal terminal,
@@ -66,7 +64,7 @@ final class ChangeFeed {
         }
     }
 
-    /** Follows one watch to its end; returns the version that the next one starts after. */
+    /** Runs one watch request, and returns the resourceVersion to resume from. */
     private String round(String version, Consumer<JsonNode> changed) {
         String last = version;
         String watch =

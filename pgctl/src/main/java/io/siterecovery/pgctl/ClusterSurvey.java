@@ -17,15 +17,15 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Asks all clusters at the same time, so that a silent one delays the answer only once. */
+/** Queries all clusters in parallel, so that unreachable clusters cost one timeout in total. */
 final class ClusterSurvey {
 
     /**
      * The reply of one cluster.
      *
-     * @param failure the reason if there is no answer
-     * @param failovers those that have not ended
-     * @param vms the users' own VMs as {@code <namespace>/<name>}; empty unless they were asked for
+     * @param failure why the cluster could not be read
+     * @param failovers the Failovers that have not finished
+     * @param vms user VMs as {@code <namespace>/<name>}; empty unless requested
      */
     record ClusterReply(
             Site site,
@@ -44,12 +44,12 @@ final class ClusterSurvey {
             this(site, failure, groups, zones, failovers, List.of());
         }
 
-        /** Whether the cluster is alive, and rejects pgctl's own kubeconfig. */
+        /** Whether the cluster is reachable but rejects pgctl's own credential. */
         boolean rejectsUs() {
             return failure.filter(Failure::isRejection).isPresent();
         }
 
-        /** Whether pgctl could read the cluster, in one word. */
+        /** The value of the API column in {@code pgctl status}. */
         String access() {
             return failure.map(
                             why ->
@@ -70,15 +70,15 @@ final class ClusterSurvey {
     }
 
     static List<ClusterReply> of(Connection clusters, @Nullable String namespace) {
-        return of(clusters, site -> look(site, clusters, namespace));
+        return of(clusters, site -> query(site, clusters, namespace));
     }
 
-    /** The same with the names of all VMs, which a failover has no time to list. */
+    /** Also lists all VMs. Failovers skip this because it is slow. */
     static List<ClusterReply> withVms(Connection clusters, @Nullable String namespace) {
         return of(
                 clusters,
                 site -> {
-                    ClusterReply reply = look(site, clusters, namespace);
+                    ClusterReply reply = query(site, clusters, namespace);
                     if (reply.failure().isPresent() || !site.hasWorkloads()) {
                         return reply;
                     }
@@ -105,7 +105,8 @@ final class ClusterSurvey {
         try {
             return site.api().listMetadata(ResourceKind.VIRTUAL_MACHINE, namespace);
         } catch (Failure e) {
-            // An account may read groups without reading VMs, and a quorum cluster has no KubeVirt.
+            // The user may be allowed to read groups but not VMs, and a quorum cluster has no
+            // KubeVirt.
             return List.of();
         }
     }
@@ -113,19 +114,19 @@ final class ClusterSurvey {
     private static List<ClusterReply> of(Connection clusters, Function<Site, ClusterReply> ask) {
         List<Site> sites = clusters.sites();
         if (!clusters.terminal().interactive()) {
-            return together(tasks(sites, ask, _ -> {}));
+            return inParallel(tasks(sites, ask, _ -> {}));
         }
-        Set<String> silent = new ConcurrentSkipListSet<>(sites.stream().map(Site::name).toList());
-        try (WaitingLine waitingLine =
-                new WaitingLine(clusters.terminal(), "asking " + String.join(", ", silent))) {
-            return together(
+        Set<String> pending = new ConcurrentSkipListSet<>(sites.stream().map(Site::name).toList());
+        try (StatusLine waitingLine =
+                new StatusLine(clusters.terminal(), "querying " + String.join(", ", pending))) {
+            return inParallel(
                     tasks(
                             sites,
                             ask,
                             site -> {
-                                silent.remove(site.name());
-                                if (!silent.isEmpty()) {
-                                    waitingLine.now("waiting for " + String.join(", ", silent));
+                                pending.remove(site.name());
+                                if (!pending.isEmpty()) {
+                                    waitingLine.update("waiting for " + String.join(", ", pending));
                                 }
                             }));
         }
@@ -145,8 +146,8 @@ final class ClusterSurvey {
                 .toList();
     }
 
-    /** Runs tasks side by side; the results are in the tasks' order. */
-    static <T> List<T> together(List<Callable<T>> tasks) {
+    /** Runs the tasks in parallel, and returns their results in task order. */
+    static <T> List<T> inParallel(List<Callable<T>> tasks) {
         List<FutureTask<T>> running = new ArrayList<>();
         for (Callable<T> task : tasks) {
             FutureTask<T> future = new FutureTask<>(task);
@@ -170,7 +171,7 @@ final class ClusterSurvey {
         return results;
     }
 
-    private static ClusterReply look(Site site, Connection clusters, @Nullable String namespace) {
+    private static ClusterReply query(Site site, Connection clusters, @Nullable String namespace) {
         try {
             List<Group> groups =
                     site.hasWorkloads()
@@ -195,7 +196,7 @@ final class ClusterSurvey {
         }
     }
 
-    /** All objects that the user may see: of the whole cluster, or of the default namespace. */
+    /** Lists cluster-wide, and falls back to the default namespace if that is forbidden. */
     private static List<JsonNode> list(
             Site site, ResourceKind kind, Connection clusters, @Nullable String namespace) {
         ApiServer api = site.api();
@@ -209,10 +210,10 @@ final class ClusterSurvey {
                 throw e;
             }
             if (namespace == null) {
-                String own = api.access().namespace();
+                String own = api.access().getNamespace();
                 return list(site, kind, clusters, own != null ? own : clusters.defaultNamespace());
             }
-            // An account may have the right to read groups only.
+            // The user may be allowed to read groups only.
             if (kind.equals(ResourceKind.PROTECTION_ZONE)) {
                 return List.of();
             }

@@ -12,8 +12,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Prints the commands for which many failovers wait at the same time. They arrive one by one, and
- * are printed together, so that a user types one line on each node.
+ * Prints the manual commands that concurrent failovers are waiting for. The commands are batched so
+ * that the operator has to run only one line per node.
  */
 final class CommandPrompt implements AutoCloseable {
 
@@ -35,7 +35,7 @@ final class CommandPrompt implements AutoCloseable {
 
     synchronized void accept(FailoverStatus status) {
         String message = status.message();
-        // The rest of a message changes while its commands stay.
+        // Compare only the commands, because the rest of a message keeps changing.
         if (status.state() == null
                 && message != null
                 && known.addAll(OperatorCommands.in(List.of(message)).lines())) {
@@ -48,7 +48,7 @@ final class CommandPrompt implements AutoCloseable {
         fresh.clear();
         if (!commands.isEmpty()) {
             terminal.warning(OperatorCommands.HEADING);
-            commands.lines().forEach(line -> terminal.say("  " + line));
+            commands.lines().forEach(line -> terminal.println("  " + line));
         }
     }
 

@@ -12,36 +12,36 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/** Answers the completion scripts: the words that may stand at the position of the last one. */
+/** Computes the candidates that the shell completion scripts offer for the last argument. */
 final class Completion {
 
-    /** The first argument of a call by a completion script. */
-    static final String ASKED = "__complete";
+    /** The hidden command that the completion scripts call. */
+    static final String COMMAND = "__complete";
 
-    /** Limit for the answer, because the shell waits for it. */
+    /** Short, because the shell blocks until completion returns. */
     private static final int TIMEOUT_SECONDS = 3;
 
     private final Connection clusters = new Connection();
 
-    /** Prints the candidates for the last of these words. */
-    static void complete(List<String> typed) {
+    /** Prints the candidates for the last argument. */
+    static void complete(List<String> arguments) {
         Completion command = new Completion();
-        command.clusters.requestTimeout = TIMEOUT_SECONDS;
+        command.clusters.options.requestTimeout = TIMEOUT_SECONDS;
         command.clusters.warns = false;
         Terminal terminal = Terminal.ofProcess();
         try {
-            command.candidates(typed).forEach(terminal::say);
+            command.candidates(arguments).forEach(terminal::println);
         } catch (Failure e) {
             // Messages are suppressed, because a shell cannot show them while it completes.
         }
     }
 
-    private List<String> candidates(List<String> typed) {
+    private List<String> candidates(List<String> arguments) {
         CommandLine command = Pgctl.parser();
-        String last = typed.isEmpty() ? "" : typed.getLast();
+        String last = arguments.isEmpty() ? "" : arguments.getLast();
         OptionSpec awaiting = null;
         int position = 0;
-        for (String word : typed.subList(0, Math.max(0, typed.size() - 1))) {
+        for (String word : arguments.subList(0, Math.max(0, arguments.size() - 1))) {
             if (awaiting != null) {
                 remember(awaiting, word);
                 awaiting = null;
@@ -85,8 +85,8 @@ final class Completion {
     private void remember(OptionSpec option, String value) {
         switch (option.longestName()) {
             case "--namespace" -> clusters.namespace = value;
-            case "--kubeconfig" -> clusters.kubeconfig = Path.of(value);
-            case "--context" -> clusters.context = value;
+            case "--kubeconfig" -> clusters.options.kubeconfig = Path.of(value);
+            case "--context" -> clusters.options.context = value;
             default -> {}
         }
     }
@@ -101,7 +101,8 @@ final class Completion {
                             .map(group -> group.path("metadata").path("namespace").asText())
                             .distinct()
                             .toList();
-            case "WORD" -> Runbook.read().words();
+            case "WORD" -> Runbook.read().terms();
+            case "pg|failovers" -> List.of("pg", "vms", "failovers", "tests");
             default ->
                     label.contains("|") || label.equals("protectiongroup")
                             ? List.of(label.split("\\|", -1))
@@ -109,7 +110,7 @@ final class Completion {
         };
     }
 
-    /** Where the default namespace has none, all groups with their namespaces. */
+    /** The groups of the namespace. If the default namespace has none, those of all namespaces. */
     private List<String> groups() {
         List<String> names = names(ResourceKind.PROTECTION_GROUP);
         return !names.isEmpty() || clusters.namespace != null
@@ -126,13 +127,13 @@ final class Completion {
                 .toList();
     }
 
-    /** Objects of the first cluster that answers. */
-    private List<JsonNode> objects(ResourceKind kind, @Nullable String where) {
+    /** Lists the objects on the first reachable cluster. */
+    private List<JsonNode> objects(ResourceKind kind, @Nullable String namespace) {
         for (Site site : clusters.workloads()) {
             try {
-                return site.api().list(kind, where);
+                return site.api().list(kind, namespace);
             } catch (Failure e) {
-                // The next cluster may have them, too.
+                // Try the next cluster.
             }
         }
         return List.of();

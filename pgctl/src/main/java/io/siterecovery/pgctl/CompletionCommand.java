@@ -1,11 +1,20 @@
 package io.siterecovery.pgctl;
 
 import io.siterecovery.pgctl.output.Terminal;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
 
-/** {@code pgctl completion}: scripts that let a shell complete commands, options and names. */
-final class CompletionCommand implements CommandSyntax.Command {
+/** {@code pgctl completion}: prints a script that completes commands, options and names. */
+@Command(
+        name = "completion",
+        description = {
+            "Print a shell completion script for bash or zsh.",
+            "To enable completion, add this to ~/.bashrc or ~/.zshrc: source <(pgctl completion bash)"
+        })
+final class CompletionCommand implements Callable<Integer> {
 
-    /** Shells with a script. */
+    /** The supported shells. */
     enum Shell {
         BASH,
         ZSH
@@ -30,15 +39,11 @@ final class CompletionCommand implements CommandSyntax.Command {
             }
             compdef _pgctl pgctl""";
 
+    @Parameters(
+            index = "0",
+            paramLabel = "bash|zsh",
+            description = "Shell to print the script for.")
     private Shell shell = Shell.BASH;
-
-    @Override
-    public void declare(CommandSyntax syntax) {
-        syntax.about(
-                        "Prints a completion script for bash or zsh.",
-                        "Now, and for each new shell from ~/.bashrc or ~/.zshrc: source <(pgctl completion bash)")
-                .parameter("bash|zsh", "Your shell.", "1", Shell.class, value -> shell = value);
-    }
 
     @Override
     public Integer call() {

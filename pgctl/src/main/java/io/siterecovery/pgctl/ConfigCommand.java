@@ -11,68 +11,57 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
-/** {@code pgctl config}: the clusters of this user. */
-final class ConfigCommand implements CommandSyntax.Command {
-
-    @Override
-    public void declare(CommandSyntax syntax) {
-        syntax.about("Registers clusters, and tests whether they answer.")
-                .subcommand("add-cluster", new AddCluster())
-                .subcommand("test", new Test());
-    }
+/** {@code pgctl config}: manages the clusters in the user's configuration. */
+@Command(
+        name = "config",
+        description = "Register clusters, test the connection to them, and view the settings.",
+        subcommands = {
+            ConfigCommand.AddCluster.class,
+            ConfigCommand.Test.class,
+            ConfigViewCommand.class
+        })
+final class ConfigCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Connection clusters = new Connection();
-        Settings settings = clusters.settings();
-        Terminal terminal = clusters.terminal();
-        terminal.say("# " + settings.folder().resolve("config"));
-        for (Role role : List.of(Role.PRIMARY, Role.DR, Role.QUORUM)) {
-            String name = settings.value(role.name() + "_CLUSTER");
-            terminal.say(role.name() + "_CLUSTER=" + (name == null ? "" : name));
-        }
-        return 0;
+        return new ConfigViewCommand().call();
     }
 
     /** {@code pgctl config add-cluster}. */
-    static final class AddCluster implements CommandSyntax.Command {
+    @Command(name = "add-cluster", description = "Register a cluster and its kubeconfig.")
+    static final class AddCluster implements Callable<Integer> {
 
-        /** Parts that can be registered. */
-        enum Part {
+        /** The roles that a cluster can be registered with. */
+        enum ClusterRole {
             PRIMARY,
             DR,
             QUORUM
         }
 
+        @Option(
+                names = "--name",
+                paramLabel = "CLUSTER",
+                required = true,
+                description = "Name of the cluster in the deployment.")
         private String name = "";
 
+        @Option(
+                names = "--kubeconfig",
+                paramLabel = "FILE",
+                required = true,
+                description = "Kubeconfig of the cluster. It is copied to ~/.kube/pgctl.")
         private Path kubeconfig = Path.of("");
 
-        private Part role = Part.PRIMARY;
-
-        @Override
-        public void declare(CommandSyntax syntax) {
-            syntax.about("Registers a cluster with its kubeconfig.")
-                    .required(
-                            "--name",
-                            "CLUSTER",
-                            "The name that the deployment gives it.",
-                            String.class,
-                            value -> name = value)
-                    .required(
-                            "--kubeconfig",
-                            "FILE",
-                            "Copied to ~/.kube/pgctl, unless it is there.",
-                            Path.class,
-                            value -> kubeconfig = value)
-                    .required(
-                            "--role",
-                            "primary|dr|quorum",
-                            "Its part in the deployment.",
-                            Part.class,
-                            value -> role = value);
-        }
+        @Option(
+                names = "--role",
+                paramLabel = "primary|dr|quorum",
+                required = true,
+                description = "Role of the cluster in the deployment.")
+        private ClusterRole role = ClusterRole.PRIMARY;
 
         @Override
         public Integer call() {
@@ -80,14 +69,14 @@ final class ConfigCommand implements CommandSyntax.Command {
                 throw Failure.configuration(
                         "--name is "
                                 + Failure.quoted(name)
-                                + "; it must consist of letters, digits, - and .");
+                                + "; it must consist of letters, digits, '-' and '.'");
             }
             Settings settings = Settings.read(Settings.home());
             settings.create();
-            Path there = settings.folder().resolve(kubeconfig);
-            Path source = Files.exists(there) ? there : kubeconfig;
+            Path inHome = settings.folder().resolve(kubeconfig);
+            Path source = Files.exists(inHome) ? inHome : kubeconfig;
             Path own = settings.folder().resolve(name + ".kubeconfig");
-            // The new kubeconfig must work before it replaces an old one.
+            // Validate the new kubeconfig before it overwrites the old one.
             Kubeconfig.read(List.of(source)).access(null);
             try {
                 if (!Files.exists(own) || !Files.isSameFile(source, own)) {
@@ -98,35 +87,33 @@ final class ConfigCommand implements CommandSyntax.Command {
             }
             settings.set(role.name() + "_CLUSTER", name);
             Terminal terminal = Terminal.ofProcess();
-            terminal.good(
-                    name
-                            + " is the "
-                            + role.name().toLowerCase(java.util.Locale.ROOT)
+            terminal.success(
+                    "Registered "
+                            + name
+                            + " as the "
+                            + Role.valueOf(role.name()).title()
                             + " cluster");
-            terminal.say("  Test it:  pgctl config test");
+            terminal.println("  Test the connection:  pgctl config test");
             return 0;
         }
     }
 
     /** {@code pgctl config test}. */
-    static final class Test implements CommandSyntax.Command {
-
-        private Connection clusters = new Connection();
+    @Command(name = "test", description = "Test the connection to every registered cluster.")
+    static final class Test implements Callable<Integer> {
 
         private record Answer(Site site, @Nullable String version, @Nullable Failure failure) {}
 
-        @Override
-        public void declare(CommandSyntax syntax) {
-            syntax.about("Tests whether all clusters answer.");
-            clusters.declare(syntax);
-        }
+        private final Connection clusters = new Connection();
+
+        @Mixin final ClusterOptions clusterOptions = clusters.options;
 
         @Override
         public Integer call() {
             Terminal terminal = clusters.terminal();
             clusters.settings().validate();
             List<Answer> answers =
-                    ClusterSurvey.together(
+                    ClusterSurvey.inParallel(
                             clusters.sites().stream()
                                     .map(site -> (Callable<Answer>) () -> ask(site))
                                     .toList());
@@ -142,7 +129,7 @@ final class ConfigCommand implements CommandSyntax.Command {
                             role.isEmpty()
                                     ? "C"
                                     : role.substring(0, 1).toUpperCase(java.util.Locale.ROOT);
-                    terminal.good(
+                    terminal.success(
                             title
                                     + (role + "cluster").substring(1)
                                     + " is accessible (version: "
@@ -150,19 +137,20 @@ final class ConfigCommand implements CommandSyntax.Command {
                                     + ")");
                 } else {
                     all = false;
-                    terminal.bad(answer.failure().sentence());
+                    terminal.failure(answer.failure().sentence());
                 }
             }
             reportMissingSites(terminal);
             if (!clusters.settings().warnings().isEmpty()) {
-                terminal.bad("The configuration has lines without effect. Correct them");
+                terminal.failure(
+                        "Some lines of the configuration are ignored. Fix the lines reported above");
                 return Pgctl.FAILED;
             }
             if (all) {
-                terminal.good("All clusters are accessible");
+                terminal.success("All clusters are accessible");
                 return 0;
             }
-            terminal.say("  The kubeconfigs are in " + clusters.settings().folder());
+            terminal.println("  Check the kubeconfigs in " + clusters.settings().folder());
             return Pgctl.FAILED;
         }
 
@@ -170,15 +158,15 @@ final class ConfigCommand implements CommandSyntax.Command {
             for (Role role : List.of(Role.PRIMARY, Role.DR)) {
                 if (clusters.site(role).isEmpty() && clusters.site(Role.GIVEN).isEmpty()) {
                     terminal.warning(
-                            "%s_CLUSTER is not set. Add it with pgctl config add-cluster --role %s"
-                                    .formatted(role.name(), role.word()));
+                            "%s_CLUSTER is not set. Register the cluster with pgctl config add-cluster --role %s"
+                                    .formatted(role.name(), role.value()));
                 }
             }
         }
 
         private static Answer ask(Site site) {
             try {
-                // The version is readable without a credential. The list needs the right one.
+                // /version needs no authentication, so /apis is read to test the credential.
                 String version = site.api().get("/version").path("gitVersion").asText();
                 site.api().get("/apis");
                 return new Answer(site, version, null);

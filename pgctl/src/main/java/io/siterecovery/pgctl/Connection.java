@@ -1,8 +1,8 @@
 package io.siterecovery.pgctl;
 
+import io.fabric8.kubernetes.client.Config;
 import io.siterecovery.pgctl.Site.Role;
 import io.siterecovery.pgctl.cluster.ApiServer;
-import io.siterecovery.pgctl.cluster.ClusterAccess;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.cluster.Kubeconfig;
 import io.siterecovery.pgctl.output.Terminal;
@@ -15,21 +15,28 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
-/** The options that select clusters, and the selected clusters. */
+/** The options that select clusters, and the connections to those clusters. */
 final class Connection {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(10);
     private static final int MAX_TIMEOUT_SECONDS = 86_400;
 
-    @Nullable Path kubeconfig;
-    @Nullable String context;
+    @Option(
+            names = {"-n", "--namespace"},
+            paramLabel = "NAMESPACE",
+            description = "Namespace of the group.")
     @Nullable String namespace;
-    @Nullable String deployment;
-    @Nullable Integer requestTimeout;
 
-    /** False while a shell completes a word, where a message would garble the command line. */
+    /** Commands that have no {@code -n} mix in only these options. */
+    @Mixin final ClusterOptions options = new ClusterOptions();
+
+    @Nullable String deployment;
+
+    /** False during shell completion, where a warning would garble the command line. */
     boolean warns = true;
 
     private final Path home;
@@ -43,36 +50,15 @@ final class Connection {
     }
 
     /**
-     * @param home the folder with pgctl's configuration
+     * @param home pgctl's configuration directory
      */
     Connection(Path home) {
         this.home = home;
     }
 
-    /** Declares the options, and {@code -n} for what the command works on. */
-    void declare(CommandSyntax syntax, String ofWhat) {
-        syntax.text("-n, --namespace", "NAMESPACE", ofWhat, value -> namespace = value);
-        declare(syntax);
-    }
-
-    void declare(CommandSyntax syntax) {
-        syntax.option(
-                        "--kubeconfig",
-                        "FILE",
-                        "Ask only the cluster of this kubeconfig.",
-                        Path.class,
-                        value -> kubeconfig = value)
-                .text(
-                        "--context",
-                        "NAME",
-                        "Ask only the cluster of this context.",
-                        value -> context = value)
-                .option(
-                        "--request-timeout",
-                        "SECONDS",
-                        "Longest wait for one answer of an API server; default: 30, and 10 for status.",
-                        Integer.class,
-                        value -> requestTimeout = value);
+    Connection(Path home, Terminal terminal) {
+        this(home);
+        this.terminal = terminal;
     }
 
     Terminal terminal() {
@@ -92,14 +78,17 @@ final class Connection {
         return settings;
     }
 
-    /** All clusters: those of pgctl's configuration, or the one that kubectl would ask. */
+    /** The clusters in pgctl's configuration, or else the one that kubectl would use. */
     List<Site> sites() {
         if (sites == null) {
             validateOptions();
-            sites = kubeconfig == null && context == null ? configured() : List.of();
+            sites =
+                    options.kubeconfig == null && options.context == null
+                            ? configured()
+                            : List.of();
             if (sites.isEmpty()) {
-                ClusterAccess access = Kubeconfig.read(kubectlFiles()).access(context);
-                String name = access.cluster();
+                Config access = Kubeconfig.read(kubectlFiles()).access(options.context);
+                String name = access.getCurrentContext().getContext().getCluster();
                 sites = List.of(new Site(Role.GIVEN, name, () -> connect(name, access)));
             }
         }
@@ -113,11 +102,11 @@ final class Connection {
         if (deployment != null) {
             ApiServer.segment("deployment", deployment);
         }
-        if (requestTimeout != null
-                && (requestTimeout < 0 || requestTimeout > MAX_TIMEOUT_SECONDS)) {
+        if (options.requestTimeout != null
+                && (options.requestTimeout < 0 || options.requestTimeout > MAX_TIMEOUT_SECONDS)) {
             throw new UsageError(
                     "--request-timeout is %d; it must be from 0 to %d"
-                            .formatted(requestTimeout, MAX_TIMEOUT_SECONDS));
+                            .formatted(options.requestTimeout, MAX_TIMEOUT_SECONDS));
         }
     }
 
@@ -133,8 +122,8 @@ final class Connection {
         return found;
     }
 
-    /** The cluster's own kubeconfig, or a context of that name in kubectl's. */
-    private ClusterAccess access(String key, String name) {
+    /** Uses the cluster's own kubeconfig, or else the kubectl context with the cluster's name. */
+    private Config access(String key, String name) {
         Path own = settings().folder().resolve(name + ".kubeconfig");
         if (Files.exists(own)) {
             return Kubeconfig.read(List.of(own)).access(null);
@@ -149,31 +138,33 @@ final class Connection {
         throw settings()
                 .refused(
                         key,
-                        "%s is %s, but there is no kubeconfig for it: copy it to %s, or give kubectl's kubeconfig a context of that name"
+                        "%s is %s, but no kubeconfig was found for it. Copy one to %s, or add a kubectl context with that name"
                                 .formatted(key, Failure.quoted(name), own));
     }
 
-    private ApiServer connect(String name, ClusterAccess access) {
+    private ApiServer connect(String name, Config access) {
         return new ApiServer(
                 name,
                 access,
-                requestTimeout == null ? timeout : Duration.ofSeconds(requestTimeout));
+                options.requestTimeout == null
+                        ? timeout
+                        : Duration.ofSeconds(options.requestTimeout));
     }
 
-    /** The beginning of a kubectl command for a cluster. */
+    /** Returns {@code kubectl} with the options that select this cluster. */
     String kubectl(String cluster) {
         if (sites().getFirst().role() == Role.GIVEN) {
             return "kubectl"
-                    + (kubeconfig == null ? "" : " --kubeconfig " + kubeconfig)
-                    + (context == null ? "" : " --context " + context);
+                    + (options.kubeconfig == null ? "" : " --kubeconfig " + options.kubeconfig)
+                    + (options.context == null ? "" : " --context " + options.context);
         }
         Path own = settings().folder().resolve(cluster + ".kubeconfig");
         return "kubectl" + (Files.exists(own) ? " --kubeconfig " + own : " --context " + cluster);
     }
 
     /**
-     * Adds this invocation's options to a pgctl command that is printed as a next step, so that it
-     * reaches the same clusters and no more groups than were shown.
+     * Appends this invocation's options to a suggested pgctl command, so that it targets the same
+     * clusters and only the groups that were shown.
      */
     String scoped(String command) {
         if (command.startsWith("pgctl explain")) {
@@ -183,24 +174,24 @@ final class Connection {
         return command
                 + option("-n", all ? namespace : null)
                 + option("--deployment", command.startsWith("pgctl fail") ? deployment : null)
-                + option("--kubeconfig", kubeconfig)
-                + option("--context", context);
+                + option("--kubeconfig", options.kubeconfig)
+                + option("--context", options.context);
     }
 
     private static String option(String name, @Nullable Object value) {
         if (value == null) {
             return "";
         }
-        String word = value.toString();
+        String text = value.toString();
         return " "
                 + name
                 + " "
-                + (word.matches("[\\w@%+=:,./-]+") ? word : "'" + word.replace("'", "'\\''") + "'");
+                + (text.matches("[\\w@%+=:,./-]+") ? text : "'" + text.replace("'", "'\\''") + "'");
     }
 
     private List<Path> kubectlFiles() {
-        if (kubeconfig != null) {
-            return List.of(kubeconfig);
+        if (options.kubeconfig != null) {
+            return List.of(options.kubeconfig);
         }
         String variable = System.getenv("KUBECONFIG");
         return variable == null || variable.isEmpty()
@@ -212,14 +203,13 @@ final class Connection {
     }
 
     /**
-     * Shortens the time limits. For commands that only read, so that a slow cluster does not delay
-     * the answers of the others.
+     * Shortens the request timeout, so that one slow cluster does not hold up the whole command.
      */
-    void hurry() {
+    void useShortTimeout() {
         timeout = SHORT_TIMEOUT;
     }
 
-    /** The clusters where VMs run. */
+    /** The workload clusters, where VMs run. */
     List<Site> workloads() {
         return sites().stream().filter(Site::hasWorkloads).toList();
     }
@@ -228,19 +218,19 @@ final class Connection {
         return sites().stream().filter(site -> site.role() == role).findFirst();
     }
 
-    /** The cluster of that name or role. */
+    /** The cluster with this name or role. */
     Optional<Site> site(String name) {
         return sites().stream().filter(site -> site.isCalled(name)).findFirst();
     }
 
-    /** The namespace in the options, or the default one. */
+    /** The value of {@code -n}, or the default namespace. */
     String namespace() {
         return namespace != null ? namespace : defaultNamespace();
     }
 
     String defaultNamespace() {
         if (sites().getFirst().role() == Role.GIVEN) {
-            String inContext = sites().getFirst().api().access().namespace();
+            String inContext = sites().getFirst().api().access().getNamespace();
             if (inContext != null && !inContext.isEmpty()) {
                 return inContext;
             }

@@ -5,13 +5,13 @@ import io.siterecovery.pgctl.cluster.Failure;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds out why a request gets no status, so that pgctl neither waits in vain nor guesses. */
+/** Diagnoses why a request has no status yet, so that pgctl can fail early with the cause. */
 final class ControlPlaneCheck {
     /**
      * @param location where the request was created
      * @return the cause; empty if none is known
      */
-    static Optional<Failure> cause(Connection clusters, OrderLocation location) {
+    static Optional<Failure> cause(Connection clusters, FailoverLocation location) {
         Optional<Site> quorum = clusters.site(Site.Role.QUORUM);
         if (quorum.isEmpty()) {
             return Optional.empty();
@@ -64,7 +64,7 @@ final class ControlPlaneCheck {
         return zone.primary().equals(site.name()) ? Site.Role.PRIMARY : Site.Role.DR;
     }
 
-    /** Not of the kind that stops the requests for other groups: their deployments may work. */
+    /** Uses REFUSED, because UNREACHABLE would also stop the requests for other deployments. */
     private static Failure failure(String what, String command) {
         return new Failure(
                 Failure.Kind.REFUSED, "nothing was changed: " + what + "\nNext: " + command);

@@ -12,74 +12,97 @@ import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.cluster.ObjectWatch;
 import io.siterecovery.pgctl.output.Terminal;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/** {@code pgctl create protectiongroup}: protects VMs. */
-final class CreateCommand implements CommandSyntax.Command {
+/** {@code pgctl create protectiongroup}: creates a group and waits until it is synced. */
+@Command(
+        name = "create",
+        description = "Create a protection group and wait until it is validated and synced.")
+final class CreateCommand implements Callable<Integer> {
 
+    @Parameters(
+            index = "0",
+            paramLabel = "protectiongroup",
+            description = "Resource type: protectiongroup or pg.")
+    GroupKind kind = GroupKind.PG;
+
+    @Parameters(index = "1", paramLabel = "GROUP", description = "Name of the new group.")
     private String name = "";
 
-    private List<String> vms = List.of();
+    @Option(
+            names = "--vm",
+            paramLabel = "VM",
+            required = true,
+            description = "VM to include in the group. Repeat for each VM.")
+    private List<String> vms = new ArrayList<>();
 
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            description = "How long to wait for validation and sync (default: 60).")
     private int timeout = 60;
 
-    private Connection clusters = new Connection();
-
-    @Override
-    public void declare(CommandSyntax syntax) {
-        syntax.about("Protects VMs: creates a group, and waits until it was checked and copied.")
-                .parameter(
-                        "protectiongroup", "protectiongroup or pg.", "1", GroupKind.class, _ -> {})
-                .parameter("GROUP", "Name of the new group.", value -> name = value)
-                .required(
-                        "--vm",
-                        "VM",
-                        "A VM of the group. May be repeated.",
-                        String[].class,
-                        value -> vms = List.of(value))
-                .timeout("Longest wait for the checks; default: 60.", value -> timeout = value);
-        clusters.declare(syntax, "Namespace of the VMs.");
-    }
+    @Mixin private final Connection clusters = new Connection();
 
     @Override
     public Integer call() {
-        String where = clusters.namespace();
+        String namespace = clusters.namespace();
         ApiServer api = clusters.workloads().getFirst().api();
         Terminal terminal = clusters.terminal();
         terminal.step("Creating Protection Group: " + name);
-        api.create(ApiServer.path(ResourceKind.PROTECTION_GROUP, where), manifest(where));
+        api.create(ApiServer.path(ResourceKind.PROTECTION_GROUP, namespace), manifest(namespace));
         Optional<JsonNode> checked;
-        try (WaitingLine waitingLine =
-                new WaitingLine(terminal, "checking the VMs and their disks")) {
+        try (StatusLine waitingLine =
+                new StatusLine(terminal, "validating the VMs and their disks")) {
             checked =
-                    new ObjectWatch(api, ResourceKind.PROTECTION_GROUP, where, name)
+                    new ObjectWatch(api, ResourceKind.PROTECTION_GROUP, namespace, name)
                             .until(
                                     resource -> {
-                                        Group seen = new Group(api.name(), resource);
-                                        waitingLine.now(message(seen, Group.SYNCED));
-                                        return seen.is(Group.INVALID) || seen.is(Group.SYNCED);
+                                        Group observed = new Group(api.name(), resource);
+                                        waitingLine.update(message(observed, Group.SYNCED));
+                                        return observed.is(Group.INVALID)
+                                                || observed.is(Group.SYNCED);
                                     },
-                                    waitingLine::now,
+                                    waitingLine::update,
                                     Duration.ofSeconds(timeout));
         }
         if (checked.isEmpty()) {
-            terminal.bad("It was created, but not everything was checked within " + timeout + " s");
-            terminal.say(
-                    "  See how it is:  pgctl validate protectiongroup " + name + " -n " + where);
+            terminal.failure(
+                    "The group was created, but was not validated and synced within "
+                            + timeout
+                            + " s");
+            terminal.println(
+                    "  Check its status:  pgctl validate protectiongroup "
+                            + name
+                            + " -n "
+                            + namespace);
             return Pgctl.FAILED;
         }
         Group group = new Group(api.name(), checked.get());
         if (group.is(Group.INVALID)) {
-            terminal.bad("It was created, and is not protected: " + message(group, Group.INVALID));
-            terminal.say("  It is checked again by itself when that is mended.");
+            terminal.failure(
+                    "The group was created, but its VMs are not protected. Validation failed: "
+                            + message(group, Group.INVALID));
+            terminal.println("  It is revalidated automatically once this is fixed.");
             return Pgctl.FAILED;
         }
-        terminal.good(
+        terminal.success(
                 StatusCommand.count(vms.size(), "VM")
                         + " protected: "
                         + message(group, Group.SYNCED));
-        terminal.say("  Try a failover:  pgctl failover " + name + " -n " + where + " --dry-run");
+        terminal.println(
+                "  Check failover readiness:  pgctl failover "
+                        + name
+                        + " -n "
+                        + namespace
+                        + " --dry-run");
         return 0;
     }
 
@@ -87,17 +110,18 @@ final class CreateCommand implements CommandSyntax.Command {
         return group.condition(condition)
                 .map(Condition::message)
                 .filter(message -> !message.isEmpty())
-                .orElse("checking the VMs and their disks");
+                .orElse("validating the VMs and their disks");
     }
 
-    private ObjectNode manifest(String where) {
+    private ObjectNode manifest(String namespace) {
         if (vms.stream().distinct().count() < vms.size()) {
-            throw Failure.configuration("a VM is named twice");
+            throw Failure.configuration(
+                    "--vm lists the same VM more than once. Remove the duplicate");
         }
         ObjectNode group = ResourceJson.mapper().createObjectNode();
         group.put("apiVersion", ResourceKind.PROTECTION_GROUP.apiVersion());
         group.put("kind", ResourceKind.PROTECTION_GROUP.kind());
-        group.putObject("metadata").put("name", name).put("namespace", where);
+        group.putObject("metadata").put("name", name).put("namespace", namespace);
         group.set(
                 "spec",
                 ResourceJson.write(

@@ -9,15 +9,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Finds the deployment that a command means. An administrator's credential for the quorum cluster
- * also shows other tenants, whose groups, namespaces and clusters may have the same names.
+ * Resolves which deployment a command refers to. An administrator's credential for the quorum
+ * cluster also lists other tenants, whose groups, namespaces and clusters may have the same names.
  */
 final class DeploymentChoice {
 
     /**
-     * The deployment of a group, from the quorum cluster.
+     * Looks up a group's deployment on the quorum cluster.
      *
-     * @throws Failure if no deployment has the group, or another one could be meant
+     * @throws Failure if no deployment has the group, or the name is ambiguous
      */
     static String ofGroup(Connection clusters, Site quorum, GroupName name) {
         String named = clusters.deployment;
@@ -34,26 +34,29 @@ final class DeploymentChoice {
                                                         .equals(name.namespace()))
                                 .filter(one -> one.at("/spec/group").asText().equals(name.name())));
         if (owners.isEmpty()) {
-            throw new Failure(Failure.Kind.NOT_FOUND, quorum.name() + " has no group " + name);
+            throw new Failure(
+                    Failure.Kind.NOT_FOUND, "group " + name + " not found on " + quorum.name());
         }
         if (owners.size() > 1) {
-            throw ambiguous(name.toString(), owners, "a group of this name");
+            throw ambiguous(name.toString(), owners);
         }
-        boolean sitesWereAsked =
+        boolean sitesWereQueried =
                 quorum.role() == Site.Role.QUORUM && !clusters.workloads().isEmpty();
         if (named == null
-                && sitesWereAsked
+                && sitesWereQueried
                 && deployments(Stream.concat(ownerships.stream(), zones(quorum))).size() > 1) {
             throw new Failure(
                     Failure.Kind.CONFLICT,
-                    ("%s was not found at a reachable site. Deployment %s has a group of this name,"
-                                    + " but may belong to other clusters. If it is yours, add --deployment %2$s")
+                    ("%s was not found at any reachable site. Deployment %s has a group with this name,"
+                                    + " but it may manage other clusters. If it is yours, add --deployment %2$s")
                             .formatted(name, owners.getFirst()));
         }
         return owners.getFirst();
     }
 
-    /** The deployment that has a namespace. Those that name the user's clusters come first. */
+    /**
+     * The deployment that covers a namespace, preferring deployments of the user's own clusters.
+     */
     static Optional<Zone> ofNamespace(Connection clusters, ApiServer quorum, String namespace) {
         String named = clusters.deployment;
         List<Zone> all =
@@ -71,15 +74,14 @@ final class DeploymentChoice {
                         .stream().filter(zone -> zone.covers(namespace)).toList();
         if (covering.size() > 1) {
             throw ambiguous(
-                    "namespace " + namespace,
-                    covering.stream().map(Zone::deployment).toList(),
-                    "a namespace of this name");
+                    "namespace " + namespace, covering.stream().map(Zone::deployment).toList());
         }
         return covering.stream().findFirst();
     }
 
     /**
-     * The deployment in the fencing token of a group's first VM. Users can write it: only show it.
+     * The deployment named in the fencing token of the group's first VM. For display only, because
+     * users can edit the token.
      */
     static Optional<String> inToken(ApiServer site, Group group) {
         try {
@@ -95,7 +97,7 @@ final class DeploymentChoice {
                     .flatMap(vm -> FencingToken.of(vm.path("metadata"), group))
                     .map(FencingToken::deployment);
         } catch (Failure e) {
-            // An account may fail groups over without the right to read VMs.
+            // The user may be allowed to fail groups over but not to read VMs.
             return Optional.empty();
         }
     }
@@ -111,11 +113,11 @@ final class DeploymentChoice {
                 .toList();
     }
 
-    private static Failure ambiguous(String what, List<String> deployments, String have) {
+    private static Failure ambiguous(String what, List<String> deployments) {
         return new Failure(
                 Failure.Kind.CONFLICT,
-                "%s is ambiguous: the deployments %s each have %s. Add --deployment NAME"
-                        .formatted(what, Advice.names(deployments, one -> one), have));
+                "%s is ambiguous: it exists in deployments %s. Select one with --deployment NAME"
+                        .formatted(what, Advice.names(deployments, one -> one)));
     }
 
     private DeploymentChoice() {}

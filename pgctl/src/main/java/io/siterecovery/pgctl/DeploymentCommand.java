@@ -15,154 +15,163 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
-/** {@code pgctl deployment}: the onboarding API. */
-final class DeploymentCommand implements CommandSyntax.Command {
-
-    @Override
-    public void declare(CommandSyntax syntax) {
-        syntax.about("Orders, shows, checks and removes deployments.")
-                .subcommand("create", new Create())
-                .subcommand("list", new Lister())
-                .subcommand("get", new Get())
-                .subcommand("preflight", new Preflight())
-                .subcommand("replace-credential", new ReplaceCredentialCommand())
-                .subcommand("replace-site", new ReplaceSiteCommand())
-                .subcommand("delete", new Delete());
-    }
+/** {@code pgctl deployment}: manages deployments through the onboarding API. */
+@Command(
+        name = "deployment",
+        description = "Create, inspect and delete deployments.",
+        subcommands = {
+            DeploymentCommand.Create.class,
+            DeploymentCommand.Lister.class,
+            DeploymentCommand.Get.class,
+            DeploymentCommand.Preflight.class,
+            ReplaceCredentialCommand.class,
+            ReplaceSiteCommand.class,
+            DeploymentCommand.Delete.class
+        })
+final class DeploymentCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
         throw new UsageError(
-                "say what to do: create, list, get, preflight, replace-credential, replace-site or delete");
+                "a subcommand is required: create, list, get, preflight, replace-credential, replace-site or delete");
     }
 
-    /** A cluster as it is typed: {@code <name>=<kubeconfig>}. */
-    record Place(String name, Path kubeconfig) {
+    /** A cluster argument: {@code <name>=<kubeconfig>}. */
+    record ClusterArgument(String name, Path kubeconfig) {
 
-        static Place read(String typed) {
-            int equals = typed.indexOf('=');
-            if (equals < 1 || equals == typed.length() - 1) {
-                throw new TypeConversionException("expected <cluster>=<kubeconfig>, not " + typed);
+        static ClusterArgument read(String argument) {
+            int equals = argument.indexOf('=');
+            if (equals < 1 || equals == argument.length() - 1) {
+                throw new TypeConversionException(
+                        "expected <cluster>=<kubeconfig>, but got " + Failure.quoted(argument));
             }
-            return new Place(typed.substring(0, equals), Path.of(typed.substring(equals + 1)));
+            return new ClusterArgument(
+                    argument.substring(0, equals), Path.of(argument.substring(equals + 1)));
         }
     }
 
     /** {@code pgctl deployment create}. */
-    static final class Create implements CommandSyntax.Command {
+    @Command(name = "create", description = "Create a deployment and wait until it is active.")
+    static final class Create implements Callable<Integer> {
 
-        private static final Duration LOOK = Duration.ofSeconds(1);
+        private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
+        @Parameters(
+                index = "0",
+                arity = "0..1",
+                paramLabel = "NAME",
+                description = "Name of the deployment.")
         private @Nullable String name;
 
-        private @Nullable Place primary;
+        @Option(
+                names = "--primary",
+                paramLabel = "CLUSTER=KUBECONFIG",
+                description =
+                        "Name and kubeconfig of the primary cluster. Generate the file with pgctl kubeconfig.")
+        private @Nullable ClusterArgument primary;
 
-        private @Nullable Place dr;
+        @Option(
+                names = "--dr",
+                paramLabel = "CLUSTER=KUBECONFIG",
+                description = "Name and kubeconfig of the DR cluster.")
+        private @Nullable ClusterArgument dr;
 
+        @Option(
+                names = "--namespaces",
+                paramLabel = "NAMESPACE",
+                split = ",",
+                description = "Namespaces that the deployment manages (default: all).")
         private @Nullable List<String> namespaces;
 
+        @Option(
+                names = "--allowed-cidrs",
+                paramLabel = "RANGE",
+                split = ",",
+                description = "Address ranges that its clusters may use, including local ranges.")
         private @Nullable List<String> allowedCidrs;
 
+        @Option(
+                names = "--failure-response",
+                paramLabel = "Manual|Automatic",
+                description =
+                        "Whether to fail over automatically when a site is lost (default: Manual).")
         private @Nullable String failureResponse;
 
+        @Option(
+                names = "--drbd-actions",
+                paramLabel = "Agent|Manual",
+                description =
+                        "Whether node agents or an operator run DRBD commands (default: Agent).")
         private @Nullable String drbdActions;
+
+        @Option(
+                names = {"-f", "--file"},
+                paramLabel = "FILE",
+                description =
+                        "Read the deployment from a JSON or YAML file, which can set every API field.")
         private @Nullable Path file;
 
+        @Option(
+                names = "--no-wait",
+                description = "Return without waiting for the deployment to become active.")
         private boolean noWait;
 
+        @Option(
+                names = "--timeout",
+                paramLabel = "SECONDS",
+                description = "How long to wait (default: 300).")
         private int timeout = 300;
 
-        private Onboarding onboarding = new Onboarding();
-
-        @Override
-        public void declare(CommandSyntax syntax) {
-            syntax.about("Orders a deployment, and waits until it is active.")
-                    .optional("NAME", "Its name.", value -> name = value)
-                    .option(
-                            "--primary",
-                            "CLUSTER=KUBECONFIG",
-                            "Primary cluster. pgctl kubeconfig makes an accepted kubeconfig.",
-                            Place.class,
-                            value -> primary = value)
-                    .option(
-                            "--dr",
-                            "CLUSTER=KUBECONFIG",
-                            "DR cluster.",
-                            Place.class,
-                            value -> dr = value)
-                    .list(
-                            "--namespaces",
-                            "NAMESPACE",
-                            "Namespaces that belong to it; default: all.",
-                            value -> namespaces = value)
-                    .list(
-                            "--allowed-cidrs",
-                            "RANGE",
-                            "Addresses that its clusters may have, also local ones.",
-                            value -> allowedCidrs = value)
-                    .text(
-                            "--failure-response",
-                            "Manual|Automatic",
-                            "What to do when a site is lost; default: Manual.",
-                            value -> failureResponse = value)
-                    .text(
-                            "--drbd-actions",
-                            "Agent|Manual",
-                            "Who runs DRBD commands; default: Agent.",
-                            value -> drbdActions = value)
-                    .option(
-                            "-f, --file",
-                            "FILE",
-                            "A JSON or YAML file instead, with all fields of the API.",
-                            Path.class,
-                            value -> file = value)
-                    .flag("--no-wait", "Do not wait until it is active.", value -> noWait = value)
-                    .timeout("Longest wait; default: 300.", value -> timeout = value);
-            onboarding.declare(syntax);
-        }
+        @Mixin private final Onboarding onboarding = new Onboarding();
+        @Mixin final ClusterOptions clusterOptions = onboarding.clusters.options;
 
         @Override
         public Integer call() {
             Terminal terminal = onboarding.clusters.terminal();
-            String ordered =
+            String created =
                     (file == null ? createFromOptions() : createFrom(file)).path("name").asText();
-            terminal.good("Ordered deployment " + ordered);
-            return noWait ? 0 : await(terminal, ordered);
+            terminal.success("Created deployment " + created);
+            return noWait ? 0 : await(terminal, created);
         }
 
-        private int await(Terminal terminal, String ordered) {
+        private int await(Terminal terminal, String deployment) {
             long end = System.nanoTime() + Duration.ofSeconds(timeout).toNanos();
             String phase = "";
-            try (WaitingLine waitingLine = new WaitingLine(terminal, "Provisioning")) {
+            try (StatusLine waitingLine = new StatusLine(terminal, "Provisioning")) {
                 while (System.nanoTime() < end) {
-                    JsonNode now = onboarding.api().get(Onboarding.of(ordered));
+                    JsonNode now = onboarding.api().get(Onboarding.of(deployment));
                     phase = now.path("phase").asText();
-                    waitingLine.now(phase + ": " + now.path("message").asText());
+                    waitingLine.update(phase + ": " + now.path("message").asText());
                     if (phase.equals("Active") || phase.equals("Failed")) {
                         break;
                     }
-                    LockSupport.parkNanos(LOOK.toNanos());
+                    LockSupport.parkNanos(POLL_INTERVAL.toNanos());
                 }
             }
             if (phase.equals("Active")) {
-                terminal.good("It is active: groups can be protected");
+                terminal.success("The deployment is active. You can now create protection groups");
                 return 0;
             }
-            terminal.bad("It is still " + phase);
-            terminal.say("  What is in the way:  pgctl deployment preflight " + ordered);
+            terminal.failure("The deployment did not become active: its phase is " + phase);
+            terminal.println("  Find the cause:  pgctl deployment preflight " + deployment);
             return Pgctl.FAILED;
         }
 
         private JsonNode createFrom(Path path) {
             if (Stream.of(primary, dr, namespaces, allowedCidrs, failureResponse, drbdActions)
                     .anyMatch(Objects::nonNull)) {
-                throw new UsageError("with --file, set the deployment's options in the file");
+                throw new UsageError(
+                        "--file cannot be combined with other deployment options. Set them in the file");
             }
             DeploymentFile request = new DeploymentFile(path);
             String inFile = request.content().path("name").asText();
@@ -181,35 +190,35 @@ final class DeploymentCommand implements CommandSyntax.Command {
         private JsonNode createFromOptions() {
             if (name == null || primary == null || dr == null) {
                 throw Failure.configuration(
-                        "a deployment needs a name, --primary and --dr, or an order with --file");
+                        "NAME, --primary and --dr are required unless you use --file");
             }
-            ObjectNode order = ResourceJson.mapper().createObjectNode().put("name", name);
-            ObjectNode clusters = order.putObject("clusters");
+            ObjectNode manifest = ResourceJson.mapper().createObjectNode().put("name", name);
+            ObjectNode clusters = manifest.putObject("clusters");
             clusters.set("primary", cluster(primary));
             clusters.set("dr", cluster(dr));
             if (namespaces != null) {
-                namespaces.forEach(order.withArray("/namespaces")::add);
+                namespaces.forEach(manifest.withArray("/namespaces")::add);
             }
             if (allowedCidrs != null) {
-                allowedCidrs.forEach(order.withArray("/allowedCidrs")::add);
+                allowedCidrs.forEach(manifest.withArray("/allowedCidrs")::add);
             }
             if (failureResponse != null) {
-                order.put("failureResponse", failureResponse);
+                manifest.put("failureResponse", failureResponse);
             }
-            order.put(
+            manifest.put(
                     "drbdActions",
                     Objects.requireNonNullElse(drbdActions, ProtectionZoneSpec.AGENT));
             try {
-                return onboarding.api().create(Onboarding.DEPLOYMENTS, order);
+                return onboarding.api().create(Onboarding.DEPLOYMENTS, manifest);
             } catch (Failure e) {
-                Place at = e.pointer().startsWith("/clusters/dr/") ? dr : primary;
+                ClusterArgument at = e.pointer().startsWith("/clusters/dr/") ? dr : primary;
                 throw e.pointer().endsWith("/kubeconfig")
                         ? new Failure(e.kind(), at.kubeconfig() + ": " + e.sentence())
                         : e;
             }
         }
 
-        private static ObjectNode cluster(Place cluster) {
+        private static ObjectNode cluster(ClusterArgument cluster) {
             return ResourceJson.mapper()
                     .createObjectNode()
                     .put("name", cluster.name())
@@ -218,18 +227,17 @@ final class DeploymentCommand implements CommandSyntax.Command {
     }
 
     /** {@code pgctl deployment list}. */
-    static final class Lister implements CommandSyntax.Command {
+    @Command(name = "list", description = "List the deployments that you have access to.")
+    static final class Lister implements Callable<Integer> {
 
+        @Option(
+                names = {"-o", "--output"},
+                paramLabel = "json|yaml",
+                description = "Print the API response in this format.")
         private OutputFormat form = OutputFormat.TABLE;
 
-        private Onboarding onboarding = new Onboarding();
-
-        @Override
-        public void declare(CommandSyntax syntax) {
-            syntax.about("Lists the deployments that you may see.");
-            output(syntax, value -> form = value);
-            onboarding.declare(syntax);
-        }
+        @Mixin private final Onboarding onboarding = new Onboarding();
+        @Mixin final ClusterOptions clusterOptions = onboarding.clusters.options;
 
         @Override
         public Integer call() {
@@ -251,21 +259,20 @@ final class DeploymentCommand implements CommandSyntax.Command {
     }
 
     /** {@code pgctl deployment get}. */
-    static final class Get implements CommandSyntax.Command {
+    @Command(name = "get", description = "Show one deployment.")
+    static final class Get implements Callable<Integer> {
 
+        @Parameters(index = "0", paramLabel = "NAME", description = "Name of the deployment.")
         private String name = "";
 
+        @Option(
+                names = {"-o", "--output"},
+                paramLabel = "json|yaml",
+                description = "Print the API response in this format.")
         private OutputFormat form = OutputFormat.TABLE;
 
-        private Onboarding onboarding = new Onboarding();
-
-        @Override
-        public void declare(CommandSyntax syntax) {
-            syntax.about("Shows one deployment.")
-                    .parameter("NAME", "Its name.", value -> name = value);
-            output(syntax, value -> form = value);
-            onboarding.declare(syntax);
-        }
+        @Mixin private final Onboarding onboarding = new Onboarding();
+        @Mixin final ClusterOptions clusterOptions = onboarding.clusters.options;
 
         @Override
         public Integer call() {
@@ -276,25 +283,23 @@ final class DeploymentCommand implements CommandSyntax.Command {
     }
 
     /** {@code pgctl deployment preflight}. */
-    static final class Preflight implements CommandSyntax.Command {
+    @Command(
+            name = "preflight",
+            description = "Check that both clusters of a deployment meet the prerequisites.")
+    static final class Preflight implements Callable<Integer> {
 
+        @Parameters(index = "0", paramLabel = "NAME", description = "Name of the deployment.")
         private String name = "";
 
-        private Onboarding onboarding = new Onboarding();
-
-        @Override
-        public void declare(CommandSyntax syntax) {
-            syntax.about("Checks whether both clusters of a deployment meet all requirements.")
-                    .parameter("NAME", "Its name.", value -> name = value);
-            onboarding.declare(syntax);
-        }
+        @Mixin private final Onboarding onboarding = new Onboarding();
+        @Mixin final ClusterOptions clusterOptions = onboarding.clusters.options;
 
         @Override
         public Integer call() {
             Terminal terminal = onboarding.clusters.terminal();
             JsonNode answer = onboarding.api().get(Onboarding.of(name) + "/preflight");
             for (JsonNode cluster : answer.path("clusters")) {
-                terminal.say(
+                terminal.println(
                         cluster.path("name").asText()
                                 + " ("
                                 + cluster.path("role").asText()
@@ -305,8 +310,8 @@ final class DeploymentCommand implements CommandSyntax.Command {
                                     + ": "
                                     + finding.path("message").asText();
                     switch (finding.path("outcome").asText()) {
-                        case "ok" -> terminal.good(text);
-                        case "failed" -> terminal.bad(text);
+                        case "ok" -> terminal.success(text);
+                        case "failed" -> terminal.failure(text);
                         default -> terminal.warning(text);
                     }
                 }
@@ -316,51 +321,48 @@ final class DeploymentCommand implements CommandSyntax.Command {
     }
 
     /** {@code pgctl deployment delete}. */
-    static final class Delete implements CommandSyntax.Command {
+    @Command(
+            name = "delete",
+            description = {
+                "Delete a deployment and the resources that were created for it.",
+                "VMs and their data are not affected."
+            })
+    static final class Delete implements Callable<Integer> {
 
+        @Parameters(index = "0", paramLabel = "NAME", description = "Name of the deployment.")
         private String name = "";
 
+        @Option(
+                names = "--force",
+                description =
+                        "Delete even if a group is failed over or an operation is in progress.")
         private boolean force;
 
+        @Option(
+                names = {"-y", "--yes"},
+                description = "Skip the confirmation prompt.")
         private boolean yes;
 
-        private Onboarding onboarding = new Onboarding();
-
-        @Override
-        public void declare(CommandSyntax syntax) {
-            syntax.about(
-                            "Removes a deployment and all that was created for it.",
-                            "VMs and their data stay as they are.")
-                    .parameter("NAME", "Its name.", value -> name = value)
-                    .flag(
-                            "--force",
-                            "Also while a group is failed over or an operation runs.",
-                            value -> force = value)
-                    .flag("-y, --yes", "Do not ask.", value -> yes = value);
-            onboarding.declare(syntax);
-        }
+        @Mixin private final Onboarding onboarding = new Onboarding();
+        @Mixin final ClusterOptions clusterOptions = onboarding.clusters.options;
 
         @Override
         public Integer call() {
             Terminal terminal = onboarding.clusters.terminal();
             if (!yes
                     && !terminal.confirm(
-                            "Remove deployment " + name + "? Its VMs stay, unprotected.")) {
+                            "Delete deployment "
+                                    + name
+                                    + "? Its VMs are kept, but will no longer be protected.")) {
                 if (!terminal.interactive()) {
-                    terminal.error(
-                            "pgctl: nothing was changed: there is no terminal to ask on. Add --yes");
+                    terminal.confirmationRequired("--yes");
                 }
                 return Pgctl.FAILED;
             }
             onboarding.api().delete(Onboarding.of(name) + (force ? "?force=true" : ""));
-            terminal.good("Deployment " + name + " is being removed");
+            terminal.success("Deployment " + name + " is being deleted");
             return 0;
         }
-    }
-
-    private static void output(CommandSyntax syntax, Consumer<OutputFormat> field) {
-        syntax.option(
-                "-o, --output", "json|yaml", "The API's own answer.", OutputFormat.class, field);
     }
 
     private static void show(
@@ -381,6 +383,6 @@ final class DeploymentCommand implements CommandSyntax.Command {
                     namespaces.isEmpty() ? "all" : String.join(",", namespaces),
                     one.path("failureResponse").asText("-"));
         }
-        table.lines().forEach(terminal::say);
+        table.lines().forEach(terminal::println);
     }
 }

@@ -2,7 +2,7 @@ package io.siterecovery.pgctl;
 
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.FailoverStatus;
-import io.siterecovery.pgctl.OrderLocation.Wish;
+import io.siterecovery.pgctl.FailoverLocation.FailoverRequest;
 import io.siterecovery.pgctl.failover.Outcome;
 import io.siterecovery.pgctl.output.Terminal;
 import java.util.List;
@@ -10,80 +10,85 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** {@code pgctl failover --dry-run}: says what would happen, and changes nothing. */
+/** {@code pgctl failover --dry-run}: reports what a failover would do. */
 final class DryRun {
 
-    private static final Pattern ESTIMATE = Pattern.compile("estimate: (\\d+) s(?:, (.*))?");
+    private static final Pattern ESTIMATE =
+            Pattern.compile("(?i)estimate(?:d failover time)?: (\\d+) s(?:econds)?(.*)");
 
     private final Connection clusters;
     private final Terminal terminal;
-    private final OrderLocation location;
-    private final Wish wish;
+    private final FailoverLocation location;
+    private final FailoverRequest request;
 
-    DryRun(Connection clusters, OrderLocation location, Wish wish) {
+    DryRun(Connection clusters, FailoverLocation location, FailoverRequest request) {
         this.clusters = clusters;
         this.terminal = clusters.terminal();
         this.location = location;
-        this.wish = wish;
+        this.request = request;
     }
 
-    int report(FailoverStatus verdict) {
-        terminal.say("Pre-flight checks:");
-        boolean fit = Outcome.isCompleted(verdict);
-        String reason = Outcome.reason(verdict);
-        List<Group> seen =
+    int report(FailoverStatus result) {
+        terminal.println("Pre-flight checks:");
+        boolean passed = Outcome.isCompleted(result);
+        String reason = Outcome.reason(result);
+        List<Group> observed =
                 clusters.workloads().stream()
                         .flatMap(site -> Groups.find(site, location.name()).stream())
                         .toList();
-        check(seen.size() >= 2, "Protection Group exists on both clusters", "");
+        check(observed.size() >= 2, "Protection Group exists on both clusters", "");
         Optional<Condition> synced =
-                seen.stream().flatMap(group -> group.condition(Group.SYNCED).stream()).findFirst();
+                observed.stream()
+                        .flatMap(group -> group.condition(Group.SYNCED).stream())
+                        .findFirst();
         boolean defined =
                 synced.filter(one -> one.status().equals("True")).isPresent()
                         && !reason.equals("DefinitionsMissing");
-        String detail = defined ? "" : synced.map(Condition::message).orElse("not known");
+        String detail = defined ? "" : synced.map(Condition::message).orElse("no status yet");
         check(defined, "VM definitions exist on target cluster", detail);
         check(defined, "PVC definitions exist on target cluster", "");
         check(defined, "PV definitions exist on target cluster", "");
         check(
                 !reason.equals("UnsafeToRemoveTaints"),
-                "No other Protection Groups running on target nodes that DRBD has closed",
+                "No other Protection Groups running on target nodes with DRBD taints",
                 "");
         boolean healthy =
-                seen.stream().anyMatch(group -> "Healthy".equals(group.word("replicationHealth")));
+                observed.stream()
+                        .anyMatch(
+                                group -> "Healthy".equals(group.statusValue("replicationHealth")));
         check(healthy, "DRBD replication healthy", "");
-        terminal.say("Estimated failover time: " + estimate(seen));
-        FailoverSummary.forecast(terminal, location.name(), verdict);
-        terminal.say("Ready for failover: " + answer(verdict));
-        return fit
-                ? Outcome.MOVED.code()
-                : new FailoverSummary(terminal, location.name(), wish, location).refused(verdict);
+        terminal.println("Estimated failover time: " + estimate(observed));
+        FailoverSummary.forecast(terminal, location.name(), result);
+        terminal.println("Ready for failover: " + answer(result));
+        return passed
+                ? Outcome.SUCCEEDED.code()
+                : new FailoverSummary(terminal, location.name(), request, location).refused(result);
     }
 
-    private String answer(FailoverStatus verdict) {
-        if (!Outcome.isCompleted(verdict)) {
+    private String answer(FailoverStatus result) {
+        if (!Outcome.isCompleted(result)) {
             return terminal.red("NO");
         }
-        return Outcome.leftBehind(verdict).isEmpty()
+        return Outcome.notRecovered(result).isEmpty()
                 ? terminal.green("YES")
                 : terminal.yellow("PARTLY");
     }
 
     private void check(boolean passed, String what, String detail) {
         if (passed) {
-            terminal.good(what);
+            terminal.success(what);
         } else {
-            terminal.bad(what + (detail.isEmpty() ? "" : ": no. " + detail));
+            terminal.failure(what + ": failed" + (detail.isEmpty() ? "" : ". " + detail));
         }
     }
 
-    private static String estimate(List<Group> seen) {
-        return seen.stream()
+    private static String estimate(List<Group> observed) {
+        return observed.stream()
                 .flatMap(group -> group.condition(Group.READY).stream())
                 .map(ready -> ESTIMATE.matcher(ready.message()))
                 .filter(Matcher::find)
-                .map(found -> found.group(1) + " seconds, " + found.group(2))
+                .map(found -> found.group(1) + " seconds" + found.group(2))
                 .findFirst()
-                .orElse("not known before its first move");
+                .orElse("unknown (no previous failover)");
     }
 }

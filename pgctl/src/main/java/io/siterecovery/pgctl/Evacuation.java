@@ -2,7 +2,7 @@ package io.siterecovery.pgctl;
 
 import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.pgctl.ClusterSurvey.ClusterReply;
-import io.siterecovery.pgctl.OrderLocation.Wish;
+import io.siterecovery.pgctl.FailoverLocation.FailoverRequest;
 import io.siterecovery.pgctl.SitePlan.Consent;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.failover.Outcome;
@@ -12,18 +12,19 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * {@code failover --all} and {@code failback --all}: plans every group that has VMs left to move,
- * asks once, and carries the plan out. It keeps no state, so repeating it picks up what is left.
+ * Implements {@code failover --all} and {@code failback --all}: plans every group that still has
+ * VMs to fail over, asks for one confirmation, and runs the plan. It is stateless, so running it
+ * again picks up the remaining VMs.
  */
 final class Evacuation {
 
-    private final MoveOptions options;
+    private final FailoverOptions options;
     private final Connection clusters;
     private final Terminal terminal;
     private final Overview overview;
     private final Route route;
 
-    Evacuation(MoveOptions options, Route route) {
+    Evacuation(FailoverOptions options, Route route) {
         this.options = options;
         this.clusters = options.clusters;
         this.terminal = clusters.terminal();
@@ -32,7 +33,9 @@ final class Evacuation {
         this.route = route.resolved(overview);
     }
 
-    /** Without the target's list of groups, "nothing to do" would be a guess. */
+    /**
+     * Fails if a required cluster cannot be listed, because "nothing to do" could then be false.
+     */
     private void requireGroups(Route wanted) {
         for (ClusterReply reply : overview.replies()) {
             Site site = reply.site();
@@ -46,23 +49,23 @@ final class Evacuation {
         }
     }
 
-    /** The exit code. */
+    /** Returns the exit code. */
     int run() {
         SitePlanner planner = new SitePlanner(overview, route, options, this::dryRun);
         SitePlan plan = new SitePlan(overview, route, plan(planner));
         if (plan.groups().isEmpty()) {
-            String scope = clusters.namespace == null ? "" : " of namespace " + clusters.namespace;
-            terminal.good(
-                    "Nothing to do: no protected VM"
+            String scope = clusters.namespace == null ? "" : " in namespace " + clusters.namespace;
+            terminal.success(
+                    "Nothing to do: no protected VMs"
                             + scope
                             + (route instanceof Route.From from
-                                    ? " is left on " + from.site()
-                                    : " is away from its primary site"));
-            return Outcome.MOVED.code();
+                                    ? " remain on " + from.site()
+                                    : " need to fail back"));
+            return Outcome.SUCCEEDED.code();
         }
         plan.print(terminal);
         if (options.dryRun) {
-            return (plan.isComplete(options.force) ? Outcome.MOVED : Outcome.REFUSED).code();
+            return (plan.isComplete(options.force) ? Outcome.SUCCEEDED : Outcome.REFUSED).code();
         }
         Optional<Consent> consent = plan.consent(options, terminal, terminal::confirm);
         if (consent.isEmpty()) {
@@ -77,14 +80,13 @@ final class Evacuation {
     private List<GroupPlan> plan(SitePlanner planner) {
         List<Group> groups = planner.groups();
         AtomicInteger checked = new AtomicInteger();
-        try (WaitingLine line =
-                new WaitingLine(terminal, "checking " + groups.size() + " groups")) {
+        try (StatusLine line = new StatusLine(terminal, "checking " + groups.size() + " groups")) {
             Attempts<Group, Optional<GroupPlan>> plans =
                     Attempts.of(
                             groups,
                             group -> {
                                 Optional<GroupPlan> plan = planner.plan(group);
-                                line.now(
+                                line.update(
                                         "checked %d of %d groups"
                                                 .formatted(
                                                         checked.incrementAndGet(), groups.size()));
@@ -106,8 +108,8 @@ final class Evacuation {
         }
     }
 
-    private FailoverStatus dryRun(Group group, Wish wish) {
+    private FailoverStatus dryRun(Group group, FailoverRequest request) {
         return SitePlanner.location(overview, group)
-                .ask(wish, clusters, _ -> {}, options.timeout, false);
+                .dryRun(request, clusters, _ -> {}, options.timeout, false);
     }
 }

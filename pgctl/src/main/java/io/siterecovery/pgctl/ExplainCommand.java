@@ -5,34 +5,39 @@ import io.siterecovery.pgctl.Runbook.Section;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.output.Terminal;
 import java.util.List;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
 
-/** {@code pgctl explain}: what a verdict or a refusal means, and what to do. */
-final class ExplainCommand implements CommandSyntax.Command {
+/** {@code pgctl explain}: looks up a status or reason in the runbook. */
+@Command(
+        name = "explain",
+        description = "Explain a status, reason or condition, and what to do about it.")
+final class ExplainCommand implements Callable<Integer> {
 
+    @Mixin final IgnoredConsent consent = new IgnoredConsent();
+
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "WORD",
+            description =
+                    "A term from pgctl's output, or a word in a runbook heading. Omit it to list all terms.")
     private @Nullable String word;
-
-    @Override
-    public void declare(CommandSyntax syntax) {
-        syntax.about("Explains a verdict, a refusal or a condition, and says what to do.")
-                .ignoringConsent()
-                .optional(
-                        "WORD",
-                        "A printed word, or a word of a heading; default: all words.",
-                        value -> word = value);
-    }
 
     @Override
     public Integer call() {
         Terminal terminal = Terminal.ofProcess();
         Runbook runbook = Runbook.read();
         if (word == null) {
-            terminal.sentence("", "", String.join(", ", runbook.words()));
+            terminal.sentence("", "", String.join(", ", runbook.terms()));
             return 0;
         }
         List<Row> rows = runbook.rows(word);
         for (Row row : rows) {
-            terminal.say(terminal.bold(word));
+            terminal.println(terminal.bold(word));
             for (int i = 0; i < row.cells().size(); i++) {
                 terminal.sentence("  ", "  ", row.headings().get(i) + ": " + row.cells().get(i));
             }
@@ -42,25 +47,24 @@ final class ExplainCommand implements CommandSyntax.Command {
         }
         List<Section> sections = runbook.sections(word);
         for (Section section : sections) {
-            terminal.say(terminal.bold(section.heading()));
+            terminal.println(terminal.bold(section.heading()));
             for (String line : section.text()) {
                 if (line.startsWith(Runbook.CODE_INDENT)) {
-                    terminal.say(line);
+                    terminal.println(line);
                 } else {
                     terminal.sentence("", "", line);
                 }
             }
             for (Row row : section.rows()) {
-                terminal.sentence(
-                        "- ",
-                        "  ",
-                        String.join(", ", row.words()) + ": " + String.join(" → ", row.cells()));
+                terminal.sentence("- ", "  ", row.label() + ": " + String.join(" → ", row.cells()));
             }
         }
         if (sections.isEmpty()) {
             throw new Failure(
                     Failure.Kind.NOT_FOUND,
-                    "nothing is known about " + word + ". All words: pgctl explain");
+                    "no runbook entry for "
+                            + Failure.quoted(word)
+                            + ". To list all terms, run: pgctl explain");
         }
         return 0;
     }

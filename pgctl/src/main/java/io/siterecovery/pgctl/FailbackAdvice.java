@@ -4,7 +4,7 @@ import static io.siterecovery.pgctl.StatusCommand.count;
 
 import java.util.List;
 
-/** Reports groups that run away from their primary site, and the command that fails them back. */
+/** Reports groups that are failed over, and the command that fails them back. */
 final class FailbackAdvice implements Advisor {
 
     @Override
@@ -25,7 +25,7 @@ final class FailbackAdvice implements Advisor {
                                         count(away.stream().mapToInt(Group::size).sum(), "VM"),
                                         count(away.size(), "group"),
                                         Advice.names(away, Group::id)));
-        // A split brain is repaired first, so that one failback then takes every group.
+        // Repair a split brain first, so that a single failback covers every group.
         boolean works =
                 overview.allReachable()
                         && overview.canFailOver()

@@ -1,37 +1,38 @@
 package io.siterecovery.pgctl;
 
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code pgctl failback}: a planned failover to the primary cluster. */
-final class FailbackCommand implements CommandSyntax.Command {
+@Command(name = "failback", description = "Fail back a group to the primary cluster.")
+final class FailbackCommand implements Callable<Integer> {
 
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "GROUP",
+            description = "Name of the ProtectionGroup, or <namespace>/<name>.")
     private @Nullable String group;
 
+    @Option(
+            names = "--all",
+            description =
+                    "Fail back every group that is not at its primary site. Waits for any resync to finish.")
     private boolean all;
 
-    private MoveOptions options = new MoveOptions();
-
-    @Override
-    public void declare(CommandSyntax syntax) {
-        syntax.about("Moves a group back to the primary cluster.")
-                .optional(
-                        "GROUP",
-                        "Name of the ProtectionGroup, or <namespace>/<name>.",
-                        value -> group = value)
-                .flag(
-                        "--all",
-                        "Every group that is not at its primary site. Waits for a running resync.",
-                        value -> all = value);
-        options.declare(syntax);
-    }
+    @Mixin private final FailoverOptions options = new FailoverOptions();
 
     @Override
     public Integer call() {
         if (all == (group != null)) {
-            throw new UsageError("name either one GROUP or --all");
+            throw new UsageError("specify either GROUP or --all");
         }
         return group == null
-                ? new Evacuation(options, new Route.Home()).run()
-                : new Move(options, group, "primary", false).run();
+                ? new Evacuation(options, new Route.Failback()).run()
+                : new GroupFailover(options, group, "primary", false).run();
     }
 }

@@ -1,67 +1,68 @@
 package io.siterecovery.pgctl;
 
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/** {@code pgctl failover}: moves one group, or all groups of a site. */
-final class FailoverCommand implements CommandSyntax.Command {
+/** {@code pgctl failover}: fails over one group, or all groups of a site. */
+@Command(
+        name = "failover",
+        description = "Fail over a group to the other cluster.",
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:The group is running on the target.",
+            "1:The failover was refused. Nothing was changed.",
+            "2:Invalid command line.",
+            "3:The failover failed and was rolled back.",
+            "4:The target owns the group, but some VMs are not running.",
+            "5:Timed out waiting. The failover continues.",
+            "130:Interrupted with Ctrl-C. The failover continues."
+        })
+final class FailoverCommand implements Callable<Integer> {
 
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "GROUP",
+            description = "Name of the ProtectionGroup, or <namespace>/<name>.")
     private @Nullable String group;
 
+    @Option(
+            names = {"--to", "--to-cluster"},
+            paramLabel = "CLUSTER",
+            description =
+                    "Target cluster (default: the DR cluster; with --emergency, the surviving cluster).")
     private @Nullable String target;
 
+    @Option(names = "--emergency", description = "Fail over even if the source cluster is down.")
     private boolean emergency;
 
+    @Option(
+            names = "--all",
+            description =
+                    "Fail over every protected VM that remains on the --from cluster. Safe to run again.")
     private boolean all;
 
+    @Option(
+            names = "--from",
+            paramLabel = "CLUSTER",
+            description = "With --all: the cluster that is down or is being evacuated.")
     private @Nullable String from;
 
-    private MoveOptions options = new MoveOptions();
-
-    @Override
-    public void declare(CommandSyntax syntax) {
-        syntax.about("Moves a group to the other cluster.")
-                .exitCodes(
-                        "0:the group runs on the target",
-                        "1:refused; nothing was changed",
-                        "2:the command line is wrong",
-                        "3:failed, and given back to the cluster where it ran",
-                        "4:the target has the group, and not all VMs run",
-                        "5:no answer in time; the failover continues",
-                        "130:Ctrl-C; the failover continues")
-                .optional(
-                        "GROUP",
-                        "Name of the ProtectionGroup, or <namespace>/<name>.",
-                        value -> group = value)
-                .text(
-                        "--to, --to-cluster",
-                        "CLUSTER",
-                        "Cluster to move to; default: the DR cluster, or in an emergency the one that survived.",
-                        value -> target = value)
-                .flag(
-                        "--emergency",
-                        "The cluster that the group runs on may be lost.",
-                        value -> emergency = value)
-                .flag(
-                        "--all",
-                        "Every VM that is left on the cluster that --from names. Can be repeated.",
-                        value -> all = value)
-                .text(
-                        "--from",
-                        "CLUSTER",
-                        "With --all: the cluster that is lost or shall be empty.",
-                        value -> from = value);
-        options.declare(syntax);
-    }
+    @Mixin private final FailoverOptions options = new FailoverOptions();
 
     @Override
     public Integer call() {
         if (all != (from != null) || all == (group != null)) {
-            throw new UsageError("name either one GROUP, or --all and --from <cluster>");
+            throw new UsageError("specify either GROUP, or --all with --from <cluster>");
         }
         if (from != null) {
             return new Evacuation(options, new Route.From(from, target, emergency)).run();
         }
-        return new Move(options, Objects.requireNonNull(group), target, emergency).run();
+        return new GroupFailover(options, Objects.requireNonNull(group), target, emergency).run();
     }
 }

@@ -12,13 +12,13 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Shows failovers or tests of all clusters, those under way and those that have ended. */
+/** Lists the running and finished failovers or test failovers of all clusters. */
 final class FailoverLister {
 
-    private record Found(Site site, JsonNode order) {
+    private record Found(Site site, JsonNode resource) {
 
         String text(String field) {
-            return order.path("metadata").path(field).asText("-");
+            return resource.path("metadata").path(field).asText("-");
         }
 
         String name() {
@@ -29,22 +29,24 @@ final class FailoverLister {
             return text("creationTimestamp");
         }
 
-        /** Made from a request, which its own cluster lists. */
+        /**
+         * True for the quorum cluster's copy of a request, which is listed from its own cluster.
+         */
         boolean isCopy() {
-            return order.path("metadata").path("annotations").has(ApiGroups.ORIGIN);
+            return resource.path("metadata").path("annotations").has(ApiGroups.ORIGIN);
         }
     }
 
     private final Connection clusters;
     private final OutputOptions output;
-    private final Listed listed;
+    private final TableLayout layout;
     private final Terminal terminal;
     private final @Nullable String namespace;
 
-    FailoverLister(Connection clusters, OutputOptions output, Listed listed) {
+    FailoverLister(Connection clusters, OutputOptions output, TableLayout layout) {
         this.clusters = clusters;
         this.output = output;
-        this.listed = listed;
+        this.layout = layout;
         this.terminal = clusters.terminal();
         this.namespace = output.namespace(clusters);
     }
@@ -54,7 +56,7 @@ final class FailoverLister {
         Failure failure = null;
         for (Site site : clusters.sites()) {
             try {
-                for (JsonNode order : site.api().list(listed.kind(), namespace)) {
+                for (JsonNode order : site.api().list(layout.kind(), namespace)) {
                     found.add(new Found(site, order));
                 }
             } catch (Failure e) {
@@ -70,12 +72,12 @@ final class FailoverLister {
         if (output.form.raw()) {
             terminal.document(
                     output.form.of(
-                            wanted.stream().map(Found::order).toList(),
+                            wanted.stream().map(Found::resource).toList(),
                             name != null && wanted.size() == 1));
         } else if (wanted.isEmpty()) {
-            throw failure != null ? failure : GetCommand.nothing(listed.plural(), namespace);
+            throw failure != null ? failure : GetCommand.nothing(layout.plural(), namespace);
         } else {
-            table(wanted).lines().forEach(terminal::say);
+            table(wanted).lines().forEach(terminal::println);
         }
         if (output.watch) {
             follow(wanted, name);
@@ -85,7 +87,7 @@ final class FailoverLister {
     private void follow(List<Found> found, @Nullable String name) {
         Site site = found.isEmpty() ? clusters.sites().getFirst() : found.getFirst().site();
         ApiServer api = site.api();
-        new ChangeFeed(terminal, api, listed.kind(), namespace, name)
+        new ChangeFeed(terminal, api, layout.kind(), namespace, name)
                 .forEach(
                         order ->
                                 terminal.document(
@@ -98,14 +100,14 @@ final class FailoverLister {
 
     private Table table(List<Found> orders) {
         boolean wide = output.form.wide();
-        List<String> headings = listed.headings(wide);
+        List<String> headings = layout.headings(wide);
         if (namespace == null) {
             headings.addFirst("NAMESPACE");
         }
         Table table = new Table(headings.toArray(String[]::new));
         for (Found one : orders) {
             String age = StatusCommand.ago(Instant.parse(one.created()));
-            List<String> cells = listed.cells(one.order(), age, one.site().name(), wide);
+            List<String> cells = layout.cells(one.resource(), age, one.site().name(), wide);
             if (namespace == null) {
                 cells.addFirst(one.text("namespace"));
             }

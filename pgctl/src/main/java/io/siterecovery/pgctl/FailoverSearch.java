@@ -4,13 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.FailoverSpec;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
-import io.siterecovery.pgctl.OrderLocation.Wish;
+import io.siterecovery.pgctl.FailoverLocation.FailoverRequest;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
 import java.util.Objects;
 import java.util.Optional;
 
-/** A Failover that was ordered before, found by its name on any cluster. */
+/** An existing Failover, looked up by name on all clusters. */
 record FailoverSearch(ApiServer api, String namespace, JsonNode failover) {
 
     static FailoverSearch find(Connection clusters, String namespace, String name) {
@@ -32,20 +32,20 @@ record FailoverSearch(ApiServer api, String namespace, JsonNode failover) {
                 ? failure
                 : new Failure(
                         Failure.Kind.NOT_FOUND,
-                        "there is no failover "
-                                + name
-                                + " in namespace "
+                        "failover "
+                                + Failure.quoted(name)
+                                + " not found in namespace "
                                 + namespace
-                                + ". All failovers: pgctl list failovers -A");
+                                + ". To list all failovers, run: pgctl list failovers -A");
     }
 
     String name() {
         return failover.path("metadata").path("name").asText();
     }
 
-    OrderLocation location() {
+    FailoverLocation location() {
         FailoverSpec spec = ResourceJson.spec(failover, FailoverSpec.class);
-        return new OrderLocation(
+        return new FailoverLocation(
                 api,
                 namespace,
                 new GroupName(
@@ -54,9 +54,9 @@ record FailoverSearch(ApiServer api, String namespace, JsonNode failover) {
                 Optional.empty());
     }
 
-    Wish wish() {
+    FailoverRequest request() {
         FailoverSpec spec = ResourceJson.spec(failover, FailoverSpec.class);
-        return new Wish(
+        return new FailoverRequest(
                 spec.targetCluster(),
                 "emergency".equals(spec.failoverType()),
                 Boolean.TRUE.equals(spec.force()),

@@ -2,61 +2,71 @@ package io.siterecovery.pgctl;
 
 import io.siterecovery.model.DataLossText;
 import io.siterecovery.model.FailoverStatus;
-import io.siterecovery.pgctl.OrderLocation.Wish;
+import io.siterecovery.pgctl.FailoverLocation.FailoverRequest;
 import io.siterecovery.pgctl.failover.Outcome;
 import io.siterecovery.pgctl.failover.Progress;
 import io.siterecovery.pgctl.failover.VmPlan;
 import io.siterecovery.pgctl.output.Terminal;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 
-/**
- * Prints the last lines of a failover: where the group runs, how much data was lost, and what to
- * type next.
- */
+/** Prints the result of a failover: where the group runs, the data loss, and the next step. */
 final class FailoverSummary {
 
     private static final String UNSAFE = "UnsafeToRemoveTaints";
 
+    /** The control plane's prefix for the message of a dry run, in this and earlier releases. */
+    private static final Pattern DRY_RUN_PREFIX =
+            Pattern.compile(
+                    "(?i)^dry run[^:\n]{0,40}: (?:(?:it |the failover )?would be (?:refused|rejected): )?");
+
     private final Terminal terminal;
     private final GroupName group;
-    private final Wish wish;
-    private final OrderLocation location;
+    private final FailoverRequest request;
+    private final FailoverLocation location;
 
-    FailoverSummary(Terminal terminal, GroupName group, Wish wish, OrderLocation location) {
+    FailoverSummary(
+            Terminal terminal,
+            GroupName group,
+            FailoverRequest request,
+            FailoverLocation location) {
         this.terminal = terminal;
         this.group = group;
-        this.wish = wish;
+        this.request = request;
         this.location = location;
     }
 
-    /** A command with the namespace that it needs. */
+    /** Builds a pgctl command for the Failover's namespace. */
     String command(String words) {
         return "pgctl " + words + " -n " + location.namespace();
     }
 
     private String onGroup(String words) {
-        // Without it, the command could reach a group of this name in another deployment.
+        // Without --deployment, the command could hit a group with the same name in another
+        // deployment.
         String deployment =
-                location.central() ? " --deployment " + location.deployment().orElseThrow() : "";
+                location.isOnQuorumCluster()
+                        ? " --deployment " + location.deployment().orElseThrow()
+                        : "";
         return "pgctl " + words + " -n " + group.namespace() + deployment;
     }
 
     int ended(FailoverStatus status) {
         if (Outcome.isCompleted(status)) {
-            return moved(status);
+            return completed(status);
         }
         Outcome outcome = Outcome.of(status);
         return switch (outcome) {
-            case MOVED -> moved(status);
+            case SUCCEEDED -> completed(status);
             case REFUSED -> refused(status);
-            case GIVEN_BACK, NOT_ALL_RUN, NO_ANSWER -> failed(status, outcome);
+            case ROLLED_BACK, INCOMPLETE, TIMED_OUT -> failed(status, outcome);
         };
     }
 
-    private int moved(FailoverStatus status) {
-        String target = Objects.requireNonNullElse(status.targetCluster(), wish.target());
-        List<FailoverStatus.MemberProgress> left = Outcome.leftBehind(status);
+    private int completed(FailoverStatus status) {
+        String target = Objects.requireNonNullElse(status.targetCluster(), request.target());
+        List<FailoverStatus.MemberProgress> left = Outcome.notRecovered(status);
         List<FailoverStatus.MemberProgress> all =
                 Objects.requireNonNullElse(status.virtualMachines(), List.of());
         List<String> off =
@@ -65,16 +75,18 @@ final class FailoverSummary {
                         .map(FailoverStatus.MemberProgress::name)
                         .toList();
         if (left.isEmpty()) {
-            terminal.good("Failover completed successfully!");
+            terminal.success("Failover completed successfully!");
         } else {
             terminal.warning(
-                    "Failover partly completed: %d of %d VMs not recovered"
+                    "Failover partially completed: %d of %d VMs not recovered"
                             .formatted(left.size(), all.size()));
         }
         if (!off.isEmpty()) {
-            terminal.say("Switched off as before: " + Advice.names(off, name -> name));
+            terminal.println(
+                    "Still powered off, as before the failover: "
+                            + Advice.names(off, name -> name));
         }
-        terminal.say(
+        terminal.println(
                 (left.isEmpty() && off.isEmpty()
                                 ? "All VMs now running on "
                                 : "All other VMs now running on ")
@@ -82,62 +94,72 @@ final class FailoverSummary {
                         + " ("
                         + Progress.seconds(status)
                         + " s; "
-                        + Progress.cost(status)
+                        + Progress.dataLoss(status)
                         + ")");
-        left.forEach(vm -> behind(terminal, vm));
-        terminal.say(
-                "The way back: "
+        left.forEach(vm -> printNotRecovered(terminal, vm));
+        terminal.println(
+                (request.target().equals("primary")
+                                ? "To fail over again, run: "
+                                : "To fail back, run: ")
                         + onGroup(
-                                (wish.target().equals("primary") ? "failover " : "failback ")
+                                (request.target().equals("primary") ? "failover " : "failback ")
                                         + group.name()));
         return Outcome.of(status).code();
     }
 
-    /** Prints what a dry run says about data loss and single VMs, before the user confirms. */
+    /** Prints the data loss and the per-VM findings of a dry run, before the user confirms. */
     static void forecast(Terminal terminal, GroupName group, FailoverStatus dryRun) {
-        List<FailoverStatus.MemberProgress> left = Outcome.leftBehind(dryRun);
+        List<FailoverStatus.MemberProgress> left = Outcome.notRecovered(dryRun);
         List<VmPlan> vms = VmPlan.of(dryRun, List.of());
         boolean movesNoData = Outcome.isCompleted(dryRun) && dryRun.dataLoss() == null;
         terminal.sentence(
-                "", "  ", movesNoData ? DataLossText.LABEL + "none" : Progress.cost(dryRun));
+                "", "  ", movesNoData ? DataLossText.LABEL + "none" : Progress.dataLoss(dryRun));
         if (!left.isEmpty() && !vms.isEmpty()) {
-            terminal.bad("%d of %d VMs will not be recovered".formatted(left.size(), vms.size()));
+            terminal.failure(
+                    "%d of %d VMs will not be recovered".formatted(left.size(), vms.size()));
         }
-        left.forEach(vm -> behind(terminal, vm));
+        left.forEach(
+                vm ->
+                        terminal.warning(
+                                vm.name()
+                                        + " cannot be recovered and will be stopped at both sites: "
+                                        + reason(vm)));
         SitePlan.warn(terminal, group.namespace(), vms);
     }
 
-    /** Names a VM that does not come along, and what to do about it. */
-    static void behind(Terminal terminal, FailoverStatus.MemberProgress vm) {
+    /** Reports a VM that was not recovered, with the cause and the next step. */
+    static void printNotRecovered(Terminal terminal, FailoverStatus.MemberProgress vm) {
         terminal.warning(
-                vm.name()
-                        + " stays behind, stopped on both sites: "
-                        + KubectlCommands.toPgctl(Objects.requireNonNullElse(vm.reason(), "")));
+                vm.name() + " was not recovered and is stopped at both sites: " + reason(vm));
     }
 
-    /** Prints the reason of a refusal. */
+    private static String reason(FailoverStatus.MemberProgress vm) {
+        return KubectlCommands.toPgctl(Objects.requireNonNullElse(vm.reason(), ""));
+    }
+
+    /** Prints why the failover was refused. */
     int refused(FailoverStatus status) {
         String reason = Outcome.reason(status);
         String message = plain(status);
         if (reason.equals(UNSAFE)) {
             unsafe(message);
         } else {
-            terminal.bad(message);
+            terminal.failure(message);
         }
         hint(reason);
         terminal.error("ERROR: Failover aborted; nothing was changed");
         return Outcome.REFUSED.code();
     }
 
-    /** The message without the words that mark a dry run. */
+    /** The status message without its dry run prefix. */
     static String plain(FailoverStatus status) {
         return KubectlCommands.toPgctl(
-                Objects.requireNonNullElse(status.message(), "refused")
-                        .replaceFirst(
-                                "^dry run, nothing was changed: (it would be refused: )?", ""));
+                DRY_RUN_PREFIX
+                        .matcher(Objects.requireNonNullElse(status.message(), "refused"))
+                        .replaceFirst(""));
     }
 
-    /** Prints the refusal in the form of the product's pages. */
+    /** Prints the refusal exactly as the product documentation shows it. */
     private void unsafe(String message) {
         String cluster = message.replaceFirst("(?s).*UNSAFE to remove taints on (\\S+).*", "$1");
         terminal.warning(
@@ -145,78 +167,76 @@ final class FailoverSummary {
         message.lines()
                 .filter(line -> line.startsWith("Conflicting PGs: "))
                 .flatMap(line -> List.of(line.substring(17).split(", | and ", -1)).stream())
-                .forEach(one -> terminal.say("    - " + one));
+                .forEach(one -> terminal.println("    - " + one));
         message.lines()
                 .filter(line -> !line.startsWith("Conflicting PGs: "))
-                .forEach(terminal::say);
-        terminal.say("This could cause scheduling issues for those VMs");
+                .forEach(terminal::println);
+        terminal.println("This could cause scheduling issues for those VMs");
         if (message.contains("force: true")) {
-            terminal.say("To override this safety check, use --force flag (NOT RECOMMENDED)");
+            terminal.println("To override this safety check, use --force flag (NOT RECOMMENDED)");
         }
     }
 
     private void hint(String reason) {
         String name = group.name();
-        String to = " --to " + wish.target();
-        String typed =
+        String to = " --to " + request.target();
+        String next =
                 switch (reason) {
                     case "AlreadyThere" ->
                             onGroup(
-                                    (wish.target().equals("primary") ? "failover " : "failback ")
+                                    (request.target().equals("primary") ? "failover " : "failback ")
                                             + name);
                     case "NotAnswering", "SourceLost" -> "pgctl status";
                     case "ConfirmationNeeded" ->
-                            "when the lost site is off for sure: "
+                            "make sure that the lost site is powered off, then run: "
                                     + onGroup("failover " + name + to + " --emergency --force");
                     case "LockHeld" -> onGroup("list failovers");
                     default -> "";
                 };
-        if (!typed.isEmpty()) {
-            terminal.say("  Next:  " + typed);
+        if (!next.isEmpty()) {
+            terminal.println("  Next:  " + next);
         }
         if (!reason.isEmpty()) {
-            terminal.say("  More:  pgctl explain " + reason);
+            terminal.println("  Details:  pgctl explain " + reason);
         }
     }
 
     private int failed(FailoverStatus status, Outcome outcome) {
-        terminal.bad(plain(status));
-        if (outcome == Outcome.NOT_ALL_RUN) {
-            String target = Objects.requireNonNullElse(status.targetCluster(), wish.target());
+        terminal.failure(plain(status));
+        if (outcome == Outcome.INCOMPLETE) {
+            String target = Objects.requireNonNullElse(status.targetCluster(), request.target());
             List<FailoverStatus.MemberProgress> vms =
                     Objects.requireNonNullElse(status.virtualMachines(), List.of());
-            terminal.say(
-                    "  The group belongs to "
-                            + target
-                            + " now; "
-                            + vms.stream().filter(vm -> vm.state().equals("Running")).count()
-                            + " of "
-                            + vms.size()
-                            + " VMs run; "
-                            + Progress.cost(status));
+            terminal.println(
+                    "  %s is now the active site. %d of %d VMs are running. %s"
+                            .formatted(
+                                    target,
+                                    vms.stream().filter(vm -> vm.state().equals("Running")).count(),
+                                    vms.size(),
+                                    Progress.dataLoss(status)));
         }
-        terminal.say(
-                "  Try again:  "
+        terminal.println(
+                "  Retry:    "
                         + onGroup(
                                 "failover "
                                         + group.name()
                                         + " --to "
-                                        + wish.target()
-                                        + (wish.emergency() ? " --emergency" : "")));
-        terminal.say("  More:       pgctl explain " + Outcome.reason(status));
+                                        + request.target()
+                                        + (request.emergency() ? " --emergency" : "")));
+        terminal.println("  Details:  pgctl explain " + Outcome.reason(status));
         return outcome.code();
     }
 
-    int unanswered(String failover, String waiting) {
-        terminal.bad("no end in time; the failover continues: " + waiting);
-        terminal.say("  Watch it:  " + command("watch " + failover));
-        return Outcome.NO_ANSWER.code();
+    int timedOut(String failover, String waiting) {
+        terminal.failure("Timed out waiting, but the failover continues: " + waiting);
+        terminal.println("  Watch progress:  " + command("watch " + failover));
+        return Outcome.TIMED_OUT.code();
     }
 
     void interrupted(String failover, boolean granted) {
-        terminal.error("The failover continues. Watch it: " + command("watch " + failover));
+        terminal.error("The failover continues. To watch it, run: " + command("watch " + failover));
         if (!granted) {
-            terminal.error("Take it back: " + command("cancel " + failover));
+            terminal.error("To cancel it, run: " + command("cancel " + failover));
         }
     }
 }

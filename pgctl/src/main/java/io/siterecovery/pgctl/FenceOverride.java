@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Removes single VMs from the fence of a site. All other VMs stay fenced. The binding that lets
- * only the control plane write the fence is removed for that moment; if pgctl dies before it has
- * restored it, the control plane does.
+ * Removes individual VMs from a site's fence; all other VMs stay fenced. The policy binding that
+ * restricts writes to the control plane is deleted for the duration of the edit. If pgctl dies
+ * before restoring it, the control plane restores it.
  */
 final class FenceOverride {
     private static final List<String> VERSIONS = List.of("v1", "v1beta1");
@@ -22,6 +22,7 @@ final class FenceOverride {
      * @param vms names by namespace
      */
     static void unfence(ApiServer api, String deployment, Map<String, List<String>> vms) {
+        String guard = "'" + FencePolicy.guardName(deployment) + "'";
         Runnable restore = removeGuard(api, deployment);
         try {
             vms.forEach(
@@ -31,15 +32,15 @@ final class FenceOverride {
                                     ApiServer.path(
                                             ResourceKind.CONFIG_MAP, namespace, ApiGroups.FENCE),
                                     fence -> fence.withObject("/data").remove(names),
-                                    refused ->
-                                            refused.sentence()
-                                                    .contains("only Site Recovery writes it")));
+                                    // The API server enforces a deleted binding for a moment
+                                    // longer.
+                                    refused -> refused.sentence().contains(guard)));
         } finally {
             restore.run();
         }
     }
 
-    /** Returns what restores it. */
+    /** Returns the action that restores the binding. */
     private static Runnable removeGuard(ApiServer api, String deployment) {
         String name = FencePolicy.guardName(deployment);
         for (String version : VERSIONS) {

@@ -8,10 +8,12 @@ import java.util.regex.Pattern;
 
 /**
  * The fencing token of a VM: {@code <deployment>/<namespace>.<group>/<epoch>/<term>}. The control
- * plane leaves a group alone while one of its VMs has a newer token than the GroupOwnership.
+ * plane freezes a group while one of its VMs has a newer token than the GroupOwnership.
  */
 record FencingToken(String deployment, String group, long epoch, long term) {
-    /** More than the GroupOwnership can be ahead of the tokens at a site that was reachable. */
+    /**
+     * Exceeds the number of epochs by which the GroupOwnership can lead a reachable site's tokens.
+     */
     private static final int LEAD = 100;
 
     /** No instance of the control plane has this term. */
@@ -37,12 +39,15 @@ record FencingToken(String deployment, String group, long epoch, long term) {
         return parse(metadata.path("annotations").path(ApiGroups.CLAIM).asText(), group);
     }
 
-    /** Whether {@code pgctl force-start} wrote it, and the control plane has not adopted it. */
+    /**
+     * Whether {@code pgctl force-start} wrote this token and the control plane has not yet adopted
+     * it.
+     */
     boolean isForcedOn(Group group) {
         return term == FORCED && epoch > group.epoch();
     }
 
-    /** The token that force-starts a group whose newest token is this one. */
+    /** The token that force-start writes when this is the group's newest token. */
     FencingToken forcing(Group group) {
         return isForcedOn(group)
                 ? this

@@ -2,11 +2,10 @@ package io.siterecovery.pgctl;
 
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.pgctl.ClusterSurvey.ClusterReply;
-import io.siterecovery.pgctl.OrderLocation.Wish;
+import io.siterecovery.pgctl.FailoverLocation.FailoverRequest;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.cluster.ObjectWatch;
-import io.siterecovery.pgctl.failover.Outcome;
 import io.siterecovery.pgctl.output.Terminal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,45 +16,62 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
-/** {@code pgctl force-start}: recovers a lost site while the quorum cluster is lost too. */
-final class ForceStartCommand implements CommandSyntax.Command {
-    /** A control plane that works gives a request its first status within a second. */
+/** {@code pgctl force-start}: recovers a lost site when the quorum cluster is also lost. */
+@Command(
+        name = "force-start",
+        description = {
+            "Start the VMs of a lost site when the quorum cluster is also down.",
+            "pgctl cannot verify that the lost site is powered off. Requires administrator access to the surviving site."
+        },
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:All VMs that should run are running.",
+            "1:Nothing was changed.",
+            "4:Some VMs are not running."
+        })
+final class ForceStartCommand implements Callable<Integer> {
+    /** A healthy control plane sets the first status of a request within a second. */
     private static final Duration CONTROL_PLANE_RESPONDS = Duration.ofSeconds(3);
 
-    private final Connection clusters = new Connection();
+    @Option(
+            names = "--from",
+            paramLabel = "CLUSTER",
+            required = true,
+            description = "The lost site.")
     private String from = "";
+
+    @Option(names = "--dry-run", description = "Show the plan without starting any VMs.")
     private boolean dryRun;
+
+    @Option(
+            names = "--accept-loss",
+            description =
+                    "Skip the prompt: confirm that the site is powered off and accept unknown data loss.")
     private boolean confirmed;
+
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Has no effect. Use --accept-loss to skip the prompt.")
+    boolean yes;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            description = "How long to wait for each VM (default: 300).")
     private int timeout = 300;
 
-    @Override
-    public void declare(CommandSyntax syntax) {
-        syntax.about(
-                        "Starts the VMs of a lost site while the quorum cluster is lost too.",
-                        "Nothing can verify that the site is off. Needs administrator rights on the surviving site.")
-                .required(
-                        "--from", "CLUSTER", "The lost site.", String.class, value -> from = value)
-                .flag("--dry-run", "Only show the plan.", value -> dryRun = value)
-                .flag(
-                        "--accept-loss",
-                        "Do not ask: confirm that the site is off, and accept an unknown data loss.",
-                        value -> confirmed = value)
-                .flag("-y, --yes", "Not enough on its own; see --accept-loss.", _ -> {})
-                .timeout("Longest wait for each VM; default: 300.", value -> timeout = value)
-                .exitCodes(
-                        "0:All VMs that should run are running.",
-                        "1:Nothing was changed.",
-                        Outcome.NOT_ALL_RUN.code() + ":Some VMs are not running.");
-        clusters.declare(syntax, "Only groups of this namespace.");
-    }
+    @Mixin private final Connection clusters = new Connection();
 
     @Override
     public Integer call() {
         if (timeout < 1) {
             throw new UsageError("--timeout must be at least 1 second");
         }
-        clusters.hurry();
+        clusters.useShortTimeout();
         Site lost = lostSite();
         ClusterReply survivor = survivor(ClusterSurvey.of(clusters, clusters.namespace), lost);
         if (survivor.groups().isEmpty()) {
@@ -73,7 +89,7 @@ final class ForceStartCommand implements CommandSyntax.Command {
         if (dryRun || starting.isEmpty()) {
             return report.exitCode(List.of());
         }
-        if (!agreed(lost)) {
+        if (!isConfirmed(lost)) {
             return Pgctl.FAILED;
         }
         List<ForcedBoot.Result> results = start(api, starting);
@@ -89,7 +105,7 @@ final class ForceStartCommand implements CommandSyntax.Command {
     private Site lostSite() {
         if (clusters.workloads().size() < 2 || clusters.site(Site.Role.QUORUM).isEmpty()) {
             throw Failure.configuration(
-                    "force-start must check that the quorum cluster and the lost site are unreachable, so it needs all three clusters. Add them with pgctl config add-cluster");
+                    "force-start needs all three clusters, to check that the quorum cluster and the lost site are unreachable. Register them with pgctl config add-cluster");
         }
         return clusters.site(from)
                 .filter(Site::hasWorkloads)
@@ -116,7 +132,7 @@ final class ForceStartCommand implements CommandSyntax.Command {
                                 ? lost.name() + " is reachable, so its VMs may be running"
                                 : "the quorum cluster "
                                         + reply.site().name()
-                                        + " is reachable, so an ordinary failover is possible");
+                                        + " is reachable, so use a regular failover instead");
             }
             if (reply.failure()
                     .filter(why -> !mustBeLost || why.kind() != Failure.Kind.UNREACHABLE)
@@ -130,11 +146,13 @@ final class ForceStartCommand implements CommandSyntax.Command {
                 .orElseThrow();
     }
 
-    /** Only this machine may have lost its route to the quorum cluster. */
+    /** The quorum cluster may be unreachable from this machine only, so probe with a dry run. */
     private void requireNoControlPlane(ClusterReply survivor) {
-        OrderLocation location = OrderLocation.of(survivor.site(), survivor.groups().getFirst());
-        Wish wish = new Wish(survivor.site().role().word(), true, false, false, true, null);
-        String probe = location.order(wish, clusters.settings());
+        FailoverLocation location =
+                FailoverLocation.of(survivor.site(), survivor.groups().getFirst());
+        FailoverRequest request =
+                new FailoverRequest(survivor.site().role().value(), true, false, false, true, null);
+        String probe = location.submit(request, clusters.settings());
         String path = ApiServer.path(ResourceKind.FAILOVER, location.namespace(), probe);
         boolean responds =
                 new ObjectWatch(location.api(), ResourceKind.FAILOVER, location.namespace(), probe)
@@ -148,13 +166,14 @@ final class ForceStartCommand implements CommandSyntax.Command {
         location.api().delete(path);
         if (responds) {
             throw refusal(
-                    "the control plane is working, although pgctl cannot reach the quorum cluster, so an ordinary failover is possible");
+                    "pgctl cannot reach the quorum cluster, but the control plane is running, so use a regular failover instead");
         }
     }
 
     private static Failure refusal(String why) {
         return new Failure(
-                Failure.Kind.REFUSED, "nothing was changed: " + why + ". See: pgctl status");
+                Failure.Kind.REFUSED,
+                "nothing was changed: " + why + ". For details, run: pgctl status");
     }
 
     private static List<ForceStartPlan> plans(ApiServer api, List<Group> groups, Site lost) {
@@ -178,18 +197,17 @@ final class ForceStartCommand implements CommandSyntax.Command {
                 .toList();
     }
 
-    private boolean agreed(Site lost) {
+    private boolean isConfirmed(Site lost) {
         Terminal terminal = clusters.terminal();
         terminal.warning(
-                "Nothing can verify that %s is off. Power it off, or cut its storage network: a VM that runs at both sites corrupts its data."
+                "pgctl cannot verify that %s is off. Power it off or disconnect its storage network: running a VM at both sites corrupts its data."
                         .formatted(lost.name()));
         if (!confirmed && !terminal.interactive()) {
-            terminal.error(
-                    "pgctl: nothing was changed: there is no terminal to ask on. To confirm that %s is off, add --accept-loss"
-                            .formatted(lost.name()));
+            terminal.confirmationRequired(
+                    "--accept-loss to confirm that " + lost.name() + " is off");
         }
         return confirmed
-                || terminal.confirm("Is " + lost.name() + " off, and should these VMs start?");
+                || terminal.confirm("Confirm that " + lost.name() + " is off. Start these VMs?");
     }
 
     private List<ForcedBoot.Result> start(ApiServer api, List<ForceStartPlan> plans) {
@@ -213,8 +231,8 @@ final class ForceStartCommand implements CommandSyntax.Command {
                                             .add(vm));
         }
         fenced.forEach((deployment, vms) -> FenceOverride.unfence(api, deployment, vms));
-        try (WaitingLine _ = new WaitingLine(clusters.terminal(), "starting VMs")) {
-            return ClusterSurvey.together(
+        try (StatusLine _ = new StatusLine(clusters.terminal(), "starting VMs")) {
+            return ClusterSurvey.inParallel(
                     boots.stream().<Callable<ForcedBoot.Result>>map(boot -> boot::run).toList());
         }
     }

@@ -7,26 +7,26 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Decides which VMs of a group start at the surviving site without a control plane. It has only
- * what the control plane last wrote there. Pure.
+ * Decides which VMs of a group to start at the surviving site without a control plane, using only
+ * the state that the control plane last wrote there. Pure.
  *
  * <p>Safety: the user confirms that the other site is off. A VM whose data here is known to be
- * incomplete or old stays fenced, so that an ordinary failover can still recover it.
+ * incomplete or stale stays fenced, so that a regular failover can still recover it.
  */
 record ForceStartPlan(GroupAtSite at, List<Entry> entries) {
-    /** The condition of a group that is stopped on purpose. */
+    /** The condition type of a group that was stopped intentionally. */
     static final String STOPPED = "Stopped";
 
     /**
-     * Disk states that say nothing against a start. DRBD itself refuses a disk that has become bad.
+     * Disk states that do not rule out a start. DRBD itself refuses a disk that has since gone bad.
      */
     private static final Set<String> USABLE_DISKS = Set.of("UpToDate", "Consistent", "Unknown");
 
     enum Action {
         START("start"),
-        /** Runs here already, or is off on purpose and stays where it is. */
+        /** Already running here, or stopped intentionally and left where it is. */
         NONE("no change"),
-        /** Moves with its group, so that its owner can start it here. */
+        /** Taken over with its group but not started, so that its owner can start it here. */
         KEEP_OFF("keep off"),
         BLOCKED("cannot start");
 
@@ -51,8 +51,8 @@ record ForceStartPlan(GroupAtSite at, List<Entry> entries) {
     private static Entry entry(GroupAtSite at, String vm, String lost, Set<String> pvcs) {
         if (at.isForced(vm)) {
             return at.isHalted(vm) && !at.power(vm).equals("on")
-                    ? new Entry(vm, Action.KEEP_OFF, "switched off")
-                    : new Entry(vm, Action.START, at.isHalted(vm) ? "" : "started before");
+                    ? new Entry(vm, Action.KEEP_OFF, "powered off")
+                    : new Entry(vm, Action.START, at.isHalted(vm) ? "" : "already started");
         }
         if (at.mayRun(vm) && !isAwaitingItsTurn(at, vm)) {
             return new Entry(vm, Action.NONE, at.group().cluster() + " already owns it");
@@ -81,13 +81,14 @@ record ForceStartPlan(GroupAtSite at, List<Entry> entries) {
         if (at.token(vm).isEmpty() || status.isEmpty()) {
             return Optional.of("not synced to " + group.cluster());
         }
-        // A VM that the lost site did not get has its newest data here. Otherwise it is over there.
-        if (status.get().isNotRecovered() && !lost.equals(group.holder())) {
+        // If the failover to the lost site skipped this VM, its newest data is here. After a
+        // failover to this site, it is still at the lost site.
+        if (status.get().isNotRecovered() && !lost.equals(group.activeSite())) {
             return Optional.of(
                     "not recovered by an earlier failover; its newest data is on " + lost);
         }
-        if (group.hasDiverged() && !at.mayRun(vm) && !group.cluster().equals(group.holder())) {
-            return Optional.of("split brain; the data here is not that of the active site");
+        if (group.hasDiverged() && !at.mayRun(vm) && !group.cluster().equals(group.activeSite())) {
+            return Optional.of("split brain; the data here has diverged from the active site");
         }
         for (Map.Entry<String, String> disk : status.get().disks().entrySet()) {
             if (!pvcs.contains(disk.getKey())) {
@@ -103,8 +104,8 @@ record ForceStartPlan(GroupAtSite at, List<Entry> entries) {
     private static Optional<String> offOnPurpose(GroupAtSite at, String vm) {
         boolean byOwner = at.group().resource().at("/spec/vmPower").asText().equals("Owner");
         return switch (at.power(vm)) {
-            case "finished" -> Optional.of("has finished");
-            case "off" -> Optional.of("switched off by its owner").filter(_ -> byOwner);
+            case "finished" -> Optional.of("ran to completion");
+            case "off" -> Optional.of("powered off by its owner").filter(_ -> byOwner);
             default -> Optional.empty();
         };
     }

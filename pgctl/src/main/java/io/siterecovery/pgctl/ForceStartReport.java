@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Prints the plan of {@code pgctl force-start}, its outcome, and what is left to do. */
+/** Prints the plan of {@code pgctl force-start}, its result, and the remaining steps. */
 record ForceStartReport(Terminal terminal, Site survivor, List<ForceStartPlan> plans) {
     private static final Pattern SHELL_WORD = Pattern.compile("\\w[\\w.-]*");
 
@@ -24,9 +24,9 @@ record ForceStartReport(Terminal terminal, Site survivor, List<ForceStartPlan> p
                                             one.action().label,
                                             one.reason()));
         }
-        table.lines().forEach(terminal::say);
-        terminal.say("");
-        terminal.say(
+        table.lines().forEach(terminal::println);
+        terminal.println("");
+        terminal.println(
                 "To start on %s: %s. Cannot start: %d. Data loss: unknown"
                         .formatted(
                                 survivor.name(),
@@ -35,7 +35,7 @@ record ForceStartReport(Terminal terminal, Site survivor, List<ForceStartPlan> p
     }
 
     /**
-     * @param again the command that continues
+     * @param again the command that resumes the operation
      */
     void outcome(List<ForcedBoot.Result> results, String again) {
         int running = results.stream().mapToInt(result -> result.running().size()).sum();
@@ -44,14 +44,14 @@ record ForceStartReport(Terminal terminal, Site survivor, List<ForceStartPlan> p
                 "%d of %s started on %s"
                         .formatted(running, StatusCommand.count(wanted, "VM"), survivor.name());
         if (running == wanted) {
-            terminal.good(summary);
+            terminal.success(summary);
         } else {
-            terminal.bad(summary);
+            terminal.failure(summary);
             results.forEach(this::notRunning);
             drbdCommands(results);
-            terminal.say("  Then continue:  " + again);
+            terminal.println("  To continue, run:  " + again);
         }
-        terminal.say(
+        terminal.println(
                 "These groups are now Frozen. When the quorum cluster is back, run: pgctl unfreeze");
     }
 
@@ -60,25 +60,25 @@ record ForceStartReport(Terminal terminal, Site survivor, List<ForceStartPlan> p
         result.failed()
                 .forEach(
                         (vm, why) ->
-                                terminal.bad(
-                                        "%s: %s did not come up%s: %s"
+                                terminal.failure(
+                                        "%s: %s failed to start%s: %s"
                                                 .formatted(
                                                         group,
                                                         vm,
                                                         result.halted().containsKey(vm)
-                                                                ? " and was halted again"
+                                                                ? " and was stopped again"
                                                                 : "",
                                                         why)));
         if (!result.waiting().isEmpty()) {
-            terminal.bad(
-                    "%s: later in the boot order, not started: %s"
+            terminal.failure(
+                    "%s: not started because they are later in the boot order: %s"
                             .formatted(group, String.join(", ", result.waiting())));
         }
     }
 
     /**
-     * Only node agents could check the disks, so the user has to: a forced promotion hides any
-     * damage.
+     * Without the control plane, the operator must check the disks first: a forced promotion would
+     * mask any damage.
      */
     private void drbdCommands(List<ForcedBoot.Result> results) {
         List<String> lines = new ArrayList<>();
@@ -98,8 +98,8 @@ record ForceStartReport(Terminal terminal, Site survivor, List<ForceStartPlan> p
         }
         if (!lines.isEmpty()) {
             terminal.warning(
-                    "Manual action required if DRBD has lost quorum. Run each command below only if \"drbdsetup status RESOURCE\" on its node shows quorum:no, and disk:UpToDate or disk:Consistent. If it shows disk:Diskless, use the node that has the disk. Never force any other disk.");
-            lines.stream().distinct().forEach(terminal::say);
+                    "Manual action required if DRBD has lost quorum. Run each command below only if \"drbdsetup status RESOURCE\" on that node shows quorum:no together with disk:UpToDate or disk:Consistent. If it shows disk:Diskless, use the node that has the disk. Never force a disk in any other state.");
+            lines.stream().distinct().forEach(terminal::println);
         }
     }
 
@@ -117,7 +117,7 @@ record ForceStartReport(Terminal terminal, Site survivor, List<ForceStartPlan> p
         return count(ForceStartPlan.Action.BLOCKED) == 0
                         && results.stream().allMatch(result -> result.failed().isEmpty())
                 ? 0
-                : Outcome.NOT_ALL_RUN.code();
+                : Outcome.INCOMPLETE.code();
     }
 
     private int count(ForceStartPlan.Action action) {

@@ -29,8 +29,8 @@ final class ForcedBoot {
     private static final Duration HALT_TIMEOUT = Duration.ofSeconds(30);
 
     /**
-     * @param failed why each VM that was told to start does not run, or is not ready
-     * @param halted the node of each of these VMs that was halted again
+     * @param failed for each VM that was started, why it is not running or not ready
+     * @param halted the node of each failed VM that was halted again
      * @param waiting VMs that come after these in the boot order
      */
     record Result(
@@ -60,7 +60,9 @@ final class ForcedBoot {
         this.timeout = timeout;
     }
 
-    /** Freezes the group first, so that a control plane that returns does not stop these VMs. */
+    /**
+     * Freezes the group first, so that the control plane does not stop these VMs when it returns.
+     */
     void writeTokens() {
         String token = plan.at().newestToken().orElseThrow().forcing(group).toString();
         List<String> starting = plan.vms(ForceStartPlan.Action.START);
@@ -72,7 +74,7 @@ final class ForcedBoot {
                         ObjectNode annotations =
                                 object.withObject("/metadata/annotations")
                                         .put(ApiGroups.CLAIM, token);
-                        // Tells a repeated run that this VM is still to be started.
+                        // Lets a rerun know that this VM still has to be started.
                         if (starting.contains(vm) && GroupAtSite.isHalted(object)) {
                             annotations.put(ApiGroups.POWER, "on");
                         }
@@ -95,7 +97,7 @@ final class ForcedBoot {
             }
             left.removeAll(turn);
             List<Optional<String>> problems =
-                    ClusterSurvey.together(
+                    ClusterSurvey.inParallel(
                             turn.stream()
                                     .<Callable<Optional<String>>>map(
                                             vm -> () -> boot(vm, !left.isEmpty()))
@@ -107,7 +109,7 @@ final class ForcedBoot {
         }
     }
 
-    /** Returns why the VM did not come up. */
+    /** Returns why the VM failed to start; empty on success. */
     private Optional<String> boot(String vm, boolean awaited) {
         try {
             ObjectEdits.edit(
@@ -146,7 +148,7 @@ final class ForcedBoot {
     }
 
     /**
-     * @param awaited other VMs wait until this one is ready
+     * @param awaited whether other VMs wait for this one to become ready
      */
     private Optional<String> await(String vm, boolean awaited) {
         boolean byAgent = awaited && order.asksGuestAgent(vm);
@@ -157,10 +159,10 @@ final class ForcedBoot {
                                 : isRunning(object);
         ObjectWatch watch =
                 new ObjectWatch(api, ResourceKind.VIRTUAL_MACHINE, group.namespace(), vm);
-        Optional<JsonNode> seen =
+        Optional<JsonNode> observed =
                 watch.until(
                         up.or(object -> problem(object).contains("quorum")), _ -> {}, timeout(vm));
-        if (seen.filter(up).isEmpty()) {
+        if (observed.filter(up).isEmpty()) {
             return Optional.of(problem(api.get(path(vm))));
         }
         return !byAgent || agentConnects(vm)
@@ -173,8 +175,8 @@ final class ForcedBoot {
     }
 
     /**
-     * Halts VMs that have a node and did not start there. Such a VM would open its disk in the
-     * middle of a forced promotion, and the node would then stay Primary.
+     * Halts VMs that were scheduled but failed to start. Such a VM could open its disk in the
+     * middle of a forced promotion, which would leave the node Primary.
      *
      * @return their nodes
      */

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Corrects the status of frozen groups from their VMs. The stored status names the active site of
- * the GroupOwnership, and without a control plane it is not updated at all.
+ * Derives the status of frozen groups from their VMs. The stored status reflects the outdated
+ * GroupOwnership, and is not updated at all without a control plane.
  */
 final class FrozenGroups {
     static final String FROZEN = "Frozen";
@@ -48,7 +48,8 @@ final class FrozenGroups {
             GroupAtSite.read(site.api(), frozen)
                     .forEach(at -> corrected.put(at.group().id(), corrected(at)));
         } catch (Failure e) {
-            // An account may read groups without reading their fence. It sees the stored status.
+            // The user may be allowed to read groups but not the fence. Show the stored status
+            // then.
         }
         return groups.stream().map(group -> corrected.getOrDefault(group.id(), group)).toList();
     }

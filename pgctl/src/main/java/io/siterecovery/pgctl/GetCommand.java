@@ -3,52 +3,49 @@ package io.siterecovery.pgctl;
 import io.siterecovery.pgctl.cluster.Failure;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/** {@code pgctl get} and {@code pgctl list}: groups, failovers and tests. */
-final class GetCommand implements CommandSyntax.Command {
+/** {@code pgctl get} and {@code pgctl list}: groups, VMs, failovers and tests. */
+@Command(name = "get", description = "List protection groups, VMs, failovers or test failovers.")
+sealed class GetCommand implements Callable<Integer> {
 
-    private static final List<String> GROUPS =
+    /** {@code pgctl list}: an alias of {@code pgctl get}. */
+    @Command(name = "list", description = "Alias for get.")
+    static final class Listing extends GetCommand {}
+
+    static final List<String> GROUPS =
             List.of("protectiongroup", "protectiongroups", "protection-group", "pg", "pgs");
-    private static final List<String> FAILOVERS = List.of("failover", "failovers", "fo");
+    static final List<String> FAILOVERS = List.of("failover", "failovers", "fo");
 
-    private static final List<String> TESTS =
+    static final List<String> TESTS =
             List.of("test", "tests", "testfailover", "testfailovers", "tfo");
 
-    private final String about;
+    @Parameters(
+            index = "0",
+            paramLabel = "pg|failovers",
+            description =
+                    "Resource type: protectiongroups (pg), vms, failovers (fo) or testfailovers (tests, tfo).")
     private String kind = "";
 
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "NAME",
+            description = "Show only the resource with this name.")
     private @Nullable String name;
 
+    @Option(
+            names = "--all-clusters",
+            description = "Show each cluster separately. With a group's NAME, also list its VMs.")
     private boolean allClusters;
 
-    private OutputOptions output = new OutputOptions();
-    private Connection clusters = new Connection();
-
-    GetCommand() {
-        this("Shows groups, failovers or test failovers.");
-    }
-
-    private GetCommand(String about) {
-        this.about = about;
-    }
-
-    @Override
-    public void declare(CommandSyntax syntax) {
-        syntax.about(about)
-                .parameter(
-                        "pg|failovers",
-                        "protectiongroup, protection-group, pg; failovers, failover, fo; tests,"
-                                + " testfailovers, tfo.",
-                        value -> kind = value)
-                .optional("NAME", "Only this one.", value -> name = value)
-                .flag(
-                        "--all-clusters",
-                        "Show what each cluster says, and the VMs of a group.",
-                        value -> allClusters = value);
-        output.declare(syntax);
-        clusters.declare(syntax, "Namespace; default: that of the configuration.");
-    }
+    @Mixin private final OutputOptions output = new OutputOptions();
+    @Mixin private final Connection clusters = new Connection();
 
     @Override
     public Integer call() {
@@ -64,19 +61,25 @@ final class GetCommand implements CommandSyntax.Command {
             }
             return 0;
         }
+        if (VmLister.KINDS.contains(wanted)) {
+            new VmLister(clusters, output, allClusters).list(name);
+            return 0;
+        }
         if (FAILOVERS.contains(wanted)) {
-            new FailoverLister(clusters, output, Listed.FAILOVERS).list(name);
+            new FailoverLister(clusters, output, TableLayout.FAILOVERS).list(name);
             return 0;
         }
         if (TESTS.contains(wanted)) {
-            new FailoverLister(clusters, output, Listed.TESTS).list(name);
+            new FailoverLister(clusters, output, TableLayout.TESTS).list(name);
             return 0;
         }
         throw new UsageError(
-                "unknown kind " + kind + ": pgctl shows protectiongroups, failovers and tests");
+                "unknown resource type "
+                        + Failure.quoted(kind)
+                        + ". Use protectiongroups, vms, failovers or tests");
     }
 
-    /** Says that nothing was found, as kubectl does. */
+    /** The error for an empty list, worded like kubectl's. */
     static Failure nothing(String what, @Nullable String namespace) {
         return new Failure(
                 Failure.Kind.NOT_FOUND,
@@ -85,11 +88,8 @@ final class GetCommand implements CommandSyntax.Command {
                         + " found"
                         + (namespace == null
                                 ? ""
-                                : " in namespace " + namespace + ". All namespaces: add -A"));
-    }
-
-    /** {@code pgctl list}: the same under another name. */
-    static GetCommand listing() {
-        return new GetCommand("Shows groups, failovers or test failovers, as get does.");
+                                : " in namespace "
+                                        + namespace
+                                        + ". Use -A to list all namespaces"));
     }
 }

@@ -14,10 +14,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A ProtectionGroup as one cluster shows it. Its fields are read from the JSON on demand, because
- * filling records by reflection takes as long as the request itself.
+ * A ProtectionGroup as observed on one cluster. Fields are read from the JSON on demand, because
+ * binding records by reflection takes as long as the request itself.
  *
- * @param cluster the cluster that shows it
+ * @param cluster the cluster it was read from
  */
 record Group(String cluster, JsonNode resource) {
 
@@ -35,13 +35,13 @@ record Group(String cluster, JsonNode resource) {
     private static final int DEFAULT_PRIORITY = 3;
 
     /**
-     * A VM of the group, as its status shows it.
+     * The status of one VM in the group.
      *
      * @param disks the state of each PVC's disk on this cluster
      */
     record Vm(String name, String state, @Nullable String reason, Map<String, String> disks) {
 
-        /** Stopped on purpose: a VM that should run and does not has a reason. */
+        /** Stopped intentionally. A VM that should be running would have a reason. */
         boolean isSwitchedOff() {
             return state.equals("Stopped") && reason == null;
         }
@@ -72,7 +72,7 @@ record Group(String cluster, JsonNode resource) {
                 resource.at("/metadata/creationTimestamp").asText("1970-01-01T00:00:00Z"));
     }
 
-    /** {@code <namespace>/<name>}, as messages call it. */
+    /** {@code <namespace>/<name>}, the form used in messages. */
     String id() {
         return namespace() + "/" + name();
     }
@@ -81,7 +81,7 @@ record Group(String cluster, JsonNode resource) {
         return new GroupName(namespace(), name());
     }
 
-    /** The group on a command line. */
+    /** The command-line arguments that select this group. */
     String argument() {
         return name() + " -n " + namespace();
     }
@@ -90,21 +90,21 @@ record Group(String cluster, JsonNode resource) {
         return status("ownershipEpoch").asLong();
     }
 
-    /** The cluster that may run it; null while none may. */
-    @Nullable String holder() {
+    /** The active site; null if there is none. */
+    @Nullable String activeSite() {
         return status("activeCluster").asText(null);
     }
 
-    /** True if this cluster may run it. The deployment may call the cluster by another name. */
-    boolean isHeldHere() {
-        return cluster.equals(holder()) || running() > 0;
+    /** True if this cluster is the active site, even if the deployment has another name for it. */
+    boolean isActiveHere() {
+        return cluster.equals(activeSite()) || running() > 0;
     }
 
     int priority() {
         return spec("priority").asInt(DEFAULT_PRIORITY);
     }
 
-    boolean shallRun() {
+    boolean shouldRun() {
         return !spec("desiredState").asText().equals("stopped");
     }
 
@@ -141,7 +141,7 @@ record Group(String cluster, JsonNode resource) {
 
     /** VMs that this cluster is trying to run, without success so far. */
     List<Vm> notRunning() {
-        if (!isHeldHere() || !shallRun()) {
+        if (!isActiveHere() || !shouldRun()) {
             return List.of();
         }
         return members().stream()
@@ -163,12 +163,12 @@ record Group(String cluster, JsonNode resource) {
         return members().stream().filter(vm -> vm.state().equals("Running")).count();
     }
 
-    /** The word of a field of its status, or a dash. */
-    String word(String field) {
+    /** The value of a status field, or a dash. */
+    String statusValue(String field) {
         return status(field).asText("-");
     }
 
-    /** What would be lost if the group's cluster failed now, in the words of every other view. */
+    /** The data that would be lost if the active site failed now, worded as in Site Manager. */
     String dataAtRisk() {
         JsonNode risk = status("dataAtRisk");
         return DataLossText.atRisk(
@@ -216,19 +216,19 @@ record Group(String cluster, JsonNode resource) {
                 .orElse("no status yet");
     }
 
-    /** True while a Failover has taken it from one site and not yet given it to another. */
-    boolean isMoving() {
+    /** True after a Failover has fenced the source and before it has transferred ownership. */
+    boolean isInFailover() {
         return reason(OWNED).equals("Moving");
     }
 
-    /** True if it runs nowhere, during a Failover or after one that could not roll back. */
+    /** True if it has no active site, during a Failover or after one that could not roll back. */
     boolean isBetweenSites() {
-        return isMoving() || reason(OWNED).equals("LeftBetween");
+        return isInFailover() || reason(OWNED).equals("LeftBetween");
     }
 
-    /** The reason against a planned failover in one word; {@code Ready} if there is none. */
+    /** The reason that blocks a planned failover, or {@code Ready}. */
     String readiness() {
-        return holder() == null && is(INVALID) ? INVALID : reason(READY);
+        return activeSite() == null && is(INVALID) ? INVALID : reason(READY);
     }
 
     boolean isReady() {

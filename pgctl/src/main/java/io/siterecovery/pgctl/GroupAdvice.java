@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reports groups that are invalid or in split brain, and VMs that should run and do not. */
+/**
+ * Reports groups that are invalid or in split brain, and VMs that should be running but are not.
+ */
 final class GroupAdvice implements Advisor {
 
     @Override
@@ -28,7 +30,7 @@ final class GroupAdvice implements Advisor {
                             "ValidationFailed",
                             group.id() + ": Validation failed: " + group.message(Group.INVALID)));
         }
-        if (group.holder() != null || FrozenGroups.isFrozen(group)) {
+        if (group.activeSite() != null || FrozenGroups.isFrozen(group)) {
             return Optional.empty();
         }
         return Optional.of(
@@ -36,7 +38,7 @@ final class GroupAdvice implements Advisor {
                         ? Advice.warning(
                                 "NotReconciled",
                                 group.id()
-                                        + " has no status. Does a deployment cover its namespace?")
+                                        + " has no status. Check that a deployment manages its namespace")
                         : Advice.error(
                                 group.reason(Group.OWNED),
                                 "%s: %s: %s"
@@ -61,12 +63,14 @@ final class GroupAdvice implements Advisor {
         return Optional.of(
                 group.hasDiverged() && overview.allReachable()
                         ? advice.then(
-                                "Keep the data of " + group.holder() + " and discard the other",
+                                "Keep the data on "
+                                        + group.activeSite()
+                                        + " and discard the diverged data",
                                 "pgctl reprotect " + group.argument() + " --discard")
                         : advice);
     }
 
-    /** VMs that an earlier failover skipped, or that cannot leave a lost site. */
+    /** VMs that an earlier failover skipped, or that cannot be recovered from a lost site. */
     private static Optional<Advice> notRecovered(Overview overview, Group group) {
         Optional<Site> lost = overview.lostSite();
         List<Group.Vm> down =
@@ -91,12 +95,15 @@ final class GroupAdvice implements Advisor {
                         "LeftBehind",
                         "%s: not recovered; stopped at both sites: %s"
                                 .formatted(group.id(), Advice.names(down, Group.Vm::name)));
-        // Away from its primary site, the failback starts these VMs too.
+        // If the group is failed over, the failback starts these VMs too.
         return Optional.of(
                 overview.allHealthy() && group.isReady() && !overview.isFailedOver(group)
                         ? advice.then(
-                                "Start on " + group.holder(),
-                                "pgctl failover " + group.argument() + " --to " + group.holder())
+                                "Start on " + group.activeSite(),
+                                "pgctl failover "
+                                        + group.argument()
+                                        + " --to "
+                                        + group.activeSite())
                         : advice);
     }
 
@@ -116,7 +123,7 @@ final class GroupAdvice implements Advisor {
         return Optional.of(
                 Advice.error(
                         "NotRunning",
-                        "%s: %d of %d VMs run. %s"
+                        "%s: %d of %d VMs are running. %s"
                                 .formatted(
                                         group.id(),
                                         group.running(),

@@ -100,7 +100,10 @@ record GroupAtSite(Group group, Map<String, JsonNode> vms, JsonNode fence) {
                 : !vm.at("/spec/running").asBoolean();
     }
 
-    /** {@code on}, {@code off}, {@code finished} or empty: what a failover is to do with the VM. */
+    /**
+     * {@code on}, {@code off}, {@code finished} or empty: the power state for a failover to
+     * restore.
+     */
     String power(String vm) {
         return vm(vm).at("/metadata/annotations").path(ApiGroups.POWER).asText();
     }

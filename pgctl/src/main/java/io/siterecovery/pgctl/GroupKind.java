@@ -5,20 +5,21 @@ import java.util.Locale;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** The kind before a name, as kubectl needs it. Only groups can be named here. */
+/** The resource type that precedes a name, as in kubectl. Only ProtectionGroup is accepted. */
 enum GroupKind {
     PG;
 
     private static final List<String> WORDS =
             List.of("protectiongroup", "protection-group", "protectiongroups", "pg");
 
-    /** Takes all spellings. */
+    /** Accepts the singular, the plural and the short name. */
     static final class Reader implements ITypeConverter<GroupKind> {
 
         @Override
-        public GroupKind convert(String word) {
-            if (!WORDS.contains(word.toLowerCase(Locale.ROOT))) {
-                throw new TypeConversionException("expected protectiongroup, not " + word);
+        public GroupKind convert(String value) {
+            if (!WORDS.contains(value.toLowerCase(Locale.ROOT))) {
+                throw new TypeConversionException(
+                        "expected protectiongroup or pg, but got \"" + value + "\"");
             }
             return PG;
         }

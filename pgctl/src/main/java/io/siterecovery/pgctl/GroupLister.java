@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Shows groups, each as the cluster that holds it sees it. */
+/** Lists groups, preferring the status from each group's active site. */
 final class GroupLister {
 
     private final Connection clusters;
@@ -22,8 +22,8 @@ final class GroupLister {
     private final Terminal terminal;
     private final @Nullable String namespace;
 
-    /** Clusters that did not answer. Other clusters show outdated states of their VMs. */
-    private final Set<String> silent = new HashSet<>();
+    /** Unreachable clusters. The other cluster reports stale states for their VMs. */
+    private final Set<String> unreachable = new HashSet<>();
 
     GroupLister(Connection clusters, OutputOptions output) {
         this.clusters = clusters;
@@ -35,8 +35,8 @@ final class GroupLister {
     void list(boolean allClusters) {
         if (allClusters) {
             for (Site site : clusters.workloads()) {
-                terminal.say(heading(site));
-                tell(Groups.list(site, namespace));
+                terminal.println(heading(site));
+                printAll(Groups.list(site, namespace));
             }
             return;
         }
@@ -44,18 +44,18 @@ final class GroupLister {
         Site asked = null;
         Failure failure = null;
         for (Site site : clusters.workloads()) {
-            // The next cluster is asked only for groups that this one does not run.
-            if (asked != null && found.values().stream().allMatch(Group::isHeldHere)) {
+            // Query the next cluster only if some group is not active on this one.
+            if (asked != null && found.values().stream().allMatch(Group::isActiveHere)) {
                 break;
             }
             try {
                 for (Group group : Groups.list(site, namespace)) {
                     found.merge(
-                            group.id(), group, (one, other) -> other.isHeldHere() ? other : one);
+                            group.id(), group, (one, other) -> other.isActiveHere() ? other : one);
                 }
                 asked = site;
             } catch (Failure e) {
-                silent.add(site.name());
+                unreachable.add(site.name());
                 failure = e;
             }
         }
@@ -68,7 +68,7 @@ final class GroupLister {
         if (found.isEmpty() && !output.form.raw()) {
             throw GetCommand.nothing("protectiongroups", namespace);
         }
-        tell(List.copyOf(found.values()));
+        printAll(List.copyOf(found.values()));
         if (output.watch && asked != null) {
             follow(asked, namespace, null);
         }
@@ -76,11 +76,11 @@ final class GroupLister {
 
     void one(String name) {
         GroupName group = named(name);
-        Group found = holders(group);
+        Group found = readFromActiveSite(group);
         if (output.form.raw()) {
             terminal.document(output.form.of(List.of(found.resource()), true));
         } else {
-            table(List.of(found), false).lines().forEach(terminal::say);
+            table(List.of(found), false).lines().forEach(terminal::println);
         }
         if (output.watch) {
             clusters.workloads().stream()
@@ -94,73 +94,73 @@ final class GroupLister {
         return GroupName.of(name, namespace == null ? clusters.defaultNamespace() : namespace);
     }
 
-    /** The group as its holder shows it. If the holder is silent, any other cluster is used. */
-    private Group holders(GroupName name) {
-        List<Group> seen = new ArrayList<>();
+    /** Reads the group from its active site, or from any other cluster if that is unreachable. */
+    private Group readFromActiveSite(GroupName name) {
+        List<Group> observed = new ArrayList<>();
         Failure failure = null;
         for (Site site : clusters.workloads()) {
             try {
                 Group group = Groups.read(site, name);
-                if (group.isHeldHere()) {
+                if (group.isActiveHere()) {
                     return group;
                 }
-                seen.add(group);
+                observed.add(group);
             } catch (Failure e) {
                 failure = failure == null || e.kind() != Failure.Kind.NOT_FOUND ? e : failure;
                 if (e.kind() != Failure.Kind.NOT_FOUND) {
-                    silent.add(site.name());
+                    unreachable.add(site.name());
                 }
             }
         }
-        if (!seen.isEmpty()) {
+        if (!observed.isEmpty()) {
             if (failure != null && failure.kind() != Failure.Kind.NOT_FOUND) {
                 terminal.error("pgctl: " + failure.sentence());
             }
-            return seen.getFirst();
+            return observed.getFirst();
         }
         if (failure != null && failure.kind() != Failure.Kind.NOT_FOUND) {
             throw failure;
         }
-        throw new Failure(Failure.Kind.NOT_FOUND, OrderLocation.unknown(clusters, name));
+        throw new Failure(Failure.Kind.NOT_FOUND, FailoverLocation.notFoundMessage(clusters, name));
     }
 
     /** Prints the state of the group and its VMs on each cluster. */
-    void everywhere(String typed) {
-        GroupName name = named(typed);
-        holders(name);
-        terminal.say("Protection Group: " + name.name());
+    void everywhere(String argument) {
+        GroupName name = named(argument);
+        readFromActiveSite(name);
+        terminal.println("Protection Group: " + name.name());
         Table vms = new Table("VM", "CLUSTER", "STATUS");
         TreeMap<String, List<String[]>> rows = new TreeMap<>();
         for (Site site : clusters.workloads()) {
-            terminal.say(heading(site));
+            terminal.println(heading(site));
             Optional<Group> group;
             try {
                 group = Optional.of(Groups.read(site, name));
             } catch (Failure e) {
-                terminal.bad(e.sentence());
+                terminal.failure(e.sentence());
                 continue;
             }
             group.ifPresent(
-                    seen -> {
+                    observed -> {
                         new Table("NAME", "STATE", "VMS", "HEALTH", "CURRENT", "SYNC")
                                 .row(
-                                        seen.name(),
-                                        seen.word("state"),
-                                        "" + seen.size(),
-                                        seen.word("replicationHealth"),
-                                        seen.word("currentState"),
-                                        seen.word("syncState"))
+                                        observed.name(),
+                                        observed.statusValue("state"),
+                                        "" + observed.size(),
+                                        observed.statusValue("replicationHealth"),
+                                        observed.statusValue("currentState"),
+                                        observed.statusValue("syncState"))
                                 .lines()
-                                .forEach(terminal::say);
-                        for (Group.Vm vm : seen.members()) {
+                                .forEach(terminal::println);
+                        for (Group.Vm vm : observed.members()) {
                             rows.computeIfAbsent(vm.name(), _ -> new ArrayList<>())
                                     .add(new String[] {vm.name(), site.name(), vm.state()});
                         }
                     });
         }
         rows.values().forEach(sites -> sites.forEach(vms::row));
-        terminal.say("VM STATUS:");
-        vms.lines().forEach(terminal::say);
+        terminal.println("VM STATUS:");
+        vms.lines().forEach(terminal::println);
     }
 
     private static String heading(Site site) {
@@ -169,18 +169,18 @@ final class GroupLister {
                 : site.role().title().toUpperCase(Locale.ROOT) + " CLUSTER (" + site.name() + "):";
     }
 
-    private void tell(List<Group> groups) {
+    private void printAll(List<Group> groups) {
         if (output.form.raw()) {
             terminal.document(output.form.of(groups.stream().map(Group::resource).toList(), false));
         } else {
-            table(groups, namespace == null).lines().forEach(terminal::say);
+            table(groups, namespace == null).lines().forEach(terminal::println);
         }
     }
 
     private Table table(List<Group> groups, boolean namespaces) {
         List<String> headings =
                 new ArrayList<>(List.of("NAME", "STATE", "VMS", "REPLICATION", "SYNC"));
-        headings.addAll(List.of("HEALTH", "RUNS ON", "FAILOVER", "AGE"));
+        headings.addAll(List.of("HEALTH", "ACTIVE SITE", "FAILOVER", "AGE"));
         if (output.form.wide()) {
             headings.addAll(List.of("DESIRED", "PRIORITY", "AT RISK"));
         }
@@ -193,23 +193,23 @@ final class GroupLister {
     }
 
     private String[] row(Group group, boolean namespaces) {
-        String holder = group.holder();
+        String activeSite = group.activeSite();
         List<String> cells =
                 new ArrayList<>(
                         List.of(
                                 group.name(),
-                                holder != null && silent.contains(holder)
+                                activeSite != null && unreachable.contains(activeSite)
                                         ? "unknown"
-                                        : group.word("currentState"),
+                                        : group.statusValue("currentState"),
                                 "" + group.size(),
-                                group.word("replication"),
-                                group.word("syncState"),
-                                group.word("replicationHealth"),
-                                holder == null ? "-" : holder,
+                                group.statusValue("replication"),
+                                group.statusValue("syncState"),
+                                group.statusValue("replicationHealth"),
+                                activeSite == null ? "-" : activeSite,
                                 group.readiness(),
                                 StatusCommand.ago(group.created())));
         if (output.form.wide()) {
-            cells.add(group.shallRun() ? "running" : "stopped");
+            cells.add(group.shouldRun() ? "running" : "stopped");
             cells.add("" + group.priority());
             cells.add(group.dataAtRisk());
         }
@@ -230,7 +230,7 @@ final class GroupLister {
         } else {
             List<String> lines =
                     table(List.of(new Group(site.name(), resource)), namespace == null).lines();
-            terminal.say(lines.getLast());
+            terminal.println(lines.getLast());
         }
     }
 }

@@ -1,14 +1,14 @@
 package io.siterecovery.pgctl;
 
-/** The group that a command names. */
+/** The namespace and name of a group given on the command line. */
 record GroupName(String namespace, String name) {
 
     /** Reads {@code <name>} or {@code <namespace>/<name>}, as {@code pgctl status} prints it. */
-    static GroupName of(String typed, String namespace) {
-        int slash = typed.indexOf('/');
+    static GroupName of(String argument, String namespace) {
+        int slash = argument.indexOf('/');
         return slash < 0
-                ? new GroupName(namespace, typed)
-                : new GroupName(typed.substring(0, slash), typed.substring(slash + 1));
+                ? new GroupName(namespace, argument)
+                : new GroupName(argument.substring(0, slash), argument.substring(slash + 1));
     }
 
     @Override

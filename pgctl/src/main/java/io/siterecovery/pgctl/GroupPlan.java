@@ -2,7 +2,7 @@ package io.siterecovery.pgctl;
 
 import io.siterecovery.model.DataLossText;
 import io.siterecovery.model.FailoverStatus;
-import io.siterecovery.pgctl.OrderLocation.Wish;
+import io.siterecovery.pgctl.FailoverLocation.FailoverRequest;
 import io.siterecovery.pgctl.failover.Outcome;
 import io.siterecovery.pgctl.failover.VmPlan;
 import io.siterecovery.pgctl.failover.VmPlan.Kind;
@@ -16,21 +16,22 @@ record GroupPlan(Group group, List<VmPlan> vms, Basis basis) {
 
     /** Where the plan comes from. */
     sealed interface Basis {
-        record Checked(Wish wish, FailoverStatus dryRun) implements Basis {}
+        record Checked(FailoverRequest request, FailoverStatus dryRun) implements Basis {}
 
-        /** A failover that is in progress is followed, not requested again. */
+        /** A failover that is already in progress is watched instead of being requested again. */
         record Running(OpenFailover failover) implements Basis {}
 
         record Unchecked(String why) implements Basis {}
     }
 
-    static GroupPlan checked(Group group, Wish wish, FailoverStatus dryRun) {
+    static GroupPlan checked(Group group, FailoverRequest request, FailoverStatus dryRun) {
         return new GroupPlan(
-                group, VmPlan.of(dryRun, group.names()), new Basis.Checked(wish, dryRun));
+                group, VmPlan.of(dryRun, group.names()), new Basis.Checked(request, dryRun));
     }
 
     static GroupPlan running(Group group, OpenFailover failover) {
-        boolean arrived = failover.target().filter(site -> site.equals(group.holder())).isPresent();
+        boolean arrived =
+                failover.target().filter(site -> site.equals(group.activeSite())).isPresent();
         Set<String> running =
                 group.members().stream()
                         .filter(vm -> arrived && vm.state().equals("Running"))
@@ -57,7 +58,7 @@ record GroupPlan(Group group, List<VmPlan> vms, Basis basis) {
                 new Basis.Unchecked(why));
     }
 
-    /** The same plan with all VMs of one kind counted as another. */
+    /** Returns a copy in which all VMs of one kind are reclassified as another. */
     GroupPlan with(Kind was, Kind now) {
         return new GroupPlan(
                 group, vms.stream().map(vm -> vm.kind() == was ? vm.as(now) : vm).toList(), basis);
@@ -79,17 +80,17 @@ record GroupPlan(Group group, List<VmPlan> vms, Basis basis) {
      * The Failover to create now. It has {@code force} only if a VM needs the confirmation and the
      * user has given it.
      */
-    Optional<Wish> request(boolean confirmed) {
-        if (!(basis instanceof Basis.Checked(var wish, _))) {
+    Optional<FailoverRequest> request(boolean confirmed) {
+        if (!(basis instanceof Basis.Checked(var request, _))) {
             return Optional.empty();
         }
         if (confirmed && has(Kind.NEEDS_CONFIRMATION)) {
-            return Optional.of(wish.forced());
+            return Optional.of(request.forced());
         }
-        return has(Kind.READY) ? Optional.of(wish) : Optional.empty();
+        return has(Kind.READY) ? Optional.of(request) : Optional.empty();
     }
 
-    /** A dry run that passes reports no loss if the target owns the data already. */
+    /** A successful dry run has no {@code dataLoss} if the target already owns the data. */
     boolean mayLoseData(boolean confirmed) {
         if (request(confirmed).isEmpty() || !(basis instanceof Basis.Checked(_, var dryRun))) {
             return false;
@@ -108,7 +109,7 @@ record GroupPlan(Group group, List<VmPlan> vms, Basis basis) {
         return mayLoseData(true) ? DataLossText.of(dryRun) : "none";
     }
 
-    /** The name of the target cluster, if the control plane has named it. */
+    /** The target cluster, once the control plane has resolved it. */
     Optional<String> target() {
         return switch (basis) {
             case Basis.Checked(_, var dryRun) ->
@@ -128,7 +129,7 @@ record GroupPlan(Group group, List<VmPlan> vms, Basis basis) {
         };
     }
 
-    /** The reason of a refused dry run in one word; empty if there is none. */
+    /** The reason code of a refused dry run; empty otherwise. */
     String reason() {
         return basis instanceof Basis.Checked(_, var dryRun) && !Outcome.isCompleted(dryRun)
                 ? Outcome.reason(dryRun)

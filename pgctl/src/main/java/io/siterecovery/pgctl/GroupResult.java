@@ -10,12 +10,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Where the VMs of one group are when a command with {@code --all} ends. */
+/** The state of one group's VMs when a command with {@code --all} finishes. */
 record GroupResult(Group group, Outcome outcome, List<Vm> vms) {
 
     enum State {
         RUNNING,
-        /** At the target, and switched off as its owner left it. */
+        /** At the target, and still powered off as its owner left it. */
         OFF,
         IN_PROGRESS,
         UNCONFIRMED,
@@ -30,7 +30,8 @@ record GroupResult(Group group, Outcome outcome, List<Vm> vms) {
 
     /** No Failover was created. */
     static GroupResult untouched(GroupPlan plan) {
-        return of(plan, plan.isDone() ? Outcome.MOVED : Outcome.REFUSED, GroupResult::asPlanned);
+        return of(
+                plan, plan.isDone() ? Outcome.SUCCEEDED : Outcome.REFUSED, GroupResult::asPlanned);
     }
 
     /** The Failover continues, and pgctl does not wait for it. */
@@ -46,7 +47,7 @@ record GroupResult(Group group, Outcome outcome, List<Vm> vms) {
 
     static GroupResult ended(GroupPlan plan, FailoverStatus end) {
         Outcome outcome = Outcome.of(end);
-        boolean granted = outcome == Outcome.MOVED || outcome == Outcome.NOT_ALL_RUN;
+        boolean granted = outcome == Outcome.SUCCEEDED || outcome == Outcome.INCOMPLETE;
         return of(plan, outcome, vm -> granted ? asReported(vm, end) : asPlanned(vm));
     }
 
@@ -65,7 +66,7 @@ record GroupResult(Group group, Outcome outcome, List<Vm> vms) {
         };
     }
 
-    /** A failover that completes leaves a VM stopped only if it is meant to be off. */
+    /** A completed failover leaves a VM stopped only if its desired state is off. */
     private static State asReported(VmPlan vm, FailoverStatus end) {
         Optional<String> state =
                 Objects.requireNonNullElse(end.virtualMachines(), List.<MemberProgress>of())

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads ProtectionGroups from clusters. */
 final class Groups {
 
-    /** The group as this cluster shows it; empty if it does not have it, or does not answer. */
+    /** Reads the group from this cluster; empty if it does not exist or cannot be read. */
     static Optional<Group> find(Site site, GroupName name) {
         try {
             return Optional.of(read(site, name));

@@ -1,24 +1,22 @@
 package io.siterecovery.pgctl;
 
 import io.siterecovery.pgctl.output.Terminal;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
 
-/** {@code pgctl init}: creates the configuration of this user. */
-final class InitCommand implements CommandSyntax.Command {
-
-    @Override
-    public void declare(CommandSyntax syntax) {
-        syntax.about("Creates the folder ~/.kube/pgctl with an empty configuration.");
-    }
+/** {@code pgctl init}: creates the user's configuration. */
+@Command(name = "init", description = "Create an empty configuration in ~/.kube/pgctl.")
+final class InitCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
         Settings settings = Settings.read(Settings.home());
         Terminal terminal = Terminal.ofProcess();
-        terminal.good(
-                (settings.create() ? "Created " : "There already is ")
+        terminal.success(
+                (settings.create() ? "Created " : "Configuration already exists: ")
                         + settings.folder().resolve("config"));
-        terminal.say("  Next, for each cluster:");
-        terminal.say(
+        terminal.println("  Next, register each cluster:");
+        terminal.println(
                 "  pgctl config add-cluster --name <cluster> --kubeconfig <file> --role primary|dr|quorum");
         return 0;
     }

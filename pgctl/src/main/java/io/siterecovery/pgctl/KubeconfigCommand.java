@@ -13,16 +13,27 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /**
- * {@code pgctl kubeconfig}: makes a kubeconfig that the onboarding API accepts, with an account
- * that has the rights of the control plane and no others.
+ * {@code pgctl kubeconfig}: generates a kubeconfig for the onboarding API. Its service account has
+ * only the permissions that the control plane needs.
  */
-final class KubeconfigCommand implements CommandSyntax.Command {
+@Command(
+        name = "kubeconfig",
+        description = {
+            "Print a workload cluster's kubeconfig for use with pgctl deployment create.",
+            "Creates a service account with the permissions that the control plane needs, and a token for it."
+        })
+final class KubeconfigCommand implements Callable<Integer> {
 
     private static final String ACCOUNT = "siterecovery-control-plane";
     private static final String NAMESPACE = "site-recovery";
@@ -37,29 +48,23 @@ final class KubeconfigCommand implements CommandSyntax.Command {
         }
     }
 
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "CLUSTER",
+            description = "Name or role of the cluster (default: the cluster in --kubeconfig).")
     private @Nullable String cluster;
 
+    @Option(
+            names = "--hours",
+            paramLabel = "HOURS",
+            description =
+                    "Token lifetime (default: one year). The cluster may issue a shorter one.")
     private int hours = YEAR_HOURS;
 
-    private Connection clusters = new Connection();
+    private final Connection clusters = new Connection();
 
-    @Override
-    public void declare(CommandSyntax syntax) {
-        syntax.about(
-                        "Prints a kubeconfig of a workload cluster for pgctl deployment create.",
-                        "It creates an account with the rights that the control plane needs, and a token.")
-                .optional(
-                        "CLUSTER",
-                        "Name or role of the cluster; default: that of --kubeconfig.",
-                        value -> cluster = value)
-                .option(
-                        "--hours",
-                        "HOURS",
-                        "How long the token is good; default: a year. The cluster may shorten it.",
-                        Integer.class,
-                        value -> hours = value);
-        clusters.declare(syntax);
-    }
+    @Mixin final ClusterOptions clusterOptions = clusters.options;
 
     @Override
     public Integer call() {
@@ -67,22 +72,25 @@ final class KubeconfigCommand implements CommandSyntax.Command {
         Terminal terminal = clusters.terminal();
         terminal.document(issued.kubeconfig());
         terminal.error(
-                "Good until "
+                "The token expires at "
                         + issued.expires()
-                        + ". It is a secret: it gives the right to start and stop VMs there.");
+                        + ". Keep this kubeconfig secret: it can start and stop VMs on the cluster.");
         return 0;
     }
 
-    /** Creates the account and its permissions unless they exist, and a new token. */
+    /**
+     * Creates the service account and its RBAC rules if they are missing, and issues a new token.
+     */
     static Issued issue(ApiServer api, int hours) {
-        String authorities = api.access().trust().authorities();
-        if (api.access().trust().insecure() || !"https".equals(api.address().getScheme())) {
+        String authorities = api.access().getCaCertData();
+        if (api.access().isTrustCerts() || !"https".equals(api.address().getScheme())) {
             throw Failure.configuration(
-                    api.name()
-                            + " is reached without a trusted certificate, which is not accepted");
+                    "the connection to "
+                            + api.name()
+                            + " does not use verified TLS, which is required. Use an https server without insecure-skip-tls-verify");
         }
         apply(api, namespace());
-        for (JsonNode object : rights()) {
+        for (JsonNode object : rbacObjects()) {
             apply(api, object);
         }
         ObjectNode request = ResourceJson.mapper().createObjectNode();
@@ -103,18 +111,21 @@ final class KubeconfigCommand implements CommandSyntax.Command {
         if (cluster == null) {
             if (clusters.sites().size() > 1) {
                 throw Failure.configuration(
-                        "name the cluster: "
+                        "specify a cluster: "
                                 + String.join(
                                         " or ",
                                         clusters.workloads().stream().map(Site::name).toList()));
             }
             return clusters.sites().getFirst();
         }
-        return clusters.site(cluster)
+        String name = cluster;
+        return clusters.site(name)
                 .orElseThrow(
                         () ->
                                 Failure.configuration(
-                                        "no cluster is called " + cluster + ": pgctl config"));
+                                        "unknown cluster "
+                                                + Failure.quoted(name)
+                                                + ". To list the registered clusters, run: pgctl config"));
     }
 
     private static JsonNode namespace() {
@@ -125,11 +136,12 @@ final class KubeconfigCommand implements CommandSyntax.Command {
     }
 
     /** The objects of {@code deploy/rbac-workload.yaml}. */
-    private static List<JsonNode> rights() {
+    private static List<JsonNode> rbacObjects() {
         try (InputStream file =
                 KubeconfigCommand.class.getResourceAsStream("/rbac-workload.yaml")) {
             if (file == null) {
-                throw Failure.configuration("this build of pgctl lacks deploy/rbac-workload.yaml");
+                throw Failure.configuration(
+                        "this build of pgctl does not include deploy/rbac-workload.yaml");
             }
             String text = new String(file.readAllBytes(), StandardCharsets.UTF_8);
             java.util.ArrayList<JsonNode> objects = new java.util.ArrayList<>();
@@ -159,7 +171,7 @@ final class KubeconfigCommand implements CommandSyntax.Command {
                 throw e;
             }
             if (kind.kind().equals("ClusterRole")) {
-                // An older version of the account may have fewer rights.
+                // A role from an older release may lack permissions.
                 String path =
                         ApiServer.path(kind, where, object.path("metadata").path("name").asText());
                 ObjectNode latest = (ObjectNode) api.get(path);

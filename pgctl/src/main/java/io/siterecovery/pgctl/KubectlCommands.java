@@ -3,22 +3,25 @@ package io.siterecovery.pgctl;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.ResourceJson;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Replaces the kubectl commands in messages of the control plane by the shorter ones of pgctl. */
+/** Rewrites the kubectl commands in control plane messages as the shorter pgctl equivalents. */
 final class KubectlCommands {
 
+    /** Introduces a command. Control planes of earlier releases write "type on". */
+    private static final String RUN_ON =
+            "(?:[Rr]un|type)(?: this(?: command)?)? on (?:the quorum cluster|\\S+): ";
+
     private static final Pattern CREATE =
-            Pattern.compile(
-                    "type on (?:the quorum cluster|\\S+): echo '(\\{.*?\\})' \\| kubectl create -f -");
+            Pattern.compile(RUN_ON + "echo '(\\{.*?\\})' \\| kubectl create -f -");
 
-    /** A manifest that was too long for the message. */
+    /** A manifest that was truncated because the message was too long. */
     private static final Pattern CUT =
-            Pattern.compile(" (?:To do so, )?type on (?:the quorum cluster|\\S+): echo '\\{[^|]*…");
+            Pattern.compile(" (?:To do so, )?" + RUN_ON + "echo '\\{[^|]*…");
 
-    private static final Pattern WHERE =
-            Pattern.compile("type on (?:the quorum cluster|\\S+): (?=pgctl )");
+    private static final Pattern WHERE = Pattern.compile(RUN_ON + "(?=pgctl )");
 
     private static final Pattern CANCEL =
             Pattern.compile(
@@ -28,22 +31,30 @@ final class KubectlCommands {
     static String toPgctl(String message) {
         String shorter =
                 CREATE.matcher(message)
-                        .replaceAll(found -> Matcher.quoteReplacement(order(found.group(1))));
+                        .replaceAll(
+                                found ->
+                                        Matcher.quoteReplacement(
+                                                run(found) + failoverCommand(found.group(1))));
         shorter = CANCEL.matcher(shorter).replaceAll("pgctl cancel $1 -n $2");
-        shorter = WHERE.matcher(shorter).replaceAll("type: ");
+        shorter = WHERE.matcher(shorter).replaceAll(KubectlCommands::run);
         return CUT.matcher(shorter).replaceAll("");
     }
 
-    private static String order(String manifest) {
+    /** pgctl selects the cluster itself, so the message no longer needs to name one. */
+    private static String run(MatchResult found) {
+        return found.group().startsWith("R") ? "Run: " : "run: ";
+    }
+
+    private static String failoverCommand(String manifest) {
         JsonNode failover;
         try {
             failover = ResourceJson.mapper().readTree(manifest);
         } catch (JsonProcessingException e) {
-            return "see kubectl describe failover";
+            return "kubectl describe failover";
         }
         JsonNode spec = failover.path("spec");
-        // An order in the deployment's namespace has the group's namespace in a field of its own.
-        return "type: pgctl failover "
+        // A Failover in the deployment's namespace names the group's namespace in its spec.
+        return "pgctl failover "
                 + spec.path("protectionGroup").asText()
                 + " -n "
                 + spec.path("protectionGroupNamespace")

@@ -9,9 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/**
- * Changes an object by reading and replacing it, and repeats that while a write may still succeed.
- */
+/** Updates an object by read-modify-write, retrying on conflicts and transient failures. */
 final class ObjectEdits {
     /** An API server applies a changed admission policy, or its parameter, within seconds. */
     private static final int MAX_ATTEMPTS = 40;
@@ -19,7 +17,7 @@ final class ObjectEdits {
     private static final Duration RETRY = Duration.ofMillis(250);
 
     /**
-     * @param transitory which failures besides a conflict may pass
+     * @param transitory which failures to retry in addition to conflicts
      */
     static void edit(
             ApiServer api,

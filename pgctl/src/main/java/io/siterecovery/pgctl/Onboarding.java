@@ -1,21 +1,18 @@
 package io.siterecovery.pgctl;
 
-import io.siterecovery.model.SecretText;
+import io.fabric8.kubernetes.client.Config;
 import io.siterecovery.pgctl.Site.Role;
 import io.siterecovery.pgctl.cluster.Addresses;
 import io.siterecovery.pgctl.cluster.ApiServer;
-import io.siterecovery.pgctl.cluster.ClusterAccess;
-import io.siterecovery.pgctl.cluster.ClusterAccess.Credential;
-import io.siterecovery.pgctl.cluster.ClusterAccess.Trust;
 import io.siterecovery.pgctl.cluster.Failure;
+import io.siterecovery.pgctl.cluster.Kubeconfig;
 import io.siterecovery.pgctl.cluster.TextFile;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
 
-/** The onboarding API, and the options for its address and credential. */
+/** The connection to the onboarding API, and the options for its address and credential. */
 final class Onboarding {
 
     static final String DEPLOYMENTS = "/deployments";
@@ -23,40 +20,29 @@ final class Onboarding {
     private static final String VERSION = "/api/v1";
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
+    @Option(
+            names = "--server",
+            paramLabel = "URL",
+            description =
+                    "Address of the onboarding API (default: ONBOARDING_SERVER in the configuration).")
     private @Nullable String server;
+
+    @Option(
+            names = "--token-file",
+            paramLabel = "FILE",
+            description =
+                    "File with a quorum cluster token (default: the token in its kubeconfig).")
     private @Nullable Path tokenFile;
+
+    @Option(
+            names = "--ca-file",
+            paramLabel = "FILE",
+            description = "PEM file with the CA certificate of the onboarding API.")
     private @Nullable Path authorities;
+
     final Connection clusters = new Connection();
 
     private @Nullable ApiServer api;
-
-    void declare(CommandSyntax syntax) {
-        declareApi(syntax);
-        clusters.declare(syntax);
-    }
-
-    /**
-     * Declares only the API's own options, for a command with a {@code --kubeconfig} of its own.
-     */
-    void declareApi(CommandSyntax syntax) {
-        syntax.text(
-                        "--server",
-                        "URL",
-                        "Address of the onboarding API; default: ONBOARDING_SERVER of the configuration.",
-                        value -> server = value)
-                .option(
-                        "--token-file",
-                        "FILE",
-                        "Token of the quorum cluster; default: that of its kubeconfig.",
-                        Path.class,
-                        value -> tokenFile = value)
-                .option(
-                        "--ca-file",
-                        "FILE",
-                        "PEM file with the certificate authority of the onboarding API.",
-                        Path.class,
-                        value -> authorities = value);
-    }
 
     static String of(String deployment) {
         return DEPLOYMENTS + "/" + ApiServer.segment("deployment", deployment);
@@ -72,7 +58,7 @@ final class Onboarding {
                     server != null ? server : clusters.settings().value(Settings.ONBOARDING_SERVER);
             if (address == null) {
                 throw Failure.configuration(
-                        "where is the onboarding API? Name it with --server, or set ONBOARDING_SERVER in "
+                        "the address of the onboarding API is not set. Use --server, or set ONBOARDING_SERVER in "
                                 + clusters.settings().folder().resolve("config"));
             }
             String base =
@@ -85,43 +71,33 @@ final class Onboarding {
                                                             + "; it "
                                                             + Addresses.RULE))
                             .toString();
-            api =
-                    new ApiServer(
-                            "the onboarding API",
-                            new ClusterAccess(
-                                    "onboarding",
-                                    URI.create(base.endsWith(VERSION) ? base : base + VERSION),
-                                    new Trust(
-                                            authorities == null ? null : TextFile.read(authorities),
-                                            false,
-                                            null),
-                                    new Credential(token(), null, null, null, Map.of()),
-                                    null,
-                                    null),
-                            TIMEOUT);
+            Config access = Config.empty();
+            access.setMasterUrl(base.endsWith(VERSION) ? base : base + VERSION);
+            access.setCaCertData(authorities == null ? null : TextFile.read(authorities));
+            access.setOauthToken(token());
+            api = new ApiServer("the onboarding API", access, TIMEOUT);
         }
         return api;
     }
 
-    private SecretText token() {
+    private String token() {
         if (tokenFile != null) {
             String text = TextFile.read(tokenFile).strip();
-            if (!Credential.isToken(text)) {
-                throw Failure.configuration(tokenFile + ": " + Credential.TOKEN_RULE);
+            if (!Kubeconfig.isToken(text)) {
+                throw Failure.configuration(tokenFile + ": " + Kubeconfig.TOKEN_RULE);
             }
-            return SecretText.of(text);
+            return text;
         }
-        SecretText token =
+        String token =
                 clusters.site(Role.QUORUM)
                         .orElse(clusters.sites().getFirst())
                         .api()
                         .access()
-                        .credential()
-                        .token();
+                        .getOauthToken();
         if (token == null) {
             throw Failure.configuration(
-                    "the kubeconfig of the quorum cluster has no token, which the onboarding API needs:"
-                            + " kubectl create token <account> > FILE, then add --token-file FILE");
+                    "the onboarding API requires a token, but the quorum cluster's kubeconfig has none."
+                            + " Run kubectl create token <account> > FILE, then add --token-file FILE");
         }
         return token;
     }

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.ApiGroups;
 import java.util.Optional;
 
-/** A Failover that has not ended, as the cluster {@code site} stores it. */
+/** An unfinished Failover, as stored on the cluster {@code site}. */
 record OpenFailover(Site site, JsonNode resource) {
 
     String name() {
@@ -22,7 +22,7 @@ record OpenFailover(Site site, JsonNode resource) {
                 resource.at("/spec/protectionGroup").asText());
     }
 
-    /** Identifies a request and the Failover that the control plane created from it as one. */
+    /** An ID shared by a request and the control plane's copy of it. */
     String requestId() {
         return origin().length == 3 ? origin()[1] + "/" + origin()[2] : namespace() + "/" + name();
     }
@@ -35,7 +35,7 @@ record OpenFailover(Site site, JsonNode resource) {
         return resource.at("/spec/dryRun").asBoolean();
     }
 
-    /** True if it repairs the replication, and moves nothing. */
+    /** True if it repairs replication instead of failing VMs over. */
     boolean isRepair() {
         return resource.path("spec").has("reprotect");
     }
@@ -53,7 +53,7 @@ record OpenFailover(Site site, JsonNode resource) {
         return resource.at("/status/message").asText("");
     }
 
-    OrderLocation location() {
-        return new OrderLocation(site.api(), namespace(), group(), Optional.empty());
+    FailoverLocation location() {
+        return new FailoverLocation(site.api(), namespace(), group(), Optional.empty());
     }
 }

@@ -7,9 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * Reports what keeps failovers from starting: Kafka, a rejected credential, a lost quorum cluster.
- */
+/** Reports outages that block failovers: Kafka, a rejected credential, or a lost quorum cluster. */
 final class OutageAdvice implements Advisor {
     @Override
     public List<Advice> advise(Overview overview) {
@@ -27,7 +25,7 @@ final class OutageAdvice implements Advisor {
         return all;
     }
 
-    /** Whether the status of a site is only the symptom of an outage that is reported here. */
+    /** Whether a site's status is only a symptom of an outage that this advisor reports. */
     static boolean explains(Overview overview, SiteStatus status) {
         return status.verdict().equals("Unknown")
                 && overview.zones().stream()
@@ -55,7 +53,8 @@ final class OutageAdvice implements Advisor {
                         what ->
                                 Advice.error(
                                                 "KafkaUnavailable",
-                                                what + ". No failover can start until they do.")
+                                                what
+                                                        + ". Failovers cannot start until Kafka is restored.")
                                         .then("What to do", "pgctl explain kafka"));
     }
 
@@ -71,11 +70,11 @@ final class OutageAdvice implements Advisor {
                                                 "CredentialRejected",
                                                 "deployment " + zone.deployment() + ": " + what)
                                         .then(
-                                                "Replace it",
+                                                "Replace the credential",
                                                 "pgctl deployment replace-credential "
                                                         + zone.deployment()
                                                         + " --site "
-                                                        + role.word()));
+                                                        + role.value()));
     }
 
     /** The first line of a condition that is False. */
@@ -115,9 +114,9 @@ final class OutageAdvice implements Advisor {
                                 "%s and the quorum cluster are both unreachable. %s can be started without the control plane."
                                         .formatted(site, StatusCommand.count((int) down, "VM")))
                         .then(
-                                "If neither will be back in time, make sure that "
+                                "If neither will recover in time, make sure that "
                                         + site
-                                        + " is off, then",
+                                        + " is off, then run",
                                 "pgctl force-start --from " + site));
     }
 
@@ -139,15 +138,15 @@ final class OutageAdvice implements Advisor {
             return Optional.empty();
         }
         String what =
-                "Frozen: %s. Their VMs have a newer fencing token than the quorum cluster, so the control plane does not manage them."
+                "Frozen: %s. The control plane does not manage these groups because their VMs have a newer fencing token than the quorum cluster."
                         .formatted(Advice.names(frozen, Group::id));
         return Optional.of(
                 overview.canFailOver()
                         ? Advice.error(FrozenGroups.FROZEN, what)
-                                .then("Hand them back", "pgctl unfreeze")
+                                .then("Return them to the control plane", "pgctl unfreeze")
                         : Advice.error(
                                 FrozenGroups.FROZEN,
                                 what
-                                        + "\nKeep the other site off. When the quorum cluster is back, run pgctl unfreeze."));
+                                        + "\nKeep the other site powered off. When the quorum cluster is back, run pgctl unfreeze."));
     }
 }

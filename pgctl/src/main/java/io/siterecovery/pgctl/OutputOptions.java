@@ -2,27 +2,27 @@ package io.siterecovery.pgctl;
 
 import io.siterecovery.pgctl.output.OutputFormat;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
 
-/** Options of the commands that list resources, as kubectl has them. */
+/** The kubectl-style options of the commands that list resources. */
 final class OutputOptions {
 
+    @Option(
+            names = {"-A", "--all-namespaces"},
+            description = "List across all namespaces.")
     boolean all;
-    OutputFormat form = OutputFormat.TABLE;
-    boolean watch;
 
-    void declare(CommandSyntax syntax) {
-        syntax.flag("-A, --all-namespaces", "All namespaces.", value -> all = value)
-                .option(
-                        "-o, --output",
-                        "json|yaml|wide|name|jsonpath=…",
-                        "json and yaml print the resources themselves; jsonpath={…} a part of them.",
-                        OutputFormat.class,
-                        value -> form = value)
-                .flag(
-                        "-w, --watch",
-                        "Continue with each change until Ctrl-C.",
-                        value -> watch = value);
-    }
+    @Option(
+            names = {"-o", "--output"},
+            paramLabel = "json|yaml|wide|name|jsonpath=…",
+            description =
+                    "Output format. json and yaml print the full resources; jsonpath={…} prints selected fields.")
+    OutputFormat form = OutputFormat.TABLE;
+
+    @Option(
+            names = {"-w", "--watch"},
+            description = "After listing, watch for changes until Ctrl-C.")
+    boolean watch;
 
     /** Null for all namespaces. */
     @Nullable String namespace(Connection clusters) {

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** All clusters, deployments and groups, put together from the replies of the clusters. */
+/** A merged view of all clusters, deployments and groups, built from each cluster's reply. */
 final class Overview {
 
     private static final String HEALTHY = "Healthy";
@@ -35,7 +35,7 @@ final class Overview {
                     .forEach(failover -> open.putIfAbsent(failover.requestId(), failover));
         }
         this.groups = List.copyOf(found.values());
-        // The quorum cluster also lists failovers of other clusters' deployments.
+        // The quorum cluster also lists the failovers of unrelated deployments.
         this.openFailovers =
                 open.values().stream()
                         .filter(
@@ -46,8 +46,9 @@ final class Overview {
     }
 
     /**
-     * The deployments that name one of these clusters. An administrator's credential also lists
-     * those of other clusters. If none does, pgctl has its own names for the clusters.
+     * Keeps the deployments that name one of these clusters, because an administrator's credential
+     * also lists unrelated ones. If none matches, pgctl must be using different cluster names, so
+     * all are kept.
      */
     private static List<Zone> ownZones(List<ClusterReply> replies) {
         List<Zone> all = replies.stream().flatMap(reply -> reply.zones().stream()).toList();
@@ -61,12 +62,12 @@ final class Overview {
         return naming.isEmpty() ? all : naming;
     }
 
-    /** A site that has just returned still shows itself as active, with an older epoch. */
+    /** A site that has just returned still reports itself as active, with an older epoch. */
     private static Group current(Group one, Group other) {
         if (one.epoch() != other.epoch()) {
             return one.epoch() > other.epoch() ? one : other;
         }
-        return other.isHeldHere() ? other : one;
+        return other.isActiveHere() ? other : one;
     }
 
     List<ClusterReply> replies() {
@@ -77,7 +78,7 @@ final class Overview {
         return zones;
     }
 
-    /** Each group once: as its active site shows it, or the other site if that is unreachable. */
+    /** Each group once, as read from its active site or, if that is unreachable, the other site. */
     List<Group> groups() {
         return groups;
     }
@@ -93,10 +94,10 @@ final class Overview {
     }
 
     boolean isFailingOver(Group group) {
-        return group.isMoving() || openFailover(group).isPresent();
+        return group.isInFailover() || openFailover(group).isPresent();
     }
 
-    /** The deployment of a group; empty if the user may not read it, or several could be meant. */
+    /** The deployment of a group; empty if the user may not read it, or it is ambiguous. */
     Optional<Zone> zone(Group group) {
         List<Zone> covering =
                 zones.stream().filter(zone -> zone.covers(group.namespace())).toList();
@@ -111,7 +112,7 @@ final class Overview {
         return zone(group).map(Zone::deployment);
     }
 
-    /** The name that a deployment has for one of pgctl's clusters. */
+    /** The name that a deployment uses for one of pgctl's clusters. */
     private Optional<String> nameIn(Zone zone, Site site) {
         if (zone.names(site)) {
             return Optional.of(site.name());
@@ -129,11 +130,11 @@ final class Overview {
     Optional<Site> activeSite(Group group) {
         return replies.stream()
                 .map(ClusterReply::site)
-                .filter(site -> nameFor(group, site).equals(group.holder()))
+                .filter(site -> nameFor(group, site).equals(group.activeSite()))
                 .findFirst();
     }
 
-    /** The name of the group's primary site; empty if pgctl has one workload cluster only. */
+    /** The name of the group's primary site; empty if pgctl knows only one workload cluster. */
     Optional<String> primary(Group group) {
         return zone(group)
                 .map(Zone::primary)
@@ -146,16 +147,18 @@ final class Overview {
                                         .findFirst());
     }
 
-    /** True if the group is known to run away from its primary site. */
+    /** True if the group's active site is known and is not its primary site. */
     boolean isFailedOver(Group group) {
-        return group.holder() != null
-                && primary(group).filter(primary -> !primary.equals(group.holder())).isPresent();
+        return group.activeSite() != null
+                && primary(group)
+                        .filter(primary -> !primary.equals(group.activeSite()))
+                        .isPresent();
     }
 
-    /** The status that the control plane reports for a cluster; the worst of all deployments. */
-    Optional<SiteStatus> verdict(Site site) {
+    /** The control plane's status for a cluster. The worst one wins if deployments disagree. */
+    Optional<SiteStatus> siteStatus(Site site) {
         return zones.stream()
-                .flatMap(zone -> nameIn(zone, site).flatMap(zone::verdict).stream())
+                .flatMap(zone -> nameIn(zone, site).flatMap(zone::siteStatus).stream())
                 .min(Comparator.comparingInt(Overview::rank));
     }
 
@@ -168,13 +171,13 @@ final class Overview {
     }
 
     /**
-     * True if the control plane reports the cluster as lost, or if it reports nothing and the
-     * cluster does not answer. A cluster that refuses our credential is not lost.
+     * True if the control plane reports the cluster as down, or reports nothing and the cluster is
+     * unreachable. A cluster that rejects our credential is not lost.
      */
     boolean isLost(ClusterReply reply) {
-        String verdict = verdict(reply.site()).map(SiteStatus::verdict).orElse("");
-        return verdict.equals("SiteDown")
-                || (verdict.isEmpty()
+        String siteStatus = siteStatus(reply.site()).map(SiteStatus::verdict).orElse("");
+        return siteStatus.equals("SiteDown")
+                || (siteStatus.isEmpty()
                         && reply.failure()
                                 .filter(why -> why.kind() == Failure.Kind.UNREACHABLE)
                                 .isPresent());
@@ -199,11 +202,11 @@ final class Overview {
     boolean allHealthy() {
         return allReachable()
                 && replies.stream()
-                        .flatMap(reply -> verdict(reply.site()).stream())
+                        .flatMap(reply -> siteStatus(reply.site()).stream())
                         .allMatch(status -> status.verdict().equals(HEALTHY));
     }
 
-    /** False while no control plane could carry out a Failover, so none is advised. */
+    /** False while the quorum cluster is lost, in which case no failover is suggested. */
     boolean canFailOver() {
         return replies.stream().noneMatch(reply -> !reply.site().hasWorkloads() && isLost(reply));
     }
@@ -216,7 +219,7 @@ final class Overview {
         return group.notRecovered();
     }
 
-    /** The sites where VMs could run, other than this one, that answer. */
+    /** The other workload clusters that are reachable. */
     List<Site> survivors(Site lost) {
         return replies.stream()
                 .filter(reply -> reply.site() != lost && reply.failure().isEmpty())

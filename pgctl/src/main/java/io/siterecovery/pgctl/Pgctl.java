@@ -1,6 +1,7 @@
 package io.siterecovery.pgctl;
 
 import io.siterecovery.pgctl.cluster.Failure;
+import io.siterecovery.pgctl.output.JsonPath;
 import io.siterecovery.pgctl.output.OutputFormat;
 import io.siterecovery.pgctl.output.Printable;
 import io.siterecovery.pgctl.output.Terminal;
@@ -10,34 +11,41 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import picocli.CommandLine;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** {@code bin/pgctl}: the command line of Site Recovery. */
-public final class Pgctl implements CommandSyntax.Command {
+/** {@code bin/pgctl}: the command-line client of Site Recovery. */
+@Command(
+        name = "pgctl",
+        description = {
+            "Protect groups of VMs and fail them over between two clusters.",
+            "In an emergency, start with: pgctl status"
+        },
+        version = Pgctl.VERSION,
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        resourceBundle = "io.siterecovery.pgctl.help",
+        scope = ScopeType.INHERIT)
+public final class Pgctl implements Callable<Integer> {
 
     /** The command was refused or failed, and nothing was changed. */
     static final int FAILED = 1;
 
     static final String VERSION = "pgctl 0.1";
 
-    /**
-     * The commands in the order of the help page. Each is built only when it is needed, because
-     * that takes time.
-     */
-    private static final Map<String, Supplier<CommandSyntax.Command>> COMMANDS = commands();
+    /** The commands in help page order. Each is created on demand to keep startup fast. */
+    private static final Map<String, Supplier<Callable<Integer>>> COMMANDS = commands();
 
-    private final Set<String> commands;
+    private Pgctl() {}
 
-    private Pgctl(Set<String> commands) {
-        this.commands = commands;
-    }
-
-    private static Map<String, Supplier<CommandSyntax.Command>> commands() {
-        Map<String, Supplier<CommandSyntax.Command>> all = new LinkedHashMap<>();
+    private static Map<String, Supplier<Callable<Integer>>> commands() {
+        Map<String, Supplier<Callable<Integer>>> all = new LinkedHashMap<>();
         all.put("status", StatusCommand::new);
         all.put("failover", FailoverCommand::new);
         all.put("failback", FailbackCommand::new);
@@ -48,9 +56,13 @@ public final class Pgctl implements CommandSyntax.Command {
         all.put("cancel", CancelCommand::new);
         all.put("explain", ExplainCommand::new);
         all.put("get", GetCommand::new);
-        all.put("list", GetCommand::listing);
+        all.put("list", GetCommand.Listing::new);
+        all.put("describe", DescribeCommand::new);
         all.put("validate", ValidateCommand::new);
         all.put("create", CreateCommand::new);
+        all.put("add", AddCommand::new);
+        all.put("remove", RemoveCommand::new);
+        all.put("delete", DeleteCommand::new);
         all.put("sync", SyncCommand::new);
         all.put("init", InitCommand::new);
         all.put("config", ConfigCommand::new);
@@ -59,41 +71,34 @@ public final class Pgctl implements CommandSyntax.Command {
         all.put("completion", CompletionCommand::new);
         all.put("test", TestCommand::new);
         all.put("protect", ProtectCommand::new);
+        all.put("version", VersionCommand::new);
         return all;
     }
 
     @Override
-    public void declare(CommandSyntax syntax) {
-        syntax.about(
-                "Shows, checks and moves groups of VMs between two clusters.",
-                "In an emergency, type: pgctl status");
-        commands.forEach(
-                name -> syntax.subcommand(name, Objects.requireNonNull(COMMANDS.get(name)).get()));
-    }
-
-    @Override
     public Integer call() {
-        throw new UsageError("say what to do; in an emergency: pgctl status");
+        throw new UsageError("a command is required. In an emergency, start with: pgctl status");
     }
 
-    /** The parser of all commands. */
+    /** Returns a parser that knows every command. */
     static CommandLine parser() {
         return parser(COMMANDS.keySet());
     }
 
     private static CommandLine parser(Set<String> commands) {
-        // Picocli would otherwise load classes of java.time, which no option needs.
-        System.setProperty("picocli.converters.excludes", "java[.](time|sql)[.].*");
-        return CommandSyntax.parser("pgctl", new Pgctl(commands))
-                .setCaseInsensitiveEnumValuesAllowed(true)
-                .registerConverter(GroupKind.class, new GroupKind.Reader())
-                .registerConverter(OutputFormat.class, Pgctl::form)
-                .registerConverter(DeploymentCommand.Place.class, DeploymentCommand.Place::read)
+        CommandLine parser = new CommandLine(new Pgctl());
+        commands.forEach(
+                name ->
+                        parser.addSubcommand(
+                                name, Objects.requireNonNull(COMMANDS.get(name)).get()));
+        return withConverters(parser)
                 .setParameterExceptionHandler(Pgctl::misused)
                 .setExecutionExceptionHandler(
                         (e, at, _) ->
                                 switch (e) {
-                                    case Failure failure -> failed(at.getErr(), failure);
+                                    case Failure failure -> failed(at.getErr(), failure.sentence());
+                                    case JsonPath.Unsupported path ->
+                                            failed(at.getErr(), String.valueOf(path.getMessage()));
                                     case UsageError misuse ->
                                             misused(
                                                     new ParameterException(
@@ -102,16 +107,22 @@ public final class Pgctl implements CommandSyntax.Command {
                                 });
     }
 
-    private static int failed(PrintWriter errors, Failure failure) {
-        errors.println("pgctl: " + Printable.message(failure.sentence()));
+    static CommandLine withConverters(CommandLine parser) {
+        return parser.setCaseInsensitiveEnumValuesAllowed(true)
+                .registerConverter(GroupKind.class, new GroupKind.Reader())
+                .registerConverter(OutputFormat.class, Pgctl::form)
+                .registerConverter(
+                        DeploymentCommand.ClusterArgument.class,
+                        DeploymentCommand.ClusterArgument::read);
+    }
+
+    private static int failed(PrintWriter errors, String sentence) {
+        errors.println("pgctl: " + Printable.message(sentence));
         errors.flush();
         return FAILED;
     }
 
-    /**
-     * Prints one sentence and a reference to the help page. The complete usage would hide the
-     * sentence.
-     */
+    /** Prints the error and points to the help page. The full usage text would bury the error. */
     private static int misused(ParameterException e, String... arguments) {
         PrintWriter errors = e.getCommandLine().getErr();
         errors.println("pgctl: " + Printable.message(sentence(e)));
@@ -119,42 +130,54 @@ public final class Pgctl implements CommandSyntax.Command {
                 && !unknown.getSuggestions().isEmpty()) {
             errors.println("Did you mean: " + String.join(" or ", unknown.getSuggestions()) + "?");
         }
-        errors.println("See: " + e.getCommandLine().getCommandSpec().qualifiedName() + " --help");
+        errors.println(
+                "Run '"
+                        + e.getCommandLine().getCommandSpec().qualifiedName()
+                        + " --help' for usage.");
         errors.flush();
         return e.getCommandLine().getCommandSpec().exitCodeOnInvalidInput();
     }
 
     private static String sentence(ParameterException e) {
-        if (!(e instanceof UnmatchedArgumentException words) || words.isUnknownOption()) {
+        if (!(e instanceof UnmatchedArgumentException unmatched) || unmatched.isUnknownOption()) {
             return String.valueOf(e.getMessage());
         }
-        String first = words.getUnmatched().getFirst();
-        return e.getCommandLine().getParent() == null
-                ? "there is no command " + first
-                : "one word too many: " + first;
+        String first = Failure.quoted(unmatched.getUnmatched().getFirst());
+        CommandLine command = e.getCommandLine();
+        if (command.getSubcommands().isEmpty()) {
+            return "unexpected argument " + first;
+        }
+        return (command.getParent() == null ? "unknown command " : "unknown subcommand ") + first;
     }
 
-    private static OutputFormat form(String word) {
+    private static OutputFormat form(String value) {
         try {
-            return OutputFormat.read(word);
+            return OutputFormat.read(value);
         } catch (IllegalArgumentException e) {
             throw new TypeConversionException(
-                    "expected json, yaml, wide, name or jsonpath=<template>, not " + word);
+                    "expected json, yaml, wide, name or jsonpath=<template>, but got "
+                            + Failure.quoted(value));
         }
     }
 
     public static void main(String... arguments) {
-        if (arguments.length > 0 && arguments[0].equals(Completion.ASKED)) {
+        System.exit(run(arguments));
+    }
+
+    static int run(String... arguments) {
+        // fabric8 logs through SLF4J, which prints a warning if it has no provider.
+        System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
+        System.setProperty("slf4j.internal.verbosity", "ERROR");
+        if (arguments.length > 0 && arguments[0].equals(Completion.COMMAND)) {
             Completion.complete(Arrays.asList(arguments).subList(1, arguments.length));
-            return;
+            return 0;
         }
         String first = arguments.length > 0 ? arguments[0] : "";
         if (first.equals("--version") || first.equals("-V")) {
-            Terminal.ofProcess().say(VERSION);
-            return;
+            Terminal.ofProcess().println(VERSION);
+            return 0;
         }
-        System.exit(
-                parser(COMMANDS.containsKey(first) ? Set.of(first) : COMMANDS.keySet())
-                        .execute(arguments));
+        return parser(COMMANDS.containsKey(first) ? Set.of(first) : COMMANDS.keySet())
+                .execute(arguments);
     }
 }

@@ -10,52 +10,50 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Prints each phase of an object once, until the object has reached its end. */
+/** Prints each phase of an object once, until it reaches a terminal state. */
 final class PhaseProgress {
 
     private static final String WAITING = "waiting for the control plane";
 
     private final Terminal terminal;
     private final Predicate<JsonNode> over;
-    private String told = "";
+    private String lastPhase = "";
 
     /**
-     * Prints to a terminal.
-     *
-     * @param over whether a status is the last one
+     * @param over whether a status is terminal
      */
     PhaseProgress(Terminal terminal, Predicate<JsonNode> over) {
         this.terminal = terminal;
         this.over = over;
     }
 
-    /** The last status; empty if the time limit ended first. */
+    /** Returns the final status; empty on timeout. */
     Optional<JsonNode> follow(
             ApiServer api,
             ResourceKind kind,
             String namespace,
             String name,
             @Nullable Integer seconds) {
-        try (WaitingLine waitingLine = new WaitingLine(terminal, WAITING)) {
+        try (StatusLine waitingLine = new StatusLine(terminal, WAITING)) {
             return new ObjectWatch(api, kind, namespace, name)
                     .until(
-                            seen -> {
-                                JsonNode status = seen.path("status");
+                            observed -> {
+                                JsonNode status = observed.path("status");
                                 boolean last = over.test(status);
-                                tell(last ? told : status.path("phase").asText(""));
-                                waitingLine.now(status.path("message").asText(WAITING));
+                                print(last ? lastPhase : status.path("phase").asText(""));
+                                waitingLine.update(status.path("message").asText(WAITING));
                                 return last;
                             },
-                            waitingLine::now,
+                            waitingLine::update,
                             seconds == null ? null : Duration.ofSeconds(seconds))
-                    .map(seen -> seen.path("status"));
+                    .map(observed -> observed.path("status"));
         }
     }
 
-    private void tell(String phase) {
-        if (!phase.isEmpty() && !phase.equals(told)) {
+    private void print(String phase) {
+        if (!phase.isEmpty() && !phase.equals(lastPhase)) {
             terminal.step(phase);
-            told = phase;
+            lastPhase = phase;
         }
     }
 }

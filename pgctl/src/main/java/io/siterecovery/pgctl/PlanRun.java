@@ -2,9 +2,9 @@ package io.siterecovery.pgctl;
 
 import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.pgctl.ClusterSurvey.ClusterReply;
+import io.siterecovery.pgctl.FailoverLocation.FailoverRequest;
 import io.siterecovery.pgctl.GroupPlan.Basis;
 import io.siterecovery.pgctl.GroupResult.State;
-import io.siterecovery.pgctl.OrderLocation.Wish;
 import io.siterecovery.pgctl.SitePlan.Consent;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.failover.FailoverWatch;
@@ -21,18 +21,18 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Carries out the plans of many groups side by side. No group waits for another. */
+/** Runs the plans of many groups in parallel. No group waits for another. */
 final class PlanRun {
 
-    /** Dry runs of a group after the end of its resync, in case another resync has begun. */
+    /** Maximum number of resyncs to wait for, since a new one may start when one ends. */
     private static final int MAX_RESYNCS = 5;
 
     private final SitePlanner planner;
     private final Consent consent;
-    private final MoveOptions options;
+    private final FailoverOptions options;
     private final Terminal terminal;
     private final long began = System.nanoTime();
-    private final WaitingLine line;
+    private final StatusLine line;
     private final CommandPrompt prompt;
 
     PlanRun(SitePlanner planner, Consent consent) {
@@ -40,7 +40,7 @@ final class PlanRun {
         this.consent = consent;
         this.options = planner.options();
         this.terminal = options.clusters.terminal();
-        this.line = new WaitingLine(terminal, "requesting failovers");
+        this.line = new StatusLine(terminal, "requesting failovers");
         this.prompt = new CommandPrompt(terminal);
     }
 
@@ -48,15 +48,15 @@ final class PlanRun {
         AtomicInteger ended = new AtomicInteger();
         try (line;
                 prompt) {
-            // All requests come first, so that they are created in the order of priority.
+            // Create all Failovers before watching any, so that they start in priority order.
             Attempts<Group, String> requests = request(plans);
-            return ClusterSurvey.together(
+            return ClusterSurvey.inParallel(
                     plans.stream()
                             .<Callable<GroupResult>>map(
                                     plan ->
                                             () -> {
                                                 GroupResult result = finish(plan, requests);
-                                                line.now(
+                                                line.update(
                                                         "%d of %d groups finished"
                                                                 .formatted(
                                                                         ended.incrementAndGet(),
@@ -68,18 +68,18 @@ final class PlanRun {
     }
 
     private Attempts<Group, String> request(List<GroupPlan> plans) {
-        Map<Group, Wish> wishes = new LinkedHashMap<>();
+        Map<Group, FailoverRequest> toCreate = new LinkedHashMap<>();
         plans.forEach(
                 plan ->
                         plan.request(consent.confirmed())
-                                .ifPresent(wish -> wishes.put(plan.group(), wish)));
+                                .ifPresent(request -> toCreate.put(plan.group(), request)));
         return Attempts.of(
-                List.copyOf(wishes.keySet()),
-                group -> request(group, Objects.requireNonNull(wishes.get(group))));
+                List.copyOf(toCreate.keySet()),
+                group -> request(group, Objects.requireNonNull(toCreate.get(group))));
     }
 
-    private String request(Group group, Wish wish) {
-        return location(group).order(wish, options.clusters.settings());
+    private String request(Group group, FailoverRequest request) {
+        return location(group).submit(request, options.clusters.settings());
     }
 
     private GroupResult finish(GroupPlan plan, Attempts<Group, String> requests) {
@@ -98,12 +98,12 @@ final class PlanRun {
             }
             return plan.has(Kind.WAITING) ? afterResync(plan) : GroupResult.untouched(plan);
         } catch (Failure e) {
-            terminal.bad(group.id() + ": " + e.sentence());
+            terminal.failure(group.id() + ": " + e.sentence());
             return GroupResult.untouched(plan);
         }
     }
 
-    /** The earlier request may have lacked the confirmation that the user has given now. */
+    /** The earlier request may have lacked the confirmation that the user has now given. */
     private GroupResult resume(GroupPlan plan, OpenFailover running) {
         GroupResult result = follow(plan, running.location(), running.name());
         if (result.isComplete() || result.count(State.IN_PROGRESS) > 0) {
@@ -138,7 +138,7 @@ final class PlanRun {
                         .orElseThrow();
         GroupPlan plan = waiting;
         for (int round = 0; round < MAX_RESYNCS; round++) {
-            new ResyncWait(site, group, this::timeLeft, line::now).await();
+            new ResyncWait(site, group, this::timeLeft, line::update).await();
             plan = planner.check(group).orElse(plan);
             if (!plan.reason().equals("Reprotecting") || isTimeUp()) {
                 break;
@@ -148,7 +148,7 @@ final class PlanRun {
             return start(plan);
         }
         if (!plan.isDone()) {
-            terminal.bad(
+            terminal.failure(
                     group.id()
                             + (isTimeUp() ? ": not ready within --timeout. " : ": ")
                             + plan.refusal());
@@ -165,13 +165,13 @@ final class PlanRun {
                 request(group, plan.request(consent.confirmed()).orElseThrow()));
     }
 
-    private GroupResult follow(GroupPlan planned, OrderLocation location, String failover) {
+    private GroupResult follow(GroupPlan planned, FailoverLocation location, String failover) {
         GroupPlan plan =
                 consent.confirmed() ? planned.with(Kind.NEEDS_CONFIRMATION, Kind.READY) : planned;
         String group = plan.group().id();
         if (options.noWait) {
-            terminal.good(group + ": requested as failover/" + failover);
-            return GroupResult.unfinished(plan, Outcome.MOVED);
+            terminal.success(group + ": created failover/" + failover);
+            return GroupResult.unfinished(plan, Outcome.SUCCEEDED);
         }
         Optional<FailoverStatus> end;
         try {
@@ -179,16 +179,16 @@ final class PlanRun {
                     location.watch(failover)
                             .untilEnd(prompt::accept, _ -> {}, timeLeft().orElse(null));
         } catch (Failure e) {
-            terminal.bad(group + " is no longer followed: " + e.sentence());
-            return GroupResult.unfinished(plan, Outcome.NO_ANSWER);
+            terminal.failure(group + ": stopped watching the failover: " + e.sentence());
+            return GroupResult.unfinished(plan, Outcome.TIMED_OUT);
         }
         if (end.isEmpty()) {
-            terminal.bad(
+            terminal.failure(
                     group
                             + " did not finish within --timeout; failover/"
                             + failover
                             + " continues");
-            return GroupResult.unfinished(plan, Outcome.NO_ANSWER);
+            return GroupResult.unfinished(plan, Outcome.TIMED_OUT);
         }
         GroupResult result = GroupResult.ended(plan, end.get());
         report(plan, result, end.get());
@@ -198,20 +198,20 @@ final class PlanRun {
     private void report(GroupPlan plan, GroupResult result, FailoverStatus end) {
         String group = plan.group().id();
         if (!Outcome.isCompleted(end)) {
-            terminal.bad(group + ": " + FailoverSummary.plain(end));
+            terminal.failure(group + ": " + FailoverSummary.plain(end));
             return;
         }
         String details =
                 " ("
                         + FailoverWatch.secondsSince(began)
                         + " s)"
-                        + (end.dataLoss() == null ? "" : ". " + Progress.cost(end));
+                        + (end.dataLoss() == null ? "" : ". " + Progress.dataLoss(end));
         if (result.isComplete()) {
-            terminal.good(
+            terminal.success(
                     group
                             + (result.count(State.RUNNING) == 0
-                                    ? " is switched off on "
-                                    : " runs on ")
+                                    ? " is powered off on "
+                                    : " is running on ")
                             + end.targetCluster()
                             + details);
             return;
@@ -224,8 +224,8 @@ final class PlanRun {
                                 result.vms().size(),
                                 end.targetCluster(),
                                 details));
-        // The plan has explained the others.
-        Outcome.leftBehind(end).stream()
+        // The plan has already explained the other VMs.
+        Outcome.notRecovered(end).stream()
                 .filter(
                         vm ->
                                 plan.vms().stream()
@@ -233,10 +233,10 @@ final class PlanRun {
                                                 one ->
                                                         one.name().equals(vm.name())
                                                                 && !one.why().isEmpty()))
-                .forEach(vm -> FailoverSummary.behind(terminal, vm));
+                .forEach(vm -> FailoverSummary.printNotRecovered(terminal, vm));
     }
 
-    private OrderLocation location(Group group) {
+    private FailoverLocation location(Group group) {
         return SitePlanner.location(planner.overview(), group);
     }
 

@@ -11,65 +11,75 @@ import io.siterecovery.pgctl.failover.Outcome;
 import io.siterecovery.pgctl.output.Terminal;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/** {@code pgctl protect}: has the DRBD Operator replicate the disks of a VM. */
-final class ProtectCommand implements CommandSyntax.Command {
+/** {@code pgctl protect}: replicates the disks of a VM with the DRBD Operator. */
+@Command(
+        name = "protect",
+        description = {
+            "Replicate a VM's disks with the DRBD Operator. The VM restarts once.",
+            "For VMs on LINSTOR volumes, skip this step and run pgctl create protectiongroup."
+        })
+final class ProtectCommand implements Callable<Integer> {
 
     private static final String MODEL = "drbd-operator";
 
+    @Parameters(index = "0", paramLabel = "VM", description = "Name of the VM.")
     private String vm = "";
-    private boolean noWait;
-    private @Nullable Integer timeout;
-    private Connection clusters = new Connection();
 
-    @Override
-    public void declare(CommandSyntax syntax) {
-        syntax.about(
-                        "Has the DRBD Operator replicate the disks of a VM, which restarts once.",
-                        "VMs with LINSTOR volumes need no such step: pgctl create protectiongroup.")
-                .parameter("VM", "Name of the VM.", value -> vm = value)
-                .flag(
-                        "--no-wait",
-                        "Order it, and do not wait for the end.",
-                        value -> noWait = value)
-                .text(
-                        "--deployment",
-                        "NAME",
-                        "Deployment of the VM, if several have its namespace.",
-                        value -> clusters.deployment = value)
-                .timeout(
-                        "Stop waiting after this time. The protection continues.",
-                        value -> timeout = value);
-        clusters.declare(syntax, "Namespace of the VM.");
+    @Option(
+            names = "--no-wait",
+            description = "Create the request and return without waiting for it.")
+    private boolean noWait;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            description = "How long to wait. The request continues after a timeout.")
+    private @Nullable Integer timeout;
+
+    @Mixin private final Connection clusters = new Connection();
+
+    @Option(
+            names = "--deployment",
+            paramLabel = "NAME",
+            description = "Deployment to use if several manage the VM's namespace.")
+    void deployment(String name) {
+        clusters.deployment = name;
     }
 
     @Override
     public Integer call() {
         Terminal terminal = clusters.terminal();
-        String where = clusters.namespace();
+        String namespace = clusters.namespace();
         ApiServer api = clusters.site(Role.QUORUM).orElse(clusters.sites().getFirst()).api();
-        Zone zone = zone(api, where);
-        terminal.say("Deployment: " + zone.deployment());
+        Zone zone = zone(api, namespace);
+        terminal.println("Deployment: " + zone.deployment());
         String name = "protect-" + ApiServer.segment("VM name", vm);
-        String typed = " protect " + name + " -n " + zone.namespace();
+        String resource = " protect " + name + " -n " + zone.namespace();
         try {
             api.create(
                     ApiServer.path(ResourceKind.PROTECTION_REQUEST, zone.namespace()),
-                    order(name, where, zone));
-            terminal.say("Protection of " + where + "/" + vm + " is ordered");
+                    manifest(name, namespace, zone));
+            terminal.println("Requested protection for " + namespace + "/" + vm);
         } catch (Failure e) {
             if (e.kind() != Failure.Kind.ALREADY_EXISTS) {
                 throw e;
             }
-            terminal.say("Protection of " + where + "/" + vm + " was ordered before");
+            terminal.println("Protection for " + namespace + "/" + vm + " was already requested");
         }
         if (noWait) {
-            terminal.say("  See it:  " + clusters.kubectl(api.name()) + " get" + typed);
+            terminal.println(
+                    "  Check progress:  " + clusters.kubectl(api.name()) + " get" + resource);
             return 0;
         }
         Optional<JsonNode> end =
-                new PhaseProgress(terminal, ProtectCommand::isOver)
+                new PhaseProgress(terminal, ProtectCommand::isFinished)
                         .follow(
                                 api,
                                 ResourceKind.PROTECTION_REQUEST,
@@ -77,53 +87,59 @@ final class ProtectCommand implements CommandSyntax.Command {
                                 name,
                                 timeout);
         if (end.isEmpty()) {
-            terminal.bad("not protected in time; the protection continues");
-            terminal.say("  See it:  " + clusters.kubectl(api.name()) + " get" + typed);
-            return Outcome.NO_ANSWER.code();
+            terminal.failure("Timed out waiting, but the protection request continues");
+            terminal.println(
+                    "  Check progress:  " + clusters.kubectl(api.name()) + " get" + resource);
+            return Outcome.TIMED_OUT.code();
         }
         String message = end.get().path("message").asText();
         if (end.get().path("phase").asText().equals("Failed")) {
-            terminal.bad(message);
-            terminal.say("  Take it back:  " + clusters.kubectl(api.name()) + " delete" + typed);
+            terminal.failure(message);
+            terminal.println(
+                    "  Delete the request:  "
+                            + clusters.kubectl(api.name())
+                            + " delete"
+                            + resource);
             return Pgctl.FAILED;
         }
-        terminal.good(message);
-        terminal.say("  Next:  pgctl create protectiongroup <group> --vm " + vm + " -n " + where);
+        terminal.success(message);
+        terminal.println(
+                "  Next:  pgctl create protectiongroup <group> --vm " + vm + " -n " + namespace);
         return 0;
     }
 
     /** The deployment that the VM's namespace belongs to. */
-    private Zone zone(ApiServer api, String where) {
-        Optional<Zone> zone = DeploymentChoice.ofNamespace(clusters, api, where);
+    private Zone zone(ApiServer api, String namespace) {
+        Optional<Zone> zone = DeploymentChoice.ofNamespace(clusters, api, namespace);
         if (zone.filter(found -> found.storageModel().equals(MODEL)).isPresent()) {
             return zone.get();
         }
         throw new Failure(
                 Failure.Kind.REFUSED,
                 zone.isEmpty()
-                        ? api.name() + " has no deployment with the namespace " + where
-                        : "VMs of the namespace "
-                                + where
-                                + " have LINSTOR volumes, which are replicated already."
-                                + " Protect them: pgctl create protectiongroup <group> --vm "
+                        ? "no deployment on " + api.name() + " manages namespace " + namespace
+                        : "VMs in namespace "
+                                + namespace
+                                + " use LINSTOR volumes, which are already replicated."
+                                + " To protect the VM, run: pgctl create protectiongroup <group> --vm "
                                 + vm
                                 + " -n "
-                                + where);
+                                + namespace);
     }
 
-    private ObjectNode order(String name, String where, Zone zone) {
-        ObjectNode order = JsonNodeFactory.instance.objectNode();
-        order.put("apiVersion", ResourceKind.PROTECTION_REQUEST.apiVersion());
-        order.put("kind", ResourceKind.PROTECTION_REQUEST.kind());
-        order.putObject("metadata").put("name", name);
-        order.putObject("spec")
+    private ObjectNode manifest(String name, String namespace, Zone zone) {
+        ObjectNode manifest = JsonNodeFactory.instance.objectNode();
+        manifest.put("apiVersion", ResourceKind.PROTECTION_REQUEST.apiVersion());
+        manifest.put("kind", ResourceKind.PROTECTION_REQUEST.kind());
+        manifest.putObject("metadata").put("name", name);
+        manifest.putObject("spec")
                 .put("vmName", vm)
-                .put("vmNamespace", where)
+                .put("vmNamespace", namespace)
                 .put("sourceCluster", zone.primary());
-        return order;
+        return manifest;
     }
 
-    private static boolean isOver(JsonNode status) {
+    private static boolean isFinished(JsonNode status) {
         return List.of("Protected", "Failed").contains(status.path("phase").asText());
     }
 }

@@ -6,14 +6,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reports what the next site loss would cost: missing replicas, readiness, unprotected VMs. */
+/**
+ * Reports risks for the next site loss: missing replicas, groups that are not ready, unprotected
+ * VMs.
+ */
 final class ProtectionAdvice implements Advisor {
 
     @Override
     public List<Advice> advise(Overview overview) {
         List<Group> idle =
                 overview.groups().stream()
-                        .filter(group -> group.holder() != null && !overview.isFailingOver(group))
+                        .filter(
+                                group ->
+                                        group.activeSite() != null
+                                                && !overview.isFailingOver(group))
                         .toList();
         List<Advice> all = new ArrayList<>();
         withoutReplica(overview, idle).ifPresent(all::add);
@@ -34,7 +40,7 @@ final class ProtectionAdvice implements Advisor {
                                         overview.activeSite(group)
                                                 .filter(overview::isLost)
                                                 .isEmpty())
-                        .filter(group -> group.word("replicationHealth").equals("Degraded"))
+                        .filter(group -> group.statusValue("replicationHealth").equals("Degraded"))
                         .toList();
         return exposed.isEmpty()
                 ? Optional.empty()
@@ -63,7 +69,7 @@ final class ProtectionAdvice implements Advisor {
         if (group.isFalse(Group.EMERGENCY) && !group.isResyncing() && !group.hasDiverged()) {
             String reason = group.reason(Group.EMERGENCY);
             String message =
-                    "%s is not ready for an emergency (%s): %s"
+                    "%s is not ready for an emergency failover (%s): %s"
                             .formatted(group.id(), reason, group.message(Group.EMERGENCY));
             all.add(
                     reason.equals("NotRecoverable")
@@ -94,7 +100,7 @@ final class ProtectionAdvice implements Advisor {
                 : Optional.of(
                         Advice.info(
                                 "ConfirmationNeeded",
-                                "After a site loss, you must confirm that the site is off to recover "
+                                "After a site loss, these groups can be recovered only once you confirm that the site is off: "
                                         + Advice.names(attended, Group::id)));
     }
 
@@ -105,7 +111,7 @@ final class ProtectionAdvice implements Advisor {
                 : Optional.of(
                         Advice.warning(
                                 "Unprotected",
-                                "%s in no protection group: %s"
+                                "%s not in any protection group: %s"
                                         .formatted(
                                                 count(vms.size(), "VM"),
                                                 Advice.names(vms, vm -> vm))));

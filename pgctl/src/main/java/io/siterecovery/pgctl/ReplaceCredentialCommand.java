@@ -10,47 +10,54 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /**
- * {@code pgctl deployment replace-credential}: gives the control plane a new kubeconfig for a site.
+ * {@code pgctl deployment replace-credential}: replaces the control plane's kubeconfig for a site.
  */
-final class ReplaceCredentialCommand implements CommandSyntax.Command {
+@Command(
+        name = "replace-credential",
+        description = {
+            "Replace the control plane's kubeconfig for one site.",
+            "If no onboarding API is configured, updates the Secret on the quorum cluster directly."
+        })
+final class ReplaceCredentialCommand implements Callable<Integer> {
     private static final Duration ACCEPTED_WITHIN = Duration.ofSeconds(60);
 
-    private final Onboarding onboarding = new Onboarding();
-    private final Connection clusters = onboarding.clusters;
+    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the deployment.")
     private String name = "";
+
+    @Option(
+            names = "--site",
+            paramLabel = "CLUSTER",
+            required = true,
+            description = "Name or role (primary, dr) of the site.")
     private String site = "";
+
+    @Option(
+            names = "--file",
+            paramLabel = "FILE",
+            description = "New kubeconfig (default: generate one, as pgctl kubeconfig does).")
     private @Nullable Path file;
 
-    @Override
-    public void declare(CommandSyntax syntax) {
-        syntax.about(
-                        "Replaces the control plane's kubeconfig for one site.",
-                        "Without an onboarding API in the configuration, it writes the Secret on the quorum cluster.")
-                .parameter("NAME", "The deployment's name.", value -> name = value)
-                .required(
-                        "--site",
-                        "CLUSTER",
-                        "Name of the site, or primary or dr.",
-                        String.class,
-                        value -> site = value)
-                .option(
-                        "--file",
-                        "FILE",
-                        "The new kubeconfig; default: one as pgctl kubeconfig creates it.",
-                        Path.class,
-                        value -> file = value)
-                .ignoringConsent();
-        onboarding.declare(syntax);
-    }
+    @Mixin final IgnoredConsent consent = new IgnoredConsent();
+    @Mixin private final Onboarding onboarding = new Onboarding();
+    @Mixin final ClusterOptions clusterOptions = onboarding.clusters.options;
+    private final Connection clusters = onboarding.clusters;
 
     @Override
     public Integer call() {
         if (!name.matches("[a-z0-9-]+")) {
-            throw new UsageError("NAME is not the name of a deployment; see pgctl deployment list");
+            throw new UsageError(
+                    "invalid deployment name "
+                            + Failure.quoted(name)
+                            + ". To list deployments, run: pgctl deployment list");
         }
         ApiServer quorum =
                 clusters.site(Site.Role.QUORUM).orElse(clusters.sites().getFirst()).api();
@@ -62,15 +69,15 @@ final class ReplaceCredentialCommand implements CommandSyntax.Command {
                                 () ->
                                         new Failure(
                                                 Failure.Kind.NOT_FOUND,
-                                                quorum.name()
-                                                        + " has no deployment "
-                                                        + name
-                                                        + "; see pgctl deployment list"));
+                                                "deployment %s not found on %s. To list deployments, run: pgctl deployment list"
+                                                        .formatted(
+                                                                Failure.quoted(name),
+                                                                quorum.name())));
         Site.Role role =
                 Stream.of(Site.Role.PRIMARY, Site.Role.DR)
                         .filter(
                                 one ->
-                                        one.word().equals(site)
+                                        one.value().equals(site)
                                                 || zone.site(one).filter(site::equals).isPresent())
                         .findFirst()
                         .orElseThrow(
@@ -83,7 +90,7 @@ final class ReplaceCredentialCommand implements CommandSyntax.Command {
                                                                 site)));
         store(
                 quorum,
-                role.word() + "-kubeconfig",
+                role.value() + "-kubeconfig",
                 file == null ? create(zone, role) : TextFile.read(file));
         boolean accepted =
                 new ObjectWatch(
@@ -98,45 +105,48 @@ final class ReplaceCredentialCommand implements CommandSyntax.Command {
                         .isPresent();
         if (accepted) {
             clusters.terminal()
-                    .good(
-                            "The credential of deployment %s for %s is replaced"
+                    .success(
+                            "Replaced the credential of deployment %s for site %s"
                                     .formatted(name, site));
         } else {
             clusters.terminal()
-                    .bad(
-                            "The kubeconfig is stored, but %s still rejects the control plane. See: pgctl deployment preflight %s"
+                    .failure(
+                            "The kubeconfig was saved, but %s still rejects the control plane's credential. For details, run: pgctl deployment preflight %s"
                                     .formatted(site, name));
         }
         return accepted ? 0 : Pgctl.FAILED;
     }
 
-    /** Creates nothing on a cluster that only has the site's name or role. */
+    /**
+     * Verifies the cluster ID first, because a matching name or role may be a different cluster.
+     */
     private String create(Zone zone, Site.Role role) {
-        String cluster = zone.site(role).orElse(role.word());
+        String cluster = zone.site(role).orElse(role.value());
         ApiServer api =
                 clusters.site(cluster)
                         .or(() -> clusters.site(role))
                         .orElseThrow(
                                 () ->
                                         Failure.configuration(
-                                                "pgctl has no kubeconfig for "
+                                                "no kubeconfig is registered for "
                                                         + cluster
-                                                        + ". Add it with pgctl config add-cluster, or use --file"))
+                                                        + ". Register one with pgctl config add-cluster, or use --file"))
                         .api();
-        String expected = zone.resource().path("spec").path(role.word()).path("clusterId").asText();
+        String expected =
+                zone.resource().path("spec").path(role.value()).path("clusterId").asText();
         String uid =
                 api.get(ApiServer.path(ResourceKind.NAMESPACE, null, "kube-system"))
                         .at("/metadata/uid")
                         .asText();
         if (!uid.startsWith(expected)) {
             throw Failure.configuration(
-                    "pgctl's cluster %s is not the %s site of deployment %s. Use --file"
+                    "the registered cluster %s is not the %s site of deployment %s. Pass that site's kubeconfig with --file"
                             .formatted(api.name(), role.title(), name));
         }
         return KubeconfigCommand.issue(api, KubeconfigCommand.YEAR_HOURS).kubeconfig();
     }
 
-    /** Either way the kubeconfig is tested before it replaces one that works. */
+    /** On both paths, the new kubeconfig is tested before it replaces a working one. */
     private void store(ApiServer quorum, String secret, String kubeconfig) {
         if (onboarding.isConfigured()) {
             onboarding

@@ -7,50 +7,56 @@ import io.siterecovery.pgctl.cluster.TextFile;
 import io.siterecovery.pgctl.output.Terminal;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/** {@code pgctl deployment replace-site}: gives the role of a lost site to a new cluster. */
-final class ReplaceSiteCommand implements CommandSyntax.Command {
+/** {@code pgctl deployment replace-site}: assigns the role of a lost site to a new cluster. */
+@Command(
+        name = "replace-site",
+        description = {
+            "Replace a permanently lost site with a new cluster.",
+            "VMs keep running at the other site. The old cluster can never rejoin."
+        })
+final class ReplaceSiteCommand implements Callable<Integer> {
 
     private static final int SITE_ID_LENGTH = 12;
 
-    private final Onboarding onboarding = new Onboarding();
+    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the deployment.")
     private String name = "";
+
+    @Option(
+            names = "--site",
+            paramLabel = "CLUSTER",
+            description = "The lost site. The new cluster takes its name.")
     private @Nullable String site;
+
+    @Option(
+            names = "--kubeconfig",
+            paramLabel = "FILE",
+            description = "Kubeconfig of the new cluster. Generate it with pgctl kubeconfig.")
     private @Nullable Path kubeconfig;
+
+    @Option(
+            names = "--abandon",
+            paramLabel = "NAMESPACE/GROUP",
+            split = ",",
+            description =
+                    "Groups whose unrecoverable VMs to abandon. These VMs stay stopped; nothing is deleted.")
     private List<String> abandoned = List.of();
+
+    @Option(names = "--dry-run", description = "Only check whether the site can be replaced.")
     private boolean dryRun;
+
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Skip the confirmation prompt.")
     private boolean yes;
 
-    @Override
-    public void declare(CommandSyntax syntax) {
-        syntax.about(
-                        "Replaces a site that is lost for good with a new cluster.",
-                        "VMs keep running at the other site. The old cluster can never rejoin.")
-                .parameter("NAME", "The deployment.", value -> name = value)
-                .text(
-                        "--site",
-                        "CLUSTER",
-                        "The lost site. The new cluster takes its name.",
-                        value -> site = value)
-                .option(
-                        "--kubeconfig",
-                        "FILE",
-                        "Kubeconfig of the new cluster; pgctl kubeconfig creates one.",
-                        Path.class,
-                        value -> kubeconfig = value)
-                .list(
-                        "--abandon",
-                        "NAMESPACE/GROUP",
-                        "Groups with VMs that cannot be recovered. These VMs stay stopped; nothing is deleted.",
-                        value -> abandoned = value)
-                .flag(
-                        "--dry-run",
-                        "Only check whether the site can be replaced.",
-                        value -> dryRun = value)
-                .flag("-y, --yes", "Do not ask for confirmation.", value -> yes = value);
-        onboarding.declareApi(syntax);
-    }
+    @Mixin private final Onboarding onboarding = new Onboarding();
 
     @Override
     public Integer call() {
@@ -61,7 +67,7 @@ final class ReplaceSiteCommand implements CommandSyntax.Command {
         ObjectNode request = request(site, kubeconfig);
         if (dryRun || !yes) {
             send(request.deepCopy().put("dryRun", true));
-            terminal.good(site + " can be replaced with the new cluster");
+            terminal.success(site + " can be replaced with the new cluster");
             if (dryRun) {
                 return 0;
             }
@@ -72,8 +78,7 @@ final class ReplaceSiteCommand implements CommandSyntax.Command {
                             + name
                             + ".")) {
                 if (!terminal.interactive()) {
-                    terminal.error(
-                            "pgctl: nothing was changed: confirmation needs a terminal. Add --yes");
+                    terminal.confirmationRequired("--yes");
                 }
                 return Pgctl.FAILED;
             }
@@ -107,15 +112,15 @@ final class ReplaceSiteCommand implements CommandSyntax.Command {
                         .map(id -> id.substring(0, Math.min(id.length(), SITE_ID_LENGTH)))
                         .findFirst()
                         .orElse("<id>");
-        terminal.good(
+        terminal.success(
                 "The new cluster is now %s in deployment %s. The old cluster is retired"
                         .formatted(replaced, name));
-        terminal.say(
+        terminal.println(
                 "  1. Point your own kubeconfig for %s at the new cluster.".formatted(replaced));
-        terminal.say(
-                "  2. Install its node agents with the Secret site-%s-agents of the quorum cluster."
+        terminal.println(
+                "  2. Install its node agents, using the Secret site-%s-agents from the quorum cluster."
                         .formatted(siteId));
-        terminal.say(
-                "  3. Add the replicas that the status lists:  " + terminal.bold("pgctl status"));
+        terminal.println(
+                "  3. Create the missing replicas listed by:  " + terminal.bold("pgctl status"));
     }
 }

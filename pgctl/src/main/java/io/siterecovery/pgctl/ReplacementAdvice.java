@@ -16,7 +16,7 @@ final class ReplacementAdvice implements Advisor {
     private static final String REBUILT = "ReplicasRebuilt";
     private static final String COMMAND = "linstor ";
 
-    /** More disks are counted. Their commands are printed all the same. */
+    /** Further disks are only counted, but their commands are still printed. */
     private static final int MAX_DISKS = 50;
 
     @Override
@@ -27,11 +27,11 @@ final class ReplacementAdvice implements Advisor {
                 .toList();
     }
 
-    /** Not a next step: most sites return, and a replacement cannot be undone. */
+    /** Not offered as a next step: most sites return, and a replacement cannot be undone. */
     private static Advice mention(Site lost) {
         return Advice.info(
                 "LostForGood",
-                "Only if %s never returns: \"pgctl deployment replace-site\" replaces it after the recovery."
+                "If %s is permanently lost, recover its VMs first, then replace it with \"pgctl deployment replace-site\"."
                         .formatted(lost.name()));
     }
 
@@ -70,7 +70,8 @@ final class ReplacementAdvice implements Advisor {
             lines.add(
                     "Manual action required: run these commands where the LINSTOR client is installed."
                             + " The new nodes must be LINSTOR satellites before replicas are created on them.");
-            // Sorted, so that nodes are forgotten before new ones of the same name get replicas.
+            // Sorted, so that lost nodes are removed before new nodes with the same names get
+            // replicas.
             commands.stream().distinct().sorted().forEach(lines::add);
         }
         return Optional.of(Advice.warning(REBUILT, String.join("\n", lines)));

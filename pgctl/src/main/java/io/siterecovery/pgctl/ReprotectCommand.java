@@ -16,50 +16,62 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/** {@code pgctl reprotect}: shows what has diverged, asks once, and has node agents repair it. */
-final class ReprotectCommand implements CommandSyntax.Command {
+/**
+ * {@code pgctl reprotect}: shows the diverged data, asks for confirmation, and starts the repair.
+ */
+@Command(
+        name = "reprotect",
+        description =
+                "Reconnect StandAlone DRBD replicas, for example after a split brain. Keeps the active site's data.",
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:The replicas are connected and DRBD is resyncing them.",
+            "1:The repair was refused, or the replicas did not connect.",
+            "2:Invalid command line.",
+            "5:Timed out waiting. The repair continues."
+        })
+final class ReprotectCommand implements Callable<Integer> {
 
     /** Longer than the control plane waits for the replicas. */
     private static final int DEFAULT_TIMEOUT_SECONDS = 150;
 
+    @Parameters(
+            index = "0",
+            paramLabel = "GROUP",
+            description = "Name of the ProtectionGroup, or <namespace>/<name>.")
     private String name = "";
-    private boolean discard;
-    private boolean approved;
-    private @Nullable String reason;
-    private int timeout = DEFAULT_TIMEOUT_SECONDS;
-    private final Connection clusters = new Connection();
 
-    @Override
-    public void declare(CommandSyntax syntax) {
-        syntax.about(
-                        "Reconnects DRBD replicas that are StandAlone, for example after a split brain. The data of the active site is kept.")
-                .exitCodes(
-                        "0:the replicas are connected; DRBD resyncs them",
-                        "1:refused, or the replicas did not connect",
-                        "2:invalid command line",
-                        "5:no result in time; the repair continues")
-                .parameter(
-                        "GROUP",
-                        "Name of the ProtectionGroup, or <namespace>/<name>.",
-                        value -> name = value)
-                .flag(
-                        "--discard",
-                        "Discard the data that has diverged at the standby site.",
-                        value -> discard = value)
-                .flag("-y, --yes", "Do not ask for confirmation.", value -> approved |= value)
-                .flag("--accept-loss", "The same as --yes.", value -> approved |= value)
-                .text(
-                        "--reason",
-                        "TEXT",
-                        "The reason, for the audit trail.",
-                        value -> reason = value)
-                .timeout(
-                        "Stop waiting after this time. The repair continues.",
-                        value -> timeout = value);
-        clusters.declare(syntax, "Namespace of the group.");
-    }
+    @Option(names = "--discard", description = "Discard the diverged data at the standby site.")
+    private boolean discard;
+
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Skip the confirmation prompt.")
+    private boolean yes;
+
+    @Option(names = "--accept-loss", description = "Same as --yes.")
+    private boolean acceptLoss;
+
+    @Option(
+            names = "--reason",
+            paramLabel = "TEXT",
+            description = "Reason to record in the audit trail.")
+    private @Nullable String reason;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            description = "How long to wait (default: 150). The repair continues after a timeout.")
+    private int timeout = DEFAULT_TIMEOUT_SECONDS;
+
+    @Mixin private final Connection clusters = new Connection();
 
     @Override
     public Integer call() {
@@ -67,17 +79,17 @@ final class ReprotectCommand implements CommandSyntax.Command {
         GroupName id = GroupName.of(name, clusters.namespace());
         Site site = site(id);
         Group group = Groups.read(site, id);
-        String active = group.holder();
+        String active = group.activeSite();
         if (active == null) {
             throw new Failure(
                     Failure.Kind.REFUSED,
                     id
-                            + " has no active site, so it is unknown which data to keep. Run pgctl status");
+                            + " has no active site, so pgctl cannot tell which data to keep. For details, run: pgctl status");
         }
         if (group.condition("Reprotecting")
                 .filter(c -> c.reason().equals("StandAlone"))
                 .isEmpty()) {
-            terminal.good("Nothing to repair: no replica of " + id + " is StandAlone");
+            terminal.success("Nothing to repair: no replica of " + id + " is StandAlone");
             return 0;
         }
         Map<String, DivergedData> diverged = diverged(group);
@@ -86,10 +98,10 @@ final class ReprotectCommand implements CommandSyntax.Command {
         }
         List<String> ids =
                 diverged.values().stream().flatMap(data -> data.ids().stream()).distinct().toList();
-        OrderLocation location = OrderLocation.of(site, group);
+        FailoverLocation location = FailoverLocation.of(site, group);
         String failover =
                 location.create(
-                        OrderLocation.orderName(id.name(), "reprotect"),
+                        FailoverLocation.generateName(id.name(), "reprotect"),
                         new FailoverSpec(
                                 id.name(),
                                 null,
@@ -105,15 +117,15 @@ final class ReprotectCommand implements CommandSyntax.Command {
         return follow(terminal, location, failover);
     }
 
-    /** A site that has just returned may still show the status from before its loss. */
+    /** Picks the newest epoch, because a site that has just returned may report a stale status. */
     private Site site(GroupName id) {
         return clusters.workloads().stream()
                 .flatMap(
                         site -> Groups.find(site, id).map(group -> Map.entry(site, group)).stream())
                 .max(
                         Comparator.comparingLong(
-                                seen ->
-                                        seen.getValue()
+                                observed ->
+                                        observed.getValue()
                                                 .resource()
                                                 .at("/status/ownershipEpoch")
                                                 .asLong()))
@@ -122,7 +134,7 @@ final class ReprotectCommand implements CommandSyntax.Command {
                         () ->
                                 new Failure(
                                         Failure.Kind.NOT_FOUND,
-                                        OrderLocation.unknown(clusters, id)));
+                                        FailoverLocation.notFoundMessage(clusters, id)));
     }
 
     private static Map<String, DivergedData> diverged(Group group) {
@@ -142,8 +154,8 @@ final class ReprotectCommand implements CommandSyntax.Command {
         terminal.warning(
                 "Split brain in %s: these VMs have data that %s, the active site, does not have"
                         .formatted(id, active));
-        diverged.forEach((vm, data) -> terminal.say("  " + vm + ": " + described(data)));
-        terminal.say(
+        diverged.forEach((vm, data) -> terminal.println("  " + vm + ": " + described(data)));
+        terminal.println(
                 "To keep a copy, first snapshot the backing volumes on these nodes (pgctl explain Diverged).");
         if (!discard) {
             terminal.error(
@@ -151,8 +163,9 @@ final class ReprotectCommand implements CommandSyntax.Command {
                             .formatted(id.name(), id.namespace()));
             return false;
         }
+        boolean approved = yes || acceptLoss;
         if (!approved && !terminal.interactive()) {
-            terminal.error("pgctl: nothing was changed: there is no terminal to ask on. Add --yes");
+            terminal.confirmationRequired("--yes");
             return false;
         }
         return approved || terminal.confirm("Discard this data permanently?");
@@ -170,25 +183,25 @@ final class ReprotectCommand implements CommandSyntax.Command {
                                 : " and before " + data.until());
     }
 
-    private int follow(Terminal terminal, OrderLocation location, String failover) {
+    private int follow(Terminal terminal, FailoverLocation location, String failover) {
         Optional<FailoverStatus> end;
-        try (WaitingLine line = new WaitingLine(terminal, "reconnecting the replicas")) {
+        try (StatusLine line = new StatusLine(terminal, "reconnecting the replicas")) {
             end =
                     location.watch(failover)
-                            .untilEnd(_ -> {}, line::now, Duration.ofSeconds(timeout));
+                            .untilEnd(_ -> {}, line::update, Duration.ofSeconds(timeout));
         }
         if (end.isEmpty()) {
-            terminal.bad(
-                    "No result after %d s; the repair continues. Run pgctl status"
+            terminal.failure(
+                    "Timed out after %d s, but the repair continues. To check on it, run: pgctl status"
                             .formatted(timeout));
-            return Outcome.NO_ANSWER.code();
+            return Outcome.TIMED_OUT.code();
         }
         String message = Objects.requireNonNullElse(end.get().message(), "");
         if (!Outcome.isCompleted(end.get())) {
-            terminal.bad(message);
+            terminal.failure(message);
             return Outcome.REFUSED.code();
         }
-        terminal.good(message);
+        terminal.success(message);
         return 0;
     }
 }

@@ -9,18 +9,18 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Watches a group until its resync has ended.
+ * Watches a group until its resync has finished.
  *
- * @param timeLeft empty without a limit
- * @param progress is told the state of the resync
+ * @param timeLeft empty if there is no timeout
+ * @param progress receives the state of the resync
  */
 record ResyncWait(
         Site site, Group group, Supplier<Optional<Duration>> timeLeft, Consumer<String> progress) {
 
-    /** How long DRBD may take to connect before a resync, or to reopen its nodes after one. */
+    /** How long DRBD may take to connect before a resync, or to untaint its nodes after one. */
     private static final Duration SETTLE = Duration.ofSeconds(20);
 
-    /** Returns when the group is worth another dry run, or the time is up. */
+    /** Returns when another dry run may succeed, or on timeout. */
     void await() {
         boolean resyncing = true;
         while (resyncing) {

@@ -7,27 +7,27 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Which groups a command with {@code --all} takes, and where to. Pure. */
+/** Selects the groups and the direction for a command with {@code --all}. Pure. */
 sealed interface Route {
 
-    /** Whether any VM of the group may still have to go this way. A dry run decides. */
+    /** Whether the group may still have VMs to fail over on this route. A dry run confirms it. */
     boolean takes(Overview overview, Group group);
 
     /** The {@code targetCluster} to request. */
     String target(Overview overview, Group group);
 
-    /** Whether VMs that leave this site go the right way. */
+    /** Whether a failover from this site is in the route's direction. */
     boolean leaves(Overview overview, Group group, String site);
 
-    /** Whether a failover to this site goes the right way. */
+    /** Whether a failover to this site is in the route's direction. */
     boolean reaches(Overview overview, Group group, String site);
 
     boolean emergency();
 
-    /** The command that takes this route. */
+    /** The pgctl command for this route. */
     String command();
 
-    /** The same route with the user's cluster names checked. */
+    /** Validates and resolves the cluster names that the user specified. */
     Route resolved(Overview overview);
 
     private static boolean isUnfinished(Group group) {
@@ -35,7 +35,7 @@ sealed interface Route {
     }
 
     /**
-     * Away from a site that is lost or has to be emptied.
+     * Away from a site that is lost or is being evacuated.
      *
      * @param to null for the other site of each group's deployment
      */
@@ -47,12 +47,12 @@ sealed interface Route {
             if (overview.zone(group).filter(zone -> !zone.sites().contains(name)).isPresent()) {
                 return false;
             }
-            if (group.holder() == null) {
+            if (group.activeSite() == null) {
                 return group.isBetweenSites()
                         || group.running() == 0
                         || group.cluster().equals(site);
             }
-            return name.equals(group.holder()) || isUnfinished(group);
+            return name.equals(group.activeSite()) || isUnfinished(group);
         }
 
         @Override
@@ -61,9 +61,9 @@ sealed interface Route {
                 return to;
             }
             String name = name(overview, group);
-            String holder = group.holder();
-            if (holder != null && !holder.equals(name)) {
-                return holder;
+            String activeSite = group.activeSite();
+            if (activeSite != null && !activeSite.equals(name)) {
+                return activeSite;
             }
             return overview.primary(group).filter(primary -> !primary.equals(name)).isPresent()
                     ? "primary"
@@ -84,7 +84,7 @@ sealed interface Route {
             return cluster(overview).map(known -> overview.nameFor(group, known)).orElse(site);
         }
 
-        /** The cluster of pgctl's configuration that is meant. */
+        /** The registered cluster that {@code --from} refers to. */
         Optional<Site> cluster(Overview overview) {
             return workloads(overview).filter(known -> known.isCalled(site)).findFirst();
         }
@@ -102,7 +102,7 @@ sealed interface Route {
             Optional<Site> cluster = cluster(overview);
             if (to != null
                     && (to.equals(site) || cluster.filter(c -> c.isCalled(to)).isPresent())) {
-                throw new UsageError("--from and --to name the same cluster");
+                throw new UsageError("--from and --to must be different clusters");
             }
             if (cluster.isPresent()) {
                 return new From(cluster.get().name(), to, emergency);
@@ -113,7 +113,8 @@ sealed interface Route {
                                     overview.zones().stream()
                                             .flatMap(zone -> zone.sites().stream()),
                                     overview.groups().stream()
-                                            .flatMap(group -> Stream.ofNullable(group.holder())))
+                                            .flatMap(
+                                                    group -> Stream.ofNullable(group.activeSite())))
                             .flatMap(names -> names)
                             .distinct()
                             .toList();
@@ -124,7 +125,7 @@ sealed interface Route {
             if (!known.contains(site) && !dryRunsKnow) {
                 throw new Failure(
                         Failure.Kind.NOT_FOUND,
-                        "no workload cluster with groups is named \"%s\". Known clusters: %s"
+                        "unknown workload cluster \"%s\", or it has no groups. Known clusters: %s"
                                 .formatted(site, Advice.names(known, name -> name)));
             }
             return this;
@@ -136,11 +137,11 @@ sealed interface Route {
     }
 
     /** To the primary site of each group's deployment. */
-    record Home() implements Route {
+    record Failback() implements Route {
 
         @Override
         public boolean takes(Overview overview, Group group) {
-            if (group.holder() == null) {
+            if (group.activeSite() == null) {
                 return group.isBetweenSites();
             }
             return overview.primary(group).isEmpty()

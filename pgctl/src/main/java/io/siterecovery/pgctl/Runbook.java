@@ -10,36 +10,43 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * The page {@code docs/runbook.md}. It is included in this program, because the documentation may
- * be served from the lost site.
+ * The parsed {@code docs/runbook.md} and {@code docs/status.md}. They are bundled with pgctl,
+ * because the online documentation may be hosted at the lost site.
  */
 record Runbook(List<Section> sections) {
 
-    /** Begins each line of code in a text. Such a line is printed as it is. */
+    /** Marks a line of code, which is printed without wrapping. */
     static final String CODE_INDENT = "    ";
 
-    /** A part under one heading: its tables apart, and its text. */
+    /** The content under one heading, split into table rows and text. */
     record Section(String heading, List<Row> rows, List<String> text) {}
 
     /**
-     * A line of a table.
+     * A table row.
      *
-     * @param words those that the line explains
-     * @param cells without the first
+     * @param label the first cell
+     * @param terms the terms that the row explains
+     * @param cells all cells except the first
      */
-    record Row(List<String> words, List<String> headings, List<String> cells) {}
+    record Row(String label, List<String> terms, List<String> headings, List<String> cells) {}
 
     private static final Pattern CELL = Pattern.compile("(?<!\\\\)\\|");
     private static final Pattern CODE = Pattern.compile("`([A-Za-z]+)`");
     private static final Pattern LINK = Pattern.compile("\\[([^\\]]+)]\\([^)]+\\)");
 
     static Runbook read() {
-        try (InputStream page = Runbook.class.getResourceAsStream("/runbook.md")) {
+        return of(page("runbook.md") + page("status.md"));
+    }
+
+    private static String page(String name) {
+        try (InputStream page = Runbook.class.getResourceAsStream("/" + name)) {
             if (page == null) {
                 throw Failure.configuration(
-                        "this build of pgctl has no runbook: see docs/runbook.md");
+                        "this build of pgctl does not include the runbook. See docs/" + name);
             }
-            return of(new String(page.readAllBytes(), StandardCharsets.UTF_8));
+            // Anchors keep older links working, and mean nothing in a terminal.
+            return new String(page.readAllBytes(), StandardCharsets.UTF_8)
+                    .replaceAll("<a id=.*\\R+", "");
         } catch (IOException e) {
             throw new IllegalStateException(e);
         }
@@ -73,6 +80,7 @@ record Runbook(List<Section> sections) {
                 section.rows()
                         .add(
                                 new Row(
+                                        plain(cells.getFirst()),
                                         CODE.matcher(cells.getFirst())
                                                 .results()
                                                 .map(word -> word.group(1))
@@ -99,15 +107,15 @@ record Runbook(List<Section> sections) {
                         .replace("\\|", "|"));
     }
 
-    /** Lines that explain a word. */
+    /** The rows that explain a term. */
     List<Row> rows(String word) {
         return sections.stream()
                 .flatMap(section -> section.rows().stream())
-                .filter(row -> row.words().stream().anyMatch(word::equalsIgnoreCase))
+                .filter(row -> row.terms().stream().anyMatch(word::equalsIgnoreCase))
                 .toList();
     }
 
-    /** Sections whose heading has the word. */
+    /** The sections whose heading contains the term. */
     List<Section> sections(String word) {
         String wanted = word.toLowerCase(Locale.ROOT);
         return sections.stream()
@@ -115,11 +123,11 @@ record Runbook(List<Section> sections) {
                 .toList();
     }
 
-    /** All words that a line explains, in order. */
-    List<String> words() {
+    /** All terms that have a row, sorted. */
+    List<String> terms() {
         return sections.stream()
                 .flatMap(section -> section.rows().stream())
-                .flatMap(row -> row.words().stream())
+                .flatMap(row -> row.terms().stream())
                 .filter(word -> Character.isUpperCase(word.charAt(0)) && word.length() > 4)
                 .distinct()
                 .sorted()

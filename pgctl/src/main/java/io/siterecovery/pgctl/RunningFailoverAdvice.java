@@ -4,7 +4,7 @@ import io.siterecovery.pgctl.failover.OperatorCommands;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reports failovers in progress, and the DRBD commands for which they wait. */
+/** Reports failovers in progress, and any DRBD commands that they are waiting for. */
 final class RunningFailoverAdvice implements Advisor {
 
     @Override
@@ -19,7 +19,7 @@ final class RunningFailoverAdvice implements Advisor {
                             "AwaitingOperator",
                             OperatorCommands.HEADING + "\n" + String.join("\n", commands.lines())));
         }
-        // While a site is lost, the command that recovers it also follows these failovers.
+        // While a site is lost, the recovery command also watches these failovers.
         boolean watch = overview.replies().stream().noneMatch(overview::isLost);
         all.addAll(Advice.bounded(open.stream().map(one -> running(one, watch)).toList()));
         return all;
@@ -39,7 +39,7 @@ final class RunningFailoverAdvice implements Advisor {
                                         .orElse("waiting for the control plane"));
         return watch
                 ? advice.then(
-                        "Watch it",
+                        "Watch progress",
                         "pgctl watch " + failover.name() + " -n " + failover.namespace())
                 : advice;
     }

@@ -37,7 +37,7 @@ record SettingLine(int number, String key, String value) {
         Matcher start = KEY.matcher(line);
         if (!start.lookingAt()) {
             throw Failure.at(
-                    file, number, "expected KEY=value. Correct the line, or begin it with #");
+                    file, number, "expected KEY=value. Fix the line, or comment it out with #");
         }
         String key = start.group(1).toUpperCase(Locale.ROOT).replace('-', '_');
         String rest = line.substring(start.end());

@@ -15,8 +15,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file {@code config} in {@code ~/.kube/pgctl}: lines {@code KEY=VALUE}. The folder also has a
- * kubeconfig for each cluster.
+ * The file {@code ~/.kube/pgctl/config}, which has {@code KEY=VALUE} lines. The same directory
+ * holds a kubeconfig for each cluster.
  */
 final class Settings {
 
@@ -31,7 +31,7 @@ final class Settings {
     static final String FAILOVER_TIMEOUT = "FAILOVER_TIMEOUT";
     static final String DRBD_WAIT_TIME = "DRBD_WAIT_TIME";
 
-    /** Limits of one failover, with the defaults of the control plane. */
+    /** Per-failover timeouts, with the control plane's defaults. */
     static final List<Map.Entry<String, Integer>> TIMEOUTS =
             List.of(
                     Map.entry(FAILOVER_TIMEOUT, 300),
@@ -45,7 +45,7 @@ final class Settings {
     private final Path folder;
     private final List<String> lines;
 
-    /** As in a shell, the last line with a key counts. */
+    /** As in a shell, the last assignment to a key wins. */
     private final Map<String, SettingLine> byKey = new LinkedHashMap<>();
 
     private final List<String> warnings = new ArrayList<>();
@@ -63,7 +63,7 @@ final class Settings {
         if (!keys().contains(line.key())) {
             warn(
                     line,
-                    "%.40s is not a setting and is ignored. The settings are %s"
+                    "unknown setting %.40s is ignored. Valid settings: %s"
                             .formatted(line.key(), String.join(", ", keys())));
         } else if (earlier != null
                 && !earlier.value().isEmpty()
@@ -71,9 +71,9 @@ final class Settings {
             warn(
                     line,
                     line.key()
-                            + " overrides the value in line "
+                            + " overrides the value on line "
                             + earlier.number()
-                            + ". Delete one");
+                            + ". Remove one of the two lines");
         }
     }
 
@@ -81,7 +81,7 @@ final class Settings {
         warnings.add(Failure.at(file(), line.number(), text).sentence());
     }
 
-    private static List<String> keys() {
+    static List<String> keys() {
         List<String> keys = new ArrayList<>(CLUSTERS);
         keys.add(DEFAULT_NAMESPACE);
         keys.add(ONBOARDING_SERVER);
@@ -89,7 +89,7 @@ final class Settings {
         return keys;
     }
 
-    /** The folder of this user: {@code PGCTL_HOME}, or {@code ~/.kube/pgctl}. */
+    /** The configuration directory: {@code PGCTL_HOME}, or {@code ~/.kube/pgctl}. */
     static Path home() {
         String own = System.getenv("PGCTL_HOME");
         return own != null && !own.isEmpty() ? Path.of(own) : userHome().resolve(".kube/pgctl");
@@ -102,7 +102,7 @@ final class Settings {
     }
 
     /**
-     * @throws Failure with the line, if one is neither a setting nor a comment
+     * @throws Failure with the line number, if a line is neither a setting nor a comment
      */
     static Settings read(Path folder) {
         Path file = folder.resolve("config");
@@ -123,13 +123,16 @@ final class Settings {
         return warnings;
     }
 
-    /** Checks all values. Other commands check only those they use, so that they still work. */
+    /**
+     * Validates all values. Most commands validate only what they use, so one typo cannot block
+     * them.
+     */
     void validate() {
         keys().forEach(this::value);
     }
 
     /**
-     * The value of a key; empty ones do not count.
+     * Returns the value of a key; null if it is missing or empty.
      *
      * @throws Failure with the line and the rule, if the value is invalid
      */
@@ -152,11 +155,11 @@ final class Settings {
         return switch (key) {
             // It may also be the name of a context, such as default/api:6443/admin.
             case PRIMARY_CLUSTER, DR_CLUSTER, QUORUM_CLUSTER ->
-                    value.matches("\\P{Cc}+") ? null : "must not have control characters";
+                    value.matches("\\P{Cc}+") ? null : "must not contain control characters";
             case DEFAULT_NAMESPACE ->
                     value.matches(Names.LABEL)
                             ? null
-                            : "must consist of lowercase letters, digits and -";
+                            : "must consist of lowercase letters, digits and '-'";
             case ONBOARDING_SERVER -> Addresses.server(value).isPresent() ? null : Addresses.RULE;
             default ->
                     value.matches("[1-9][0-9]{0,4}")
@@ -176,7 +179,7 @@ final class Settings {
         return value == null ? null : Integer.valueOf(value);
     }
 
-    /** Writes a value, in the place of the old one or of a line that is commented out. */
+    /** Writes a value, replacing the existing or commented-out line for the key. */
     void set(String key, String value) {
         SettingLine old = byKey.get(key);
         int at = old == null ? lines.size() : old.number() - 1;
@@ -193,21 +196,21 @@ final class Settings {
         write();
     }
 
-    /** Creates the folder and a file that explains itself, if there is none. */
+    /** Creates the directory and a commented configuration file, unless one exists. */
     boolean create() {
         if (!lines.isEmpty()) {
             return false;
         }
         lines.addAll(
                 List.of(
-                        "# The clusters, by the names that pgctl config add-cluster gave them.",
+                        "# Cluster names, as registered with pgctl config add-cluster.",
                         "PRIMARY_CLUSTER=",
                         "DR_CLUSTER=",
                         "QUORUM_CLUSTER=",
-                        "# Namespace of commands without -n.",
+                        "# Namespace to use when -n is not specified.",
                         "DEFAULT_NAMESPACE=default",
-                        "# Seconds. Without the #, they replace the deployment's timeouts for failovers"
-                                + " that pgctl orders."));
+                        "# Timeouts in seconds. Uncomment one to override the deployment's value for"
+                                + " failovers started with pgctl."));
         TIMEOUTS.forEach(timeout -> lines.add("#" + timeout.getKey() + "=" + timeout.getValue()));
         write();
         return true;

@@ -6,26 +6,26 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster in pgctl's configuration, and its role in the deployment. It connects at the first
- * request.
+ * A cluster in pgctl's configuration, and its role in the deployment. The client is created on
+ * first use.
  */
 final class Site {
 
-    /** Parts of a cluster. */
+    /** The role of a cluster in a deployment. */
     enum Role {
         PRIMARY,
         DR,
         QUORUM,
-        /** The only cluster of a kubeconfig, which may have any role. */
+        /** A cluster selected by a kubeconfig alone, whose role is unknown. */
         GIVEN;
 
-        String word() {
+        String value() {
             return name().toLowerCase(Locale.ROOT);
         }
 
-        /** As the product's pages write it. */
+        /** The role as it is written in sentences. */
         String title() {
-            return this == DR ? "DR" : word();
+            return this == DR ? "DR" : value();
         }
     }
 
@@ -48,11 +48,11 @@ final class Site {
         return name;
     }
 
-    /** True if a user's word means this cluster: its name or its role. */
-    boolean isCalled(String word) {
-        return name.equals(word)
-                || role.word().equals(word)
-                || (role.word() + "-cluster").equals(word);
+    /** True if the argument is this cluster's name or role. */
+    boolean isCalled(String argument) {
+        return name.equals(argument)
+                || role.value().equals(argument)
+                || (role.value() + "-cluster").equals(argument);
     }
 
     /** True if VMs run here. */

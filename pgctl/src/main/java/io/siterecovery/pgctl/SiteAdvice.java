@@ -22,7 +22,7 @@ final class SiteAdvice implements Advisor {
         if (overview.isLost(reply)) {
             return Optional.of(site.hasWorkloads() ? lost(overview, reply) : quorumLost(reply));
         }
-        return overview.verdict(site)
+        return overview.siteStatus(site)
                 .filter(_ -> !reply.rejectsUs())
                 .filter(
                         status ->
@@ -43,14 +43,14 @@ final class SiteAdvice implements Advisor {
     private static Advice quorumLost(ClusterReply reply) {
         return Advice.error(
                         "Unreachable",
-                        cause(reply) + "\nNo failover can start until it is reachable.")
+                        cause(reply) + "\nFailovers cannot start until it is reachable again.")
                 .then("If it is lost", "pgctl explain quorum");
     }
 
     private static Advice lost(Overview overview, ClusterReply reply) {
         Site site = reply.site();
         String down =
-                overview.verdict(site)
+                overview.siteStatus(site)
                         .map(status -> site.name() + " is down: " + checks(status))
                         .orElseGet(() -> cause(reply));
         List<Group> stranded =
@@ -61,7 +61,7 @@ final class SiteAdvice implements Advisor {
             return Advice.error("SiteDown", down);
         }
         if (stranded.isEmpty()) {
-            return Advice.error("SiteDown", down + "\nNo group depends on it.");
+            return Advice.error("SiteDown", down + "\nNo groups need to be recovered from it.");
         }
         int vms =
                 stranded.stream().mapToInt(group -> overview.strandedAt(site, group).size()).sum();
@@ -79,7 +79,7 @@ final class SiteAdvice implements Advisor {
 
     /**
      * Adds {@code --force} unless every group is known to recover without it, because the command
-     * has to work as printed. Groups that do not need the confirmation are not sent with it.
+     * has to work as printed. The flag is applied only to groups that need the confirmation.
      */
     private static Advice withRecovery(
             Advice advice, Overview overview, Site lost, List<Group> stranded) {

@@ -15,17 +15,17 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Shows the plan of a command with {@code --all}, counted in VMs, and asks the one question. */
+/** Prints the per-VM plan of a command with {@code --all}, and asks for a single confirmation. */
 record SitePlan(Overview overview, Route route, List<GroupPlan> groups) {
 
-    /** Maximum number of causes that are printed in full. The rest is counted. */
+    /** Maximum number of causes that are printed in full. The rest are only counted. */
     private static final int MAX_CAUSES = 20;
 
     /**
      * What the user has agreed to.
      *
-     * @param confirmed the source site is off
-     * @param anyLoss also a data loss that the plan has not shown
+     * @param confirmed the user has confirmed that the source site is off
+     * @param anyLoss the user also accepts data loss that the plan did not show
      */
     record Consent(boolean confirmed, boolean anyLoss) {}
 
@@ -38,14 +38,14 @@ record SitePlan(Overview overview, Route route, List<GroupPlan> groups) {
                                     + from.site()
                                     + " to "
                                     + target();
-                    case Route.Home _ -> "FAILBACK to " + target();
+                    case Route.Failback _ -> "FAILBACK to " + target();
                 });
-        table().lines().forEach(terminal::say);
+        table().lines().forEach(terminal::println);
         if (size(Kind.READY) > 0) {
-            terminal.good(vms(Kind.READY) + " will be " + done() + off(Kind.READY));
+            terminal.success(vms(Kind.READY) + " will be " + done() + off(Kind.READY));
         }
         if (size(Kind.IN_PROGRESS) > 0) {
-            terminal.good(vms(Kind.IN_PROGRESS) + " in failovers that are already in progress");
+            terminal.success(vms(Kind.IN_PROGRESS) + " already failing over");
         }
         if (size(Kind.NEEDS_CONFIRMATION) > 0) {
             terminal.warning(
@@ -53,7 +53,7 @@ record SitePlan(Overview overview, Route route, List<GroupPlan> groups) {
                             .formatted(
                                     vms(Kind.NEEDS_CONFIRMATION),
                                     done(),
-                                    claim(),
+                                    confirmation(),
                                     off(Kind.NEEDS_CONFIRMATION),
                                     Advice.names(names(Kind.NEEDS_CONFIRMATION), name -> name)));
             if (!isSourceLost()) {
@@ -61,17 +61,18 @@ record SitePlan(Overview overview, Route route, List<GroupPlan> groups) {
             }
         }
         if (size(Kind.WAITING) > 0) {
-            terminal.warning(vms(Kind.WAITING) + " will follow when replication has caught up:");
+            terminal.warning(
+                    vms(Kind.WAITING) + " will be " + done() + " once replication has caught up:");
             causes(terminal, Kind.WAITING);
         }
         if (size(Kind.BLOCKED) > 0) {
-            terminal.bad(vms(Kind.BLOCKED) + " cannot be " + done() + ":");
+            terminal.failure(vms(Kind.BLOCKED) + " cannot be " + done() + ":");
             causes(terminal, Kind.BLOCKED);
         }
         groups.forEach(plan -> warn(terminal, plan.group().namespace(), plan.vms()));
     }
 
-    /** Every warning is printed, however many there are: each is about a VM that will start. */
+    /** Warnings are never truncated, because each concerns a VM that is about to start. */
     static void warn(Terminal terminal, String namespace, List<VmPlan> vms) {
         vms.stream()
                 .filter(vm -> !vm.warning().isEmpty())
@@ -118,10 +119,10 @@ record SitePlan(Overview overview, Route route, List<GroupPlan> groups) {
                 .limit(MAX_CAUSES)
                 .forEach(cause -> terminal.sentence("  - ", "    ", cause));
         if (causes.size() > MAX_CAUSES) {
-            terminal.say(
+            terminal.println(
                     "  - and "
                             + (causes.size() - MAX_CAUSES)
-                            + " more; add -n NAMESPACE to see fewer groups");
+                            + " more. Use -n NAMESPACE to narrow the list");
         }
     }
 
@@ -132,12 +133,13 @@ record SitePlan(Overview overview, Route route, List<GroupPlan> groups) {
     }
 
     /**
-     * Asks once, unless flags have answered. Only {@code --force} or a user's answer confirms that
-     * the source is off.
+     * Prompts once, unless flags make that unnecessary. Only {@code --force} or an interactive
+     * answer confirms that the source is off.
      *
-     * @return empty if the user has declined, or cannot be asked
+     * @return empty if the user declined, or there is no terminal
      */
-    Optional<Consent> consent(MoveOptions options, Terminal terminal, Predicate<String> question) {
+    Optional<Consent> consent(
+            FailoverOptions options, Terminal terminal, Predicate<String> question) {
         boolean loses = groups.stream().anyMatch(plan -> plan.mayLoseData(options.force));
         if (options.acceptLoss || (options.yes && !loses)) {
             return Optional.of(new Consent(options.force, options.acceptLoss));
@@ -149,7 +151,7 @@ record SitePlan(Overview overview, Route route, List<GroupPlan> groups) {
         boolean confirms = size(Kind.NEEDS_CONFIRMATION) > 0;
         if (confirms && terminal.interactive()) {
             terminal.warning(
-                    "If those VMs still run at their old site, both sites write to their disks and the data diverges.");
+                    "If these VMs are still running at the source site, both sites will write to their disks and the data will diverge.");
         }
         String action =
                 "%s %s %s %s?"
@@ -158,24 +160,28 @@ record SitePlan(Overview overview, Route route, List<GroupPlan> groups) {
                                 count(vms + size(Kind.IN_PROGRESS), "VM"),
                                 route.emergency() ? "on" : "to",
                                 target());
-        if (question.test(confirms ? "Confirm that " + claim() + ". " + action : action)) {
+        if (question.test(confirms ? "Confirm that " + confirmation() + ". " + action : action)) {
             return Optional.of(new Consent(confirms || options.force, false));
         }
-        terminal.error(
-                terminal.interactive()
-                        ? "pgctl: cancelled; nothing was changed"
-                        : "pgctl: nothing was changed: there is no terminal to ask on. Add "
-                                + (loses ? "--accept-loss" : "--yes")
-                                + (confirms && !options.force
-                                        ? ", and --force to confirm that " + claim()
-                                        : ""));
+        if (terminal.interactive()) {
+            terminal.error("pgctl: cancelled; nothing was changed");
+        } else {
+            terminal.confirmationRequired(
+                    (loses ? "--accept-loss" : "--yes")
+                            + (confirms && !options.force
+                                    ? ", and --force to confirm that " + confirmation()
+                                    : ""));
+        }
         return Optional.empty();
     }
 
-    /** What {@code force} asserts. If the source site still answers, only some hosts are gone. */
-    String claim() {
+    /**
+     * What {@code force} confirms. If the source site is reachable, only some of its nodes are
+     * lost.
+     */
+    String confirmation() {
         String site = route instanceof Route.From from ? from.site() : "the source site";
-        return isSourceLost() ? site + " is off" : "the unreachable hosts are off";
+        return isSourceLost() ? site + " is off" : "the unreachable nodes are off";
     }
 
     private boolean isSourceLost() {
@@ -189,19 +195,19 @@ record SitePlan(Overview overview, Route route, List<GroupPlan> groups) {
         if (!names.isEmpty()) {
             return Advice.names(names, name -> name);
         }
-        return route instanceof Route.Home ? "the primary site" : "the other site";
+        return route instanceof Route.Failback ? "the primary site" : "the other site";
     }
 
     private String verb() {
         return route.emergency()
                 ? "Recover"
-                : route instanceof Route.Home ? "Fail back" : "Fail over";
+                : route instanceof Route.Failback ? "Fail back" : "Fail over";
     }
 
     String done() {
         return route.emergency()
                 ? "recovered"
-                : route instanceof Route.Home ? "failed back" : "failed over";
+                : route instanceof Route.Failback ? "failed back" : "failed over";
     }
 
     private String off(Kind kind) {
@@ -210,7 +216,7 @@ record SitePlan(Overview overview, Route route, List<GroupPlan> groups) {
                         .flatMap(plan -> plan.vms(kind).stream())
                         .filter(VmPlan::staysOff)
                         .count();
-        return off == 0 ? "" : " (" + off + " switched off, and not started)";
+        return off == 0 ? "" : " (" + off + " will stay powered off)";
     }
 
     private String vms(Kind kind) {

@@ -2,7 +2,7 @@ package io.siterecovery.pgctl;
 
 import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.pgctl.ClusterSurvey.ClusterReply;
-import io.siterecovery.pgctl.OrderLocation.Wish;
+import io.siterecovery.pgctl.FailoverLocation.FailoverRequest;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.failover.VmPlan;
 import io.siterecovery.pgctl.failover.VmPlan.Kind;
@@ -14,22 +14,22 @@ import java.util.function.BiFunction;
 /**
  * Plans each group of a route from its dry runs.
  *
- * @param dryRun runs one, and may throw a {@link Failure}
+ * @param dryRun runs a dry run; may throw a {@link Failure}
  */
 record SitePlanner(
         Overview overview,
         Route route,
-        MoveOptions options,
-        BiFunction<Group, Wish, FailoverStatus> dryRun) {
+        FailoverOptions options,
+        BiFunction<Group, FailoverRequest, FailoverStatus> dryRun) {
 
-    /** The groups to check, the most important first. */
+    /** The groups to check, in priority order. */
     List<Group> groups() {
         String deployment = options.clusters.deployment;
         if (deployment != null
                 && overview.zones().stream().noneMatch(z -> z.deployment().equals(deployment))) {
             throw new Failure(
                     Failure.Kind.NOT_FOUND,
-                    "the quorum cluster shows no deployment \"%s\" for these clusters. See pgctl status"
+                    "deployment \"%s\" not found for these clusters. To see each group's deployment, run: pgctl status"
                             .formatted(deployment));
         }
         return overview.groups().stream()
@@ -51,42 +51,44 @@ record SitePlanner(
         if (running.isPresent()) {
             return Optional.of(GroupPlan.running(group, running.get()));
         }
-        if (group.holder() == null && !group.isBetweenSites()) {
+        if (group.activeSite() == null && !group.isBetweenSites()) {
             String why = group.is(Group.INVALID) ? Group.INVALID : Group.OWNED;
             return Optional.of(GroupPlan.blocked(group, "not protected: " + group.message(why)));
         }
         return check(group).map(this::waitingForResync).filter(plan -> !plan.isDone());
     }
 
-    /** A planned failover cannot finish without its source, so an emergency does not rely on it. */
+    /** An emergency never relies on a planned failover, which cannot finish without its source. */
     private boolean follows(Group group, OpenFailover failover) {
         return !failover.isRepair()
                 && (failover.isEmergency() || !route.emergency())
                 && failover.target().filter(to -> route.reaches(overview, group, to)).isPresent();
     }
 
-    /** Empty if the group's VMs come from another site than the route's. */
+    /** Empty if the group's source is not the route's source site. */
     Optional<GroupPlan> check(Group group) {
         String target = route.target(overview, group);
-        Wish wish =
-                new Wish(target, route.emergency(), false, options.partial, false, options.reason);
-        FailoverStatus answer = dryRun.apply(group, wish);
-        if (!goesTheRightWay(group, answer)
+        FailoverRequest request =
+                new FailoverRequest(
+                        target, route.emergency(), false, options.partial, false, options.reason);
+        FailoverStatus answer = dryRun.apply(group, request);
+        if (!matchesRoute(group, answer)
                 && route instanceof Route.From from
                 && from.to() == null
                 && target.equals("dr")) {
             // With one kubeconfig, pgctl does not know which site is the primary.
-            wish = wish.to("primary");
-            answer = dryRun.apply(group, wish);
+            request = request.to("primary");
+            answer = dryRun.apply(group, request);
         }
-        if (!goesTheRightWay(group, answer)) {
+        if (!matchesRoute(group, answer)) {
             return Optional.empty();
         }
-        GroupPlan plan = GroupPlan.checked(group, wish, answer);
+        GroupPlan plan = GroupPlan.checked(group, request, answer);
         boolean forceEvaluated = route.emergency() && VmPlan.source(answer).isPresent();
         if (options.force && plan.has(Kind.BLOCKED) && !forceEvaluated) {
             GroupPlan forced =
-                    GroupPlan.checked(group, wish.forced(), dryRun.apply(group, wish.forced()));
+                    GroupPlan.checked(
+                            group, request.forced(), dryRun.apply(group, request.forced()));
             if (forced.vms(Kind.BLOCKED).size() < plan.vms(Kind.BLOCKED).size()) {
                 return Optional.of(forced);
             }
@@ -94,7 +96,7 @@ record SitePlanner(
         return Optional.of(plan);
     }
 
-    private boolean goesTheRightWay(Group group, FailoverStatus answer) {
+    private boolean matchesRoute(Group group, FailoverStatus answer) {
         return VmPlan.source(answer).map(site -> route.leaves(overview, group, site)).orElse(true);
     }
 
@@ -105,13 +107,16 @@ record SitePlanner(
                 plan.reason().equals("Reprotecting")
                         || (plan.reason().equals("ReplicationNotHealthy")
                                 && (group.isResyncing() || overview.allHealthy()));
-        return route instanceof Route.Home && !options.noWait && catchesUp && !group.hasDiverged()
+        return route instanceof Route.Failback
+                        && !options.noWait
+                        && catchesUp
+                        && !group.hasDiverged()
                 ? plan.with(Kind.BLOCKED, Kind.WAITING)
                 : plan;
     }
 
-    /** Requests are created at the site that does not run the group, since that one may be lost. */
-    static OrderLocation location(Overview overview, Group group) {
+    /** Prefers the standby site for creating Failovers, because the active site may be lost. */
+    static FailoverLocation location(Overview overview, Group group) {
         Site site =
                 overview.replies().stream()
                         .filter(
@@ -126,6 +131,6 @@ record SitePlanner(
                                                         .filter(one::equals)
                                                         .isPresent()))
                         .orElseThrow();
-        return OrderLocation.of(site, group);
+        return FailoverLocation.of(site, group);
     }
 }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/** The last lines and the exit code of a command with {@code --all}, counted in VMs. */
+/** The per-VM summary and the exit code of a command with {@code --all}. */
 record SiteSummary(SitePlan plan, List<GroupResult> results) {
 
     /**
@@ -28,18 +28,18 @@ record SiteSummary(SitePlan plan, List<GroupResult> results) {
                                 plan.target(),
                                 vms(State.OFF) == 0
                                         ? ""
-                                        : " (%d running, %d switched off as before)"
+                                        : " (%d running, %d still powered off)"
                                                 .formatted(vms(State.RUNNING), vms(State.OFF)));
         if (arrived == all) {
-            terminal.good(headline);
+            terminal.success(headline);
             return;
         }
         if (exitCode() == 0) {
-            terminal.good("Failover requested for " + count(vms(State.IN_PROGRESS), "VM"));
+            terminal.success("Failover requested for " + count(vms(State.IN_PROGRESS), "VM"));
         } else {
-            terminal.bad(headline);
-            terminal.say(
-                    "  Groups: %1$d %2$s, %3$d partly %2$s, %4$d not %2$s"
+            terminal.failure(headline);
+            terminal.println(
+                    "  Groups: %1$d %2$s, %3$d partially %2$s, %4$d not %2$s"
                             .formatted(
                                     groups(GroupResult::isComplete),
                                     plan.done(),
@@ -49,19 +49,21 @@ record SiteSummary(SitePlan plan, List<GroupResult> results) {
         list(terminal, "In progress", State.IN_PROGRESS);
         list(terminal, "Waiting for your confirmation", State.UNCONFIRMED);
         list(terminal, "Blocked", State.MISSING);
-        terminal.say("  " + next(scoped));
+        terminal.println("  " + next(scoped));
     }
 
     private String next(UnaryOperator<String> scoped) {
         String again = plan.route().command();
         if (vms(State.UNCONFIRMED) > 0) {
             return "Make sure that "
-                    + plan.claim()
+                    + plan.confirmation()
                     + ", then run:  "
                     + scoped.apply(again + " --force");
         }
         String when =
-                vms(State.IN_PROGRESS) > 0 ? "To follow them" : "When the causes above are fixed";
+                vms(State.IN_PROGRESS) > 0
+                        ? "To watch their progress"
+                        : "After fixing the problems above";
         return when + ", run:  " + scoped.apply(again);
     }
 
@@ -90,13 +92,13 @@ record SiteSummary(SitePlan plan, List<GroupResult> results) {
         }
     }
 
-    /** That of the worst group. But "refused" promises that nothing at all was changed. */
+    /** The worst group's exit code, except that REFUSED is returned only if nothing was changed. */
     int exitCode() {
         int worst = results.stream().mapToInt(result -> result.outcome().code()).max().orElse(0);
         boolean incomplete = vms(State.MISSING) + vms(State.UNCONFIRMED) > 0;
-        boolean changed = groups(result -> result.outcome() == Outcome.MOVED) > 0;
+        boolean changed = groups(result -> result.outcome() == Outcome.SUCCEEDED) > 0;
         return incomplete && changed && worst <= Outcome.REFUSED.code()
-                ? Outcome.NOT_ALL_RUN.code()
+                ? Outcome.INCOMPLETE.code()
                 : worst;
     }
 

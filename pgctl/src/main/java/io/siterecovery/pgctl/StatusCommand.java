@@ -5,39 +5,41 @@ import io.siterecovery.pgctl.output.Terminal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
-/** {@code pgctl status}: lists problems and the commands that help. */
-final class StatusCommand implements CommandSyntax.Command {
+/** {@code pgctl status}: reports problems and the commands that resolve them. */
+@Command(
+        name = "status",
+        description = "Show the status of all clusters and groups, and what to do next.")
+final class StatusCommand implements Callable<Integer> {
 
-    private Connection clusters = new Connection();
+    /** Has no effect. Accepted because the product documentation uses it. */
+    @Option(names = "--all-clusters", description = "Query all clusters. This is the default.")
+    boolean allClusters;
+
+    @Option(
+            names = {"-o", "--output"},
+            paramLabel = "json|yaml|jsonpath=…",
+            description = "Print the report in a machine-readable format.")
     private OutputFormat form = OutputFormat.TABLE;
+
+    @Option(
+            names = "--exit-code",
+            description = "Exit with code 1 if there is an error, such as a lost site.")
     private boolean exitCode;
 
-    @Override
-    public void declare(CommandSyntax syntax) {
-        syntax.about("Shows all clusters and groups, what is wrong, and what to run next.")
-                // The name of this command on the product's pages.
-                .flag("--all-clusters", "Ask all clusters, which is the default.", _ -> {})
-                .option(
-                        "-o, --output",
-                        "json|yaml|jsonpath=…",
-                        "Print the same report for programs.",
-                        OutputFormat.class,
-                        value -> form = value)
-                .flag(
-                        "--exit-code",
-                        "Exit with 1 if a finding is an error, such as a lost site.",
-                        value -> exitCode = value);
-        clusters.declare(syntax, "Only groups of this namespace.");
-    }
+    @Mixin private final Connection clusters = new Connection();
 
     @Override
     public Integer call() {
         if (form.kind() == OutputFormat.Kind.NAME) {
-            throw new UsageError("status has no output format \"name\"; use -o json");
+            throw new UsageError("status does not support -o name. Use -o json");
         }
         Terminal terminal = clusters.terminal();
-        clusters.hurry();
+        clusters.useShortTimeout();
         Overview overview = new Overview(ClusterSurvey.withVms(clusters, clusters.namespace));
         StatusReport report = new StatusReport(overview, Advice.of(overview), clusters::scoped);
         if (form.raw()) {
@@ -52,7 +54,7 @@ final class StatusCommand implements CommandSyntax.Command {
         return number + " " + noun + (number == 1 ? "" : "s");
     }
 
-    /** Time since a moment, as kubectl writes ages. */
+    /** Formats an age the way kubectl does. */
     static String ago(Instant since) {
         Duration age = Duration.between(since, Instant.now());
         if (age.toSeconds() < 120) {

@@ -15,7 +15,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The output of {@code pgctl status}, as tables or as JSON. Both have the same facts.
+ * Renders {@code pgctl status} as tables or as JSON, with the same information in both.
  *
  * @param scoped adds the options that select the same clusters and namespace to a command
  */
@@ -28,25 +28,25 @@ record StatusReport(Overview overview, List<Advice> findings, UnaryOperator<Stri
     }
 
     void print(Terminal terminal) {
-        clusterTable().lines().forEach(terminal::say);
+        clusterTable().lines().forEach(terminal::println);
         if (!overview.groups().isEmpty()) {
-            terminal.say("");
-            groupTable().lines().forEach(terminal::say);
+            terminal.println("");
+            groupTable().lines().forEach(terminal::println);
         }
-        terminal.say("");
+        terminal.println("");
         findings.forEach(advice -> print(terminal, advice));
     }
 
     private void print(Terminal terminal, Advice advice) {
         switch (advice.severity()) {
-            case OK -> terminal.good(advice.message());
-            case ERROR -> terminal.bad(advice.message());
+            case OK -> terminal.success(advice.message());
+            case ERROR -> terminal.failure(advice.message());
             case WARNING -> terminal.warning(advice.message());
             case INFO -> terminal.sentence("▶ ", "  ", advice.message());
         }
         advice.next()
                 .map(next -> "  " + next.label() + ":  " + terminal.bold(command(next)))
-                .ifPresent(terminal::say);
+                .ifPresent(terminal::println);
     }
 
     private String command(Advice.NextStep next) {
@@ -56,10 +56,10 @@ record StatusReport(Overview overview, List<Advice> findings, UnaryOperator<Stri
     private Table clusterTable() {
         Table table = new Table("CLUSTER", "ROLE", "API", "STATUS", "SINCE");
         for (ClusterReply reply : overview.replies()) {
-            Optional<SiteStatus> status = overview.verdict(reply.site());
+            Optional<SiteStatus> status = overview.siteStatus(reply.site());
             table.row(
                     reply.site().name(),
-                    reply.site().role().word(),
+                    reply.site().role().value(),
                     reply.access(),
                     status.map(SiteStatus::verdict).orElse(NONE),
                     status.map(SiteStatus::since).map(StatusCommand::ago).orElse(NONE));
@@ -69,22 +69,29 @@ record StatusReport(Overview overview, List<Advice> findings, UnaryOperator<Stri
 
     private Table groupTable() {
         Table table =
-                new Table("GROUP", "DEPLOYMENT", "RUNS ON", "VMS", "DATA", "FAILOVER", "EMERGENCY");
+                new Table(
+                        "GROUP",
+                        "DEPLOYMENT",
+                        "ACTIVE SITE",
+                        "VMS",
+                        "DATA",
+                        "FAILOVER",
+                        "EMERGENCY");
         for (Group group : overview.groups()) {
-            String holder = group.holder();
+            String activeSite = group.activeSite();
             table.row(
                     group.id(),
                     overview.deployment(group).orElse(NONE),
-                    holder == null ? NONE : holder,
-                    (group.isHeldHere() ? group.running() : "?") + "/" + group.size(),
-                    group.word("syncState"),
+                    activeSite == null ? NONE : activeSite,
+                    (group.isActiveHere() ? group.running() : "?") + "/" + group.size(),
+                    group.statusValue("syncState"),
                     group.readiness(),
                     group.reason(Group.EMERGENCY));
         }
         return table;
     }
 
-    /** A value that is not known is null. */
+    /** Unknown values are null. */
     JsonNode json() {
         ObjectNode report = JsonNodeFactory.instance.objectNode().put("healthy", !hasErrors());
         ArrayNode clusters = report.putArray("clusters");
@@ -104,9 +111,9 @@ record StatusReport(Overview overview, List<Advice> findings, UnaryOperator<Stri
     }
 
     private void cluster(ObjectNode json, ClusterReply reply) {
-        Optional<SiteStatus> status = overview.verdict(reply.site());
+        Optional<SiteStatus> status = overview.siteStatus(reply.site());
         json.put("name", reply.site().name())
-                .put("role", reply.site().role().word())
+                .put("role", reply.site().role().value())
                 .put("api", reply.access())
                 .put("status", status.map(SiteStatus::verdict).orElse(null))
                 .put("since", status.map(SiteStatus::since).map(Object::toString).orElse(null));
@@ -116,10 +123,10 @@ record StatusReport(Overview overview, List<Advice> findings, UnaryOperator<Stri
         json.put("namespace", group.namespace())
                 .put("name", group.name())
                 .put("deployment", overview.deployment(group).orElse(null))
-                .put("activeCluster", group.holder())
+                .put("activeCluster", group.activeSite())
                 .put("virtualMachines", group.size())
-                .put("running", group.isHeldHere() ? Long.valueOf(group.running()) : null)
-                .put("syncState", known(group.word("syncState")))
+                .put("running", group.isActiveHere() ? Long.valueOf(group.running()) : null)
+                .put("syncState", known(group.statusValue("syncState")))
                 .put("readyForFailover", known(group.readiness()))
                 .put("readyForEmergency", known(group.reason(Group.EMERGENCY)))
                 .put("failbackPending", overview.isFailedOver(group));
@@ -128,7 +135,7 @@ record StatusReport(Overview overview, List<Advice> findings, UnaryOperator<Stri
                 .forEach(json.putArray("notRecovered")::add);
     }
 
-    private static @Nullable String known(String word) {
-        return word.equals(NONE) ? null : word;
+    private static @Nullable String known(String value) {
+        return value.equals(NONE) ? null : value;
     }
 }

@@ -8,47 +8,60 @@ import io.siterecovery.pgctl.cluster.ObjectWatch;
 import io.siterecovery.pgctl.output.Terminal;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /**
- * {@code pgctl sync}: waits until the other site has all definitions of a group. The control plane
- * copies them, so there is nothing to start.
+ * {@code pgctl sync}: waits until a group's resources are synced to the other site. The control
+ * plane syncs continuously, so there is nothing to trigger.
  */
-final class SyncCommand implements CommandSyntax.Command {
+@Command(
+        name = "sync",
+        description = {
+            "Wait until a group's resources are synced to the other cluster.",
+            "Changes are synced automatically. If a resource cannot be synced, this command shows why."
+        })
+final class SyncCommand implements Callable<Integer> {
 
+    @Parameters(
+            index = "0",
+            paramLabel = "vm|protectiongroup",
+            description = "Resource type: vm, protectiongroup or pg.")
     private String kind = "";
 
+    @Parameters(index = "1", paramLabel = "NAME", description = "Name of the VM or group.")
     private String name = "";
 
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            description = "How long to wait (default: 60).")
     private int timeout = 60;
 
-    private Connection clusters = new Connection();
-
-    @Override
-    public void declare(CommandSyntax syntax) {
-        syntax.about(
-                        "Waits until everything that the VMs need has been copied to the other cluster.",
-                        "Site Recovery copies all changes by itself. If something is missing, this says why.")
-                .parameter(
-                        "vm|protectiongroup", "vm, protectiongroup or pg.", value -> kind = value)
-                .parameter("NAME", "Name of the VM or group.", value -> name = value)
-                .timeout("Longest wait; default: 60.", value -> timeout = value);
-        clusters.declare(syntax, "Its namespace.");
-    }
+    @Mixin private final Connection clusters = new Connection();
 
     @Override
     public Integer call() {
-        String where = clusters.namespace();
+        String namespace = clusters.namespace();
         Terminal terminal = clusters.terminal();
         GroupName group =
                 switch (kind) {
-                    case "vm", "virtualmachine" -> groupOf(where);
-                    case "protectiongroup", "protection-group", "pg" -> GroupName.of(name, where);
-                    default -> throw new UsageError("expected vm or protectiongroup, not " + kind);
+                    case "vm", "virtualmachine" -> groupOf(namespace);
+                    case "protectiongroup", "protection-group", "pg" ->
+                            GroupName.of(name, namespace);
+                    default ->
+                            throw new UsageError(
+                                    "unknown resource type "
+                                            + Failure.quoted(kind)
+                                            + ". Use vm or protectiongroup");
                 };
         terminal.step("Syncing Protection Group: " + group.name());
-        OrderLocation location = OrderLocation.atSite(clusters, group);
+        FailoverLocation location = FailoverLocation.atSite(clusters, group);
         Optional<JsonNode> synced;
-        try (WaitingLine waitingLine = new WaitingLine(terminal, "copying")) {
+        try (StatusLine waitingLine = new StatusLine(terminal, "syncing")) {
             synced =
                     new ObjectWatch(
                                     location.api(),
@@ -57,18 +70,18 @@ final class SyncCommand implements CommandSyntax.Command {
                                     group.name())
                             .until(
                                     resource -> {
-                                        Group seen = new Group(location.api().name(), resource);
-                                        waitingLine.now(message(seen));
-                                        return seen.is(Group.SYNCED);
+                                        Group observed = new Group(location.api().name(), resource);
+                                        waitingLine.update(message(observed));
+                                        return observed.is(Group.SYNCED);
                                     },
-                                    waitingLine::now,
+                                    waitingLine::update,
                                     Duration.ofSeconds(timeout));
         }
         if (synced.isPresent()) {
-            terminal.good(message(new Group(location.api().name(), synced.get())));
+            terminal.success(message(new Group(location.api().name(), synced.get())));
             return 0;
         }
-        Group seen =
+        Group observed =
                 new Group(
                         location.api().name(),
                         location.api()
@@ -77,39 +90,42 @@ final class SyncCommand implements CommandSyntax.Command {
                                                 ResourceKind.PROTECTION_GROUP,
                                                 group.namespace(),
                                                 group.name())));
-        terminal.bad("Not everything is there after " + timeout + " s: " + message(seen));
-        terminal.say("  More:  pgctl explain Synced");
+        terminal.failure(
+                "The group is still not synced after " + timeout + " s: " + message(observed));
+        terminal.println("  Details:  pgctl explain Synced");
         return Pgctl.FAILED;
     }
 
     private static String message(Group group) {
-        return group.condition(Group.SYNCED).map(Condition::message).orElse("not looked at yet");
+        return group.condition(Group.SYNCED).map(Condition::message).orElse("no status yet");
     }
 
     /** The group that the VM belongs to. */
-    private GroupName groupOf(String where) {
-        Failure silent = null;
+    private GroupName groupOf(String namespace) {
+        Failure failure = null;
         for (Site site : clusters.workloads()) {
             try {
-                for (Group group : Groups.list(site, where)) {
+                for (Group group : Groups.list(site, namespace)) {
                     if (group.names().contains(name)) {
                         return new GroupName(group.namespace(), group.name());
                     }
                 }
             } catch (Failure e) {
-                silent = e;
+                failure = e;
             }
         }
-        if (silent != null) {
-            throw silent;
+        if (failure != null) {
+            throw failure;
         }
         throw new Failure(
                 Failure.Kind.NOT_FOUND,
                 "VM "
                         + name
-                        + " is in no ProtectionGroup of namespace "
-                        + where
-                        + ", so it is not protected. Add it: kubectl edit pg <group> -n "
-                        + where);
+                        + " is not in any ProtectionGroup in namespace "
+                        + namespace
+                        + ", so it is not protected. To add it, run: pgctl add vm "
+                        + name
+                        + " --group <group> -n "
+                        + namespace);
     }
 }

@@ -12,53 +12,57 @@ import io.siterecovery.pgctl.output.Terminal;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/** {@code pgctl test}: starts copies of a group at the other cluster, beside production. */
-final class TestCommand implements CommandSyntax.Command {
+/** {@code pgctl test}: runs a test failover at the standby site. */
+@Command(
+        name = "test",
+        description =
+                "Run a test failover: start copies of a group's VMs on the other cluster, check them, and remove them. Production is not affected.",
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:The test passed.",
+            "1:The test failed or was refused. Production was not changed.",
+            "2:Invalid command line.",
+            "5:Timed out waiting. The test continues."
+        })
+final class TestCommand implements Callable<Integer> {
 
+    @Parameters(
+            index = "0",
+            paramLabel = "GROUP",
+            description = "Name of the ProtectionGroup, or <namespace>/<name>.")
     private String group = "";
 
+    @Option(
+            names = "--keep",
+            description = "Keep the test VMs for 24 hours so that you can inspect them.")
     private boolean keep;
 
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            description = "How long to wait. The test continues after a timeout.")
     private @Nullable Integer timeout;
 
-    private Connection clusters = new Connection();
-
-    @Override
-    public void declare(CommandSyntax syntax) {
-        syntax.about(
-                        "Starts copies of a group's VMs at the other cluster, beside production, says whether they work, and removes them.")
-                .exitCodes(
-                        "0:all copies work",
-                        "1:refused, or a copy does not work; production was not changed",
-                        "2:the command line is wrong",
-                        "5:no result in time; the test continues")
-                .parameter(
-                        "GROUP",
-                        "Name of the ProtectionGroup, or <namespace>/<name>.",
-                        value -> group = value)
-                .flag(
-                        "--keep",
-                        "Leave the copies there for 24 hours, to look at them yourself.",
-                        value -> keep = value)
-                .timeout(
-                        "Stop waiting after this time. The test continues.",
-                        value -> timeout = value);
-        clusters.declare(syntax, "Namespace of the group.");
-    }
+    @Mixin private final Connection clusters = new Connection();
 
     @Override
     public Integer call() {
         GroupName name = GroupName.of(group, clusters.namespace());
         Site site = other(name);
-        String test = OrderLocation.orderName(name.name(), "test");
+        String test = FailoverLocation.generateName(name.name(), "test");
         site.api()
                 .create(
                         ApiServer.path(ResourceKind.TEST_FAILOVER, name.namespace()),
-                        order(site, name, test));
+                        manifest(site, name, test));
         Terminal terminal = clusters.terminal();
-        terminal.say("Test failover " + test + " of " + name + " on " + site.name());
+        terminal.println("Test failover " + test + " of " + name + " on " + site.name());
         Optional<JsonNode> end =
                 new PhaseProgress(terminal, status -> status.hasNonNull("result"))
                         .follow(
@@ -68,27 +72,27 @@ final class TestCommand implements CommandSyntax.Command {
                                 test,
                                 timeout);
         String kubectl = clusters.kubectl(site.name());
-        String typed = " testfailover " + test + " -n " + name.namespace();
+        String resource = " testfailover " + test + " -n " + name.namespace();
         if (end.isEmpty()) {
-            terminal.bad("no result in time; the test continues");
-            terminal.say("  See it:  " + kubectl + " get" + typed);
-            return Outcome.NO_ANSWER.code();
+            terminal.failure("Timed out waiting, but the test continues");
+            terminal.println("  Check progress:  " + kubectl + " get" + resource);
+            return Outcome.TIMED_OUT.code();
         }
-        return ended(terminal, end.get(), kubectl + " delete" + typed);
+        return ended(terminal, end.get(), kubectl + " delete" + resource);
     }
 
-    /** The cluster that answers and does not run the group. */
+    /** The cluster on which the group is not active. */
     private Site other(GroupName name) {
         List<Site> free =
                 clusters.workloads().stream()
-                        .filter(site -> !read(site, name).isHeldHere())
+                        .filter(site -> !read(site, name).isActiveHere())
                         .sorted(Comparator.comparing(site -> site.role() != Site.Role.DR))
                         .toList();
         if (free.isEmpty()) {
             throw new Failure(
                     Failure.Kind.REFUSED,
                     name
-                            + " runs on this cluster, and a test needs the other one: name it with"
+                            + " is active on this cluster, but a test runs on the standby cluster. Select that one with"
                             + " --context or --kubeconfig");
         }
         return free.getFirst();
@@ -99,33 +103,33 @@ final class TestCommand implements CommandSyntax.Command {
             return Groups.read(site, name);
         } catch (Failure e) {
             throw e.kind() == Failure.Kind.NOT_FOUND
-                    ? new Failure(e.kind(), OrderLocation.unknown(clusters, name))
+                    ? new Failure(e.kind(), FailoverLocation.notFoundMessage(clusters, name))
                     : e;
         }
     }
 
-    private ObjectNode order(Site site, GroupName name, String test) {
-        ObjectNode order = JsonNodeFactory.instance.objectNode();
-        order.put("apiVersion", ResourceKind.TEST_FAILOVER.apiVersion());
-        order.put("kind", ResourceKind.TEST_FAILOVER.kind());
-        ObjectNode metadata = order.putObject("metadata").put("name", test);
+    private ObjectNode manifest(Site site, GroupName name, String test) {
+        ObjectNode manifest = JsonNodeFactory.instance.objectNode();
+        manifest.put("apiVersion", ResourceKind.TEST_FAILOVER.apiVersion());
+        manifest.put("kind", ResourceKind.TEST_FAILOVER.kind());
+        ObjectNode metadata = manifest.putObject("metadata").put("name", test);
         site.api()
                 .user()
                 .ifPresent(
                         user -> metadata.putObject("annotations").put(ApiGroups.ORDERED_BY, user));
-        ObjectNode spec = order.putObject("spec");
+        ObjectNode spec = manifest.putObject("spec");
         spec.putObject("protectionGroupRef").put("name", name.name());
         spec.put("cleanupPolicy", keep ? "Manual" : "Automatic");
-        return order;
+        return manifest;
     }
 
     private static void line(Terminal terminal, String kind, JsonNode part) {
         String state = part.path("state").asText();
         String line = kind + part.path("name").asText() + ": " + part.path("message").asText(state);
         if (state.equals("Failed")) {
-            terminal.bad(line);
+            terminal.failure(line);
         } else {
-            terminal.good(line);
+            terminal.success(line);
         }
     }
 
@@ -135,13 +139,13 @@ final class TestCommand implements CommandSyntax.Command {
         status.at("/report/probes").forEach(probe -> line(terminal, "probe ", probe));
         String message = status.path("message").asText();
         if (works) {
-            terminal.good(message);
+            terminal.success(message);
         } else {
-            terminal.bad(message);
+            terminal.failure(message);
         }
         if (keep && status.hasNonNull("cluster")) {
-            terminal.say("  Remove the copies:  " + removal);
+            terminal.println("  Remove the test VMs:  " + removal);
         }
-        return works ? Outcome.MOVED.code() : Outcome.REFUSED.code();
+        return works ? Outcome.SUCCEEDED.code() : Outcome.REFUSED.code();
     }
 }

@@ -4,15 +4,15 @@ import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 
-/** Reads the times of Kubernetes objects. The JDK's formatter takes longer to start than this. */
+/** Parses Kubernetes timestamps without the JDK's formatter, which is slow to initialize. */
 final class Timestamps {
 
     private static final int SECONDS_ONLY = "2026-01-31T23:59:59Z".length();
 
     /**
-     * Reads one, as in {@code 2026-01-31T23:59:59Z}.
+     * Parses a timestamp such as {@code 2026-01-31T23:59:59Z}.
      *
-     * @throws java.time.DateTimeException if it is none
+     * @throws java.time.DateTimeException if the text is not a valid timestamp
      */
     static Instant read(String text) {
         if (text.length() != SECONDS_ONLY || !isPlain(text)) {

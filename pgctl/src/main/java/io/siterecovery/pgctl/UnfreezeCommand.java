@@ -17,12 +17,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
-/** {@code pgctl unfreeze}: hands frozen groups back to the control plane. */
-final class UnfreezeCommand implements CommandSyntax.Command {
-    private final Connection clusters = new Connection();
-    private boolean yes;
-    private int timeout = 90;
+/** {@code pgctl unfreeze}: returns frozen groups to the control plane. */
+@Command(
+        name = "unfreeze",
+        description = {
+            "Return Frozen groups to the control plane after force-start or a restore of the quorum cluster.",
+            "The site whose VMs have the newest fencing token becomes the active site, and the other site is fenced."
+        })
+final class UnfreezeCommand implements Callable<Integer> {
 
     /**
      * @param name the deployment's name for the site
@@ -33,18 +39,21 @@ final class UnfreezeCommand implements CommandSyntax.Command {
         }
     }
 
-    @Override
-    public void declare(CommandSyntax syntax) {
-        syntax.about(
-                        "Hands Frozen groups back to the control plane, after force-start or a restore of the quorum cluster.",
-                        "The site whose VMs have the newest fencing token becomes the active site, and the other one is fenced.")
-                .flag("-y, --yes", "Do not ask.", value -> yes = value)
-                .flag("--accept-loss", "The same as --yes.", value -> yes = value)
-                .timeout(
-                        "Longest wait for the control plane; default: 90.",
-                        value -> timeout = value);
-        clusters.declare(syntax, "Only groups of this namespace.");
-    }
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Skip the confirmation prompt.")
+    private boolean yes;
+
+    @Option(names = "--accept-loss", description = "Same as --yes.")
+    private boolean acceptLoss;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            description = "How long to wait for the control plane (default: 90).")
+    private int timeout = 90;
+
+    @Mixin private final Connection clusters = new Connection();
 
     @Override
     public Integer call() {
@@ -54,11 +63,11 @@ final class UnfreezeCommand implements CommandSyntax.Command {
                         .orElseThrow(
                                 () ->
                                         Failure.configuration(
-                                                "unfreeze needs the quorum cluster. Add it with pgctl config add-cluster --role quorum"));
-        clusters.hurry();
+                                                "unfreeze requires the quorum cluster. Register it with pgctl config add-cluster --role quorum"));
+        clusters.useShortTimeout();
         Overview overview = new Overview(ClusterSurvey.of(clusters, clusters.namespace));
         for (ClusterReply reply : overview.replies()) {
-            // A site that only rejects pgctl is alive, and may have a newer token.
+            // A site that rejects pgctl's credential is still up, and may have a newer token.
             if (reply.failure()
                     .filter(why -> reply.site() == quorum || why.kind() != Failure.Kind.UNREACHABLE)
                     .isPresent()) {
@@ -75,20 +84,20 @@ final class UnfreezeCommand implements CommandSyntax.Command {
                     Adoption.of(List.copyOf(sites.values()))
                             .flatMap(adoption -> step(adoption, sites, overview, quorum));
             if (step.isEmpty()) {
-                terminal.bad(
+                terminal.failure(
                         group.id()
-                                + ": cannot tell which site is active. Switch off one site, or see: pgctl explain Frozen");
+                                + ": cannot determine the active site. Power off one site, or run: pgctl explain Frozen");
                 complete = false;
             }
             step.filter(one -> one.adoption().isAheadOf(one.ownership())).ifPresent(steps::add);
         }
         if (steps.isEmpty()) {
             if (complete) {
-                terminal.good("No group is frozen");
+                terminal.success("No groups are frozen");
             }
             return complete ? 0 : Pgctl.FAILED;
         }
-        return agreed(steps, overview) && adopt(steps, quorum) && complete ? 0 : Pgctl.FAILED;
+        return isConfirmed(steps, overview) && adopt(steps, quorum) && complete ? 0 : Pgctl.FAILED;
     }
 
     /** Each group that is frozen, or will be once the control plane sees its tokens. */
@@ -124,7 +133,7 @@ final class UnfreezeCommand implements CommandSyntax.Command {
                         .filter(one -> one.name().equals(group.cluster()))
                         .findFirst()
                         .orElseThrow();
-        // Users can write a token, so it must not lead to the records of another deployment.
+        // Users can edit a token, so it must never select another deployment's GroupOwnership.
         return overview.zone(group)
                 .filter(zone -> zone.deployment().equals(adoption.token().deployment()))
                 .map(
@@ -140,7 +149,7 @@ final class UnfreezeCommand implements CommandSyntax.Command {
                                 new Step(adoption, site, overview.nameFor(group, site), ownership));
     }
 
-    private boolean agreed(List<Step> steps, Overview overview) {
+    private boolean isConfirmed(List<Step> steps, Overview overview) {
         Terminal terminal = clusters.terminal();
         Table table = new Table("GROUP", "ACTIVE SITE", "NOT RECOVERED");
         for (Step step : steps) {
@@ -150,8 +159,8 @@ final class UnfreezeCommand implements CommandSyntax.Command {
                     step.name(),
                     left.isEmpty() ? "-" : Advice.names(left, vm -> vm));
         }
-        table.lines().forEach(terminal::say);
-        terminal.say("The VMs of these groups will be stopped and fenced at the other site.");
+        table.lines().forEach(terminal::println);
+        terminal.println("The VMs of these groups will be stopped and fenced at the other site.");
         overview.replies().stream()
                 .filter(reply -> reply.failure().isPresent())
                 .forEach(
@@ -159,16 +168,18 @@ final class UnfreezeCommand implements CommandSyntax.Command {
                                 terminal.warning(
                                         reply.site().name()
                                                 + " is unreachable. Continue only if it is off."));
-        if (!yes && !terminal.interactive()) {
-            terminal.error("pgctl: nothing was changed: there is no terminal to ask on. Add --yes");
+        boolean approved = yes || acceptLoss;
+        if (!approved && !terminal.interactive()) {
+            terminal.confirmationRequired("--yes");
         }
-        return yes
+        return approved
                 || terminal.confirm("Unfreeze " + StatusCommand.count(steps.size(), "group") + "?");
     }
 
     private boolean adopt(List<Step> steps, Site quorum) {
         for (Step step : steps) {
-            // The resourceVersion that was read makes this fail if the record has changed since.
+            // The resourceVersion makes this write fail if the GroupOwnership changed since it was
+            // read.
             ObjectNode ownership = step.ownership().deepCopy();
             step.adoption().applyTo(ownership, step.name());
             quorum.api()
@@ -180,11 +191,11 @@ final class UnfreezeCommand implements CommandSyntax.Command {
                             ownership);
         }
         List<Boolean> adopted =
-                ClusterSurvey.together(
+                ClusterSurvey.inParallel(
                         steps.stream()
                                 .<Callable<Boolean>>map(step -> () -> isAdopted(step))
                                 .toList());
-        clusters.terminal().say("  Next:  pgctl status");
+        clusters.terminal().println("  Next:  pgctl status");
         return !adopted.contains(false);
     }
 
@@ -204,10 +215,10 @@ final class UnfreezeCommand implements CommandSyntax.Command {
                                 Duration.ofSeconds(timeout))
                         .isPresent();
         if (adopted) {
-            clusters.terminal().good(group.id() + " is active on " + step.name());
+            clusters.terminal().success(group.id() + " is active on " + step.name());
         } else {
             clusters.terminal()
-                    .bad(
+                    .failure(
                             group.id()
                                     + " is recorded as active on "
                                     + step.name()

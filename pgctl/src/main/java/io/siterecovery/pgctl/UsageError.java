@@ -1,6 +1,6 @@
 package io.siterecovery.pgctl;
 
-/** The command line cannot be carried out; the message says what to type instead. */
+/** An invalid command line. The message says how to correct it. */
 final class UsageError extends RuntimeException {
 
     private static final long serialVersionUID = 1;

@@ -6,22 +6,25 @@ import io.siterecovery.pgctl.output.Terminal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
 
-/** {@code pgctl validate}: whether a group is protected and could be moved. */
-final class ValidateCommand implements CommandSyntax.Command {
+/** {@code pgctl validate}: checks that a group is protected and ready for failover. */
+@Command(name = "validate", description = "Validate a group on both clusters.")
+final class ValidateCommand implements Callable<Integer> {
 
+    @Parameters(
+            index = "0",
+            paramLabel = "protectiongroup",
+            description = "Resource type: protectiongroup or pg.")
+    GroupKind kind = GroupKind.PG;
+
+    @Parameters(index = "1", paramLabel = "GROUP", description = "Name of the ProtectionGroup.")
     private String group = "";
 
-    private Connection clusters = new Connection();
-
-    @Override
-    public void declare(CommandSyntax syntax) {
-        syntax.about("Checks a group on both clusters.")
-                .parameter(
-                        "protectiongroup", "protectiongroup or pg.", "1", GroupKind.class, _ -> {})
-                .parameter("GROUP", "Name of the ProtectionGroup.", value -> group = value);
-        clusters.declare(syntax, "Namespace of the group.");
-    }
+    @Mixin private final Connection clusters = new Connection();
 
     @Override
     public Integer call() {
@@ -32,7 +35,7 @@ final class ValidateCommand implements CommandSyntax.Command {
         String ready = "";
         List<Group> copies = new ArrayList<>();
         for (Site site : clusters.workloads()) {
-            terminal.say(
+            terminal.println(
                     (site.role() == Site.Role.GIVEN
                                     ? ""
                                     : site.role().title().toUpperCase(Locale.ROOT) + " ")
@@ -40,35 +43,36 @@ final class ValidateCommand implements CommandSyntax.Command {
                             + site.name()
                             + "):");
             try {
-                Group seen = Groups.read(site, name);
-                copies.add(seen);
-                terminal.good("Protection Group exists");
+                Group observed = Groups.read(site, name);
+                copies.add(observed);
+                terminal.success("Protection Group exists");
                 valid &=
                         site.role() == Site.Role.DR
-                                ? definitions(terminal, seen)
-                                : members(terminal, seen);
-                if (!seen.readiness().equals("Ready")) {
+                                ? definitions(terminal, observed)
+                                : members(terminal, observed);
+                if (!observed.readiness().equals("Ready")) {
                     ready =
-                            seen.condition(Group.READY)
+                            observed.condition(Group.READY)
                                     .map(Condition::message)
-                                    .orElse("not looked at yet");
+                                    .orElse("no status yet");
                 }
             } catch (Failure e) {
                 valid = false;
-                terminal.bad(
+                terminal.failure(
                         e.kind() == Failure.Kind.NOT_FOUND
-                                ? "Protection Group does not exist here"
+                                ? "Protection Group not found on this cluster"
                                 : e.sentence());
             }
         }
         if (copies.isEmpty()) {
-            throw new Failure(Failure.Kind.NOT_FOUND, OrderLocation.unknown(clusters, name));
+            throw new Failure(
+                    Failure.Kind.NOT_FOUND, FailoverLocation.notFoundMessage(clusters, name));
         }
         emergency(
                 terminal,
-                copies.stream().filter(Group::isHeldHere).findFirst().orElse(copies.getFirst()));
+                copies.stream().filter(Group::isActiveHere).findFirst().orElse(copies.getFirst()));
         if (valid && ready.isEmpty()) {
-            terminal.say(
+            terminal.println(
                     "OVERALL: " + terminal.green("✓") + " Configuration valid, ready for failover");
             return 0;
         }
@@ -81,16 +85,16 @@ final class ValidateCommand implements CommandSyntax.Command {
         return Pgctl.FAILED;
     }
 
-    /** Prints what the loss of either site would mean. OVERALL is about a planned failover. */
+    /** Prints the impact of losing either site. OVERALL covers only a planned failover. */
     private static void emergency(Terminal terminal, Group group) {
         group.condition(Group.EMERGENCY)
                 .ifPresent(
                         ready -> {
-                            terminal.say("EMERGENCY:");
+                            terminal.println("EMERGENCY:");
                             String line = ready.reason() + ": " + ready.message();
                             switch (ready.reason()) {
-                                case "Unattended" -> terminal.good(line);
-                                case "NotRecoverable" -> terminal.bad(line);
+                                case "Unattended" -> terminal.success(line);
+                                case "NotRecoverable" -> terminal.failure(line);
                                 default -> terminal.warning(line);
                             }
                         });
@@ -108,7 +112,7 @@ final class ValidateCommand implements CommandSyntax.Command {
         boolean bound = !faults.matches("(?s).*(not Bound|Pending|Lost).*");
         boolean replicated =
                 !faults.matches("(?s).*([Ss]torage class|placementCount|provisioner).*");
-        boolean healthy = "Healthy".equals(group.word("replicationHealth"));
+        boolean healthy = "Healthy".equals(group.statusValue("replicationHealth"));
         check(terminal, faults.isEmpty() || !bound || !replicated, "VMs exist and are valid");
         check(terminal, bound, "PVCs are bound");
         check(terminal, replicated, "Geo-replication enabled (placementCount >= 2)");
@@ -138,7 +142,7 @@ final class ValidateCommand implements CommandSyntax.Command {
         if (!synced) {
             group.condition(Group.SYNCED)
                     .ifPresent(why -> terminal.sentence("  ", "  ", why.message()));
-            terminal.say(
+            terminal.println(
                     "  Next:  pgctl sync protectiongroup "
                             + group.name()
                             + " -n "
@@ -149,9 +153,9 @@ final class ValidateCommand implements CommandSyntax.Command {
 
     private static void check(Terminal terminal, boolean passed, String what) {
         if (passed) {
-            terminal.good(what);
+            terminal.success(what);
         } else {
-            terminal.bad(what + ": no");
+            terminal.failure(what + ": failed");
         }
     }
 }

@@ -1,30 +1,36 @@
 package io.siterecovery.pgctl;
 
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/** {@code pgctl watch}: prints the progress of a failover that was ordered before. */
-final class WatchCommand implements CommandSyntax.Command {
+/** {@code pgctl watch}: prints the progress of an existing failover. */
+@Command(name = "watch", description = "Watch the progress of a failover until it finishes.")
+final class WatchCommand implements Callable<Integer> {
 
+    @Mixin final IgnoredConsent consent = new IgnoredConsent();
+
+    @Parameters(
+            index = "0",
+            paramLabel = "FAILOVER",
+            description = "Name of the failover, as shown by pgctl list failovers.")
     private String failover = "";
 
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            description = "How long to wait. The failover continues after a timeout.")
     private @Nullable Integer timeout;
 
-    private Connection clusters = new Connection();
-
-    @Override
-    public void declare(CommandSyntax syntax) {
-        syntax.about("Prints the progress of a failover until it ends.")
-                .ignoringConsent()
-                .parameter("FAILOVER", "Its name: pgctl list failovers", value -> failover = value)
-                .timeout(
-                        "Stop waiting after this time. The failover continues.",
-                        value -> timeout = value);
-        clusters.declare(syntax, "Its namespace.");
-    }
+    @Mixin private final Connection clusters = new Connection();
 
     @Override
     public Integer call() {
         FailoverSearch found = FailoverSearch.find(clusters, clusters.namespace(), failover);
-        return new Follower(clusters, found.location(), found.wish(), timeout).follow(found.name());
+        return new FailoverMonitor(clusters, found.location(), found.request(), timeout)
+                .follow(found.name());
     }
 }

@@ -6,7 +6,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** A deployment: its two sites and the verdicts on them. As for a {@link Group}, read from JSON. */
+/**
+ * A deployment's ProtectionZone: its two sites and their status. Read lazily, like {@link Group}.
+ */
 record Zone(JsonNode resource) {
 
     String namespace() {
@@ -29,7 +31,7 @@ record Zone(JsonNode resource) {
 
     /** The name of the site with this role; empty for a role that no site has. */
     Optional<String> site(Site.Role role) {
-        return Optional.of(site(role.word())).filter(name -> !name.isEmpty());
+        return Optional.of(site(role.value())).filter(name -> !name.isEmpty());
     }
 
     /** True if one of its sites has the name of this cluster. */
@@ -49,7 +51,7 @@ record Zone(JsonNode resource) {
         return !resource.path("spec").path("namespaces").isEmpty();
     }
 
-    /** True if VMs of this namespace belong to it; without a list it has all. */
+    /** True if the deployment manages this namespace. An empty list means all namespaces. */
     boolean covers(String namespaceOfVms) {
         JsonNode namespaces = resource.path("spec").path("namespaces");
         return namespaces.isEmpty()
@@ -57,22 +59,22 @@ record Zone(JsonNode resource) {
     }
 
     /** The status of a site, by the deployment's name for it. */
-    Optional<SiteStatus> verdict(String site) {
+    Optional<SiteStatus> siteStatus(String site) {
         return resource.path("status")
                 .path("sites")
                 .valueStream()
                 .map(Zone::status)
-                .filter(seen -> seen.name().equals(site))
+                .filter(observed -> observed.name().equals(site))
                 .findFirst();
     }
 
     private static SiteStatus status(JsonNode site) {
-        List<String> witnesses =
+        List<String> healthChecks =
                 site.path("witnesses").valueStream().map(JsonNode::asText).toList();
         return new SiteStatus(
                 site.path("name").asText(),
                 site.path("verdict").asText(),
                 site.hasNonNull("since") ? Instant.parse(site.path("since").asText()) : null,
-                witnesses);
+                healthChecks);
     }
 }

@@ -69,7 +69,7 @@ class AdoptionTest {
     void status_shows_the_site_where_the_vms_run() {
         Group shown = FrozenGroups.corrected(forced);
 
-        assertThat(shown.holder()).isEqualTo("cluster2");
+        assertThat(shown.activeSite()).isEqualTo("cluster2");
         assertThat(shown.readiness()).isEqualTo("Frozen");
         assertThat(shown.members())
                 .extracting(Group.Vm::state)

@@ -44,7 +44,7 @@ class AdviceTest {
                 .containsExactly(
                         "ERROR cluster1 is down: API unreachable\nNot recovered: 1 VM in 1 group: staging/web | "
                                 + RECOVER,
-                        "INFO Only if cluster1 never returns: \"pgctl deployment replace-site\" replaces it after the recovery. | ");
+                        "INFO If cluster1 is permanently lost, recover its VMs first, then replace it with \"pgctl deployment replace-site\". | ");
     }
 
     @Test
@@ -139,8 +139,8 @@ class AdviceTest {
         Draft web = group("web", "cluster2").vm("Running").set("replicationHealth", "Degraded");
         assertThat(advice(unreachable(PRIMARY), answers(DR, web), PRIMARY_DOWN))
                 .containsExactly(
-                        "ERROR cluster1 is down: API unreachable\nNo group depends on it. | ",
-                        "INFO Only if cluster1 never returns: \"pgctl deployment replace-site\" replaces it after the recovery. | ",
+                        "ERROR cluster1 is down: API unreachable\nNo groups need to be recovered from it. | ",
+                        "INFO If cluster1 is permanently lost, recover its VMs first, then replace it with \"pgctl deployment replace-site\". | ",
                         "INFO Failback pending: 1 VM in 1 group: staging/web | ",
                         "ERROR No up-to-date replica at the other site for 1 group: staging/web | ");
     }
@@ -190,7 +190,7 @@ class AdviceTest {
                         .with(Group.STANDBY_LOSS, "False", "ProductionFreezes");
         assertThat(advice(answers(PRIMARY, web), answers(DR), HEALTHY))
                 .containsExactly(
-                        "WARNING staging/web is not ready for an emergency (DataAtRisk): why | ",
+                        "WARNING staging/web is not ready for an emergency failover (DataAtRisk): why | ",
                         "WARNING staging/web (ProductionFreezes): why | ");
     }
 
@@ -207,14 +207,14 @@ class AdviceTest {
                         List.of(),
                         List.of("staging/vm", "shop/vm"));
         assertThat(advice(primary, answers(DR), HEALTHY))
-                .containsExactly("WARNING 1 VM in no protection group: shop/vm | ");
+                .containsExactly("WARNING 1 VM not in any protection group: shop/vm | ");
     }
 
     @Test
-    void a_vm_that_its_owner_switched_off_is_no_fault() {
+    void a_vm_that_its_owner_powered_off_is_not_an_error() {
         Draft web = group("web", "cluster1").vm("Stopped").vm("db", "Starting", "UpToDate").ready();
         assertThat(advice(answers(PRIMARY, web), answers(DR), HEALTHY))
-                .containsExactly("ERROR staging/web: 0 of 2 VMs run. db is Starting | ");
+                .containsExactly("ERROR staging/web: 0 of 2 VMs are running. db is Starting | ");
     }
 
     @Test
@@ -263,7 +263,7 @@ class AdviceTest {
     void json_has_the_findings_and_commands_keep_the_options_of_the_call() {
         Connection clusters = new Connection();
         clusters.namespace = "staging";
-        clusters.kubeconfig = Path.of("it's here");
+        clusters.options.kubeconfig = Path.of("it's here");
         Overview lost =
                 overview(
                         unreachable(PRIMARY),

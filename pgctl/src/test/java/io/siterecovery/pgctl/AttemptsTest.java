@@ -30,7 +30,7 @@ class AttemptsTest {
     }
 
     @Test
-    void a_cluster_that_is_silent_is_not_waited_for_again() {
+    void an_unreachable_cluster_is_not_waited_for_again() {
         AtomicInteger begun = new AtomicInteger();
         assertThatThrownBy(
                         () ->
@@ -40,25 +40,25 @@ class AttemptsTest {
                                             begun.incrementAndGet();
                                             throw silence();
                                         }))
-                .hasMessage("no answer");
-        assertThat(begun).hasValue(Attempts.AT_ONCE);
+                .hasMessage("request timed out");
+        assertThat(begun).hasValue(Attempts.MAX_CONCURRENT);
 
         Attempts<Integer, String> attempts =
                 Attempts.of(
                         MANY,
                         n -> {
-                            if (n >= Attempts.AT_ONCE) {
+                            if (n >= Attempts.MAX_CONCURRENT) {
                                 begun.incrementAndGet();
                                 throw silence();
                             }
                             return "moved";
                         });
-        assertThat(begun).hasValue(2 * Attempts.AT_ONCE);
-        assertThat(attempts.done()).hasSize(Attempts.AT_ONCE);
-        assertThat(attempts.failed()).hasSize(MANY.size() - Attempts.AT_ONCE);
+        assertThat(begun).hasValue(2 * Attempts.MAX_CONCURRENT);
+        assertThat(attempts.done()).hasSize(Attempts.MAX_CONCURRENT);
+        assertThat(attempts.failed()).hasSize(MANY.size() - Attempts.MAX_CONCURRENT);
     }
 
     private static Failure silence() {
-        return new Failure(Failure.Kind.UNREACHABLE, "no answer");
+        return new Failure(Failure.Kind.UNREACHABLE, "request timed out");
     }
 }

@@ -63,7 +63,7 @@ class DeploymentChoiceTest {
     void a_group_that_both_sites_lack_is_not_taken_from_another_deployment() {
         primaryStatus = 404;
 
-        assertThatThrownBy(this::find).hasMessageStartingWith("there is no ProtectionGroup web");
+        assertThatThrownBy(this::find).hasMessageStartingWith("ProtectionGroup \"web\" not found");
     }
 
     @Test
@@ -85,10 +85,10 @@ class DeploymentChoiceTest {
     @Test
     void a_group_of_two_deployments_is_ambiguous() {
         owners.add("mine");
-        clusters.kubeconfig = folder.resolve("three.kubeconfig");
+        clusters.options.kubeconfig = folder.resolve("three.kubeconfig");
 
         assertThatThrownBy(this::find)
-                .hasMessageContaining("ambiguous: the deployments mine, other");
+                .hasMessageContaining("ambiguous: it exists in deployments mine, other");
     }
 
     @Test
@@ -104,8 +104,8 @@ class DeploymentChoiceTest {
                 .hasValue("mine");
     }
 
-    private OrderLocation find() {
-        return OrderLocation.find(clusters, WEB, "dr");
+    private FailoverLocation find() {
+        return FailoverLocation.find(clusters, WEB, "dr");
     }
 
     private void list(HttpExchange exchange) throws IOException {

@@ -10,7 +10,7 @@ import io.siterecovery.pgctl.cluster.Failure;
 import java.util.List;
 import java.util.Optional;
 
-/** Builds what three clusters reply to pgctl. */
+/** Builds the replies of three clusters. */
 final class Estate {
 
     static final Site PRIMARY = site(Role.PRIMARY, "cluster1");
@@ -131,7 +131,7 @@ final class Estate {
     }
 
     private static Failure noAnswer(String name) {
-        return new Failure(Failure.Kind.UNREACHABLE, name + " does not answer");
+        return new Failure(Failure.Kind.UNREACHABLE, name + " is unreachable");
     }
 
     static JsonNode json(String text) {

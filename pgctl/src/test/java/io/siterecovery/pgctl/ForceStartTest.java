@@ -170,7 +170,7 @@ class ForceStartTest {
                 quorum());
         assertRefused("cluster1 rejects you", rejecting, answers(DR), unreachable(QUORUM));
         assertRefused(
-                "cluster2 does not answer",
+                "cluster2 is unreachable",
                 unreachable(PRIMARY),
                 unreachable(DR),
                 unreachable(QUORUM));

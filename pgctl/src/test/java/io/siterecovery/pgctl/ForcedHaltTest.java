@@ -4,20 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.fabric8.kubernetes.client.Config;
 import io.siterecovery.pgctl.cluster.ApiServer;
-import io.siterecovery.pgctl.cluster.ClusterAccess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-/** How force-start halts a VM that did not come up. */
+/** How force-start halts a VM that failed to start. */
 class ForcedHaltTest {
 
     private static final String VM =
@@ -50,14 +48,8 @@ class ForcedHaltTest {
         server.createContext("/", exchange -> answer(exchange, VM.replace("STATE", state)));
         server.start();
         try {
-            ClusterAccess access =
-                    new ClusterAccess(
-                            "dr",
-                            URI.create("http://127.0.0.1:" + server.getAddress().getPort()),
-                            new ClusterAccess.Trust(null, false, null),
-                            new ClusterAccess.Credential(null, null, null, null, Map.of()),
-                            null,
-                            null);
+            Config access = Config.empty();
+            access.setMasterUrl("http://127.0.0.1:" + server.getAddress().getPort());
             ForcedBoot.halt(new ApiServer("dr", access, Duration.ofSeconds(30)), "/db");
         } finally {
             server.stop(0);

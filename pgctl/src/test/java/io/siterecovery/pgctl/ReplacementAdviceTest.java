@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class ReplacementAdviceTest {
 
     @Test
-    void lists_each_disk_and_forgets_each_node_once_before_replicas_are_created() {
+    void lists_each_disk_and_removes_each_lost_node_once_before_replicas_are_created() {
         List<Advice> advice =
                 advise(
                         lacking(

@@ -2,6 +2,7 @@ package io.siterecovery.pgctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RunbookTest {
@@ -9,8 +10,8 @@ class RunbookTest {
     private final Runbook runbook = Runbook.read();
 
     @Test
-    void knows_verdicts_refusals_and_conditions() {
-        assertThat(runbook.words())
+    void knows_site_statuses_refusals_and_conditions() {
+        assertThat(runbook.terms())
                 .contains(
                         "SiteDown",
                         "ApiOnlyDown",
@@ -56,5 +57,24 @@ class RunbookTest {
                         """);
         assertThat(page.rows("B").getFirst().cells()).containsExactly("see below", "type a | b");
         assertThat(page.rows("B").getFirst().headings()).containsExactly("meaning", "next");
+    }
+
+    @Test
+    void a_row_keeps_a_first_cell_that_is_a_sentence() {
+        assertThat(runbook.sections("kafka").getFirst().rows())
+                .extracting(Runbook.Row::label)
+                .contains("Kafka is down");
+    }
+
+    @Test
+    void every_topic_that_messages_refer_to_has_a_section() {
+        assertThat(List.of("kafka", "quorum", "drbdadm", "disk", "resources", "Synced"))
+                .allSatisfy(topic -> assertThat(runbook.sections(topic)).as(topic).isNotEmpty());
+    }
+
+    @Test
+    void anchors_are_not_printed() {
+        assertThat(runbook.sections().stream().flatMap(section -> section.text().stream()))
+                .noneMatch(line -> line.contains("<a id"));
     }
 }

@@ -34,7 +34,7 @@ class SettingsTest {
     }
 
     @Test
-    void reads_the_documents_file_and_refuses_what_is_no_number() throws IOException {
+    void reads_the_documented_file_and_rejects_invalid_numbers() throws IOException {
         Files.writeString(
                 folder.resolve("config"), "PRIMARY_CLUSTER=\"cluster1\"\nDRBD_WAIT_TIME = soon\n");
         Settings settings = Settings.read(folder);
@@ -56,7 +56,7 @@ class SettingsTest {
                 "PRIMARY_CLUSTER=“one”",
                 "# Zürich\rPRIMARY_CLUSTER=one\r"
             })
-    void reads_a_setting_as_people_write_it(String text) throws IOException {
+    void reads_a_setting_as_users_write_it(String text) throws IOException {
         for (Charset charset : List.of(UTF_8, UTF_16LE, UTF_16BE)) {
             Files.writeString(folder.resolve("config"), text, charset);
             Settings settings = Settings.read(folder);
@@ -78,7 +78,7 @@ class SettingsTest {
                     ONBOARDING_SERVER=http://a:s3cret@b c | ONBOARDING_SERVER is "http://…@b c"; it must have the form
                     FAILOVER_TIMEOUT=5m               | FAILOVER_TIMEOUT is "5m"; it must be a number of seconds
                     """)
-    void a_refusal_names_the_line_and_no_secret(String line, String refusal) throws IOException {
+    void an_error_names_the_line_and_no_secret(String line, String refusal) throws IOException {
         Files.writeString(folder.resolve("config"), "# pgctl\n" + line);
 
         assertThatThrownBy(() -> Settings.read(folder).validate())
@@ -94,11 +94,12 @@ class SettingsTest {
                 .satisfiesExactly(
                         first ->
                                 assertThat(first)
-                                        .contains("line 1: PRIMRY_CLUSTER is not a setting"),
+                                        .contains(
+                                                "line 1: unknown setting PRIMRY_CLUSTER is ignored"),
                         second ->
                                 assertThat(second)
                                         .contains(
-                                                "line 3: DR_CLUSTER overrides the value in line 2"));
+                                                "line 3: DR_CLUSTER overrides the value on line 2"));
     }
 
     @Test

@@ -21,7 +21,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.pgctl.Estate.Draft;
-import io.siterecovery.pgctl.OrderLocation.Wish;
+import io.siterecovery.pgctl.FailoverLocation.FailoverRequest;
 import io.siterecovery.pgctl.SitePlan.Consent;
 import io.siterecovery.pgctl.failover.Outcome;
 import io.siterecovery.pgctl.failover.VmPlan.Kind;
@@ -36,7 +36,10 @@ import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What {@code failover --all} and {@code failback --all} take, show, ask and report. */
+/**
+ * The group selection, plan, prompt and summary of {@code failover --all} and {@code failback
+ * --all}.
+ */
 class SitePlanTest {
 
     private static final Route RECOVERY = new Route.From("cluster1", null, true);
@@ -45,7 +48,7 @@ class SitePlanTest {
     private final Terminal terminal =
             Terminal.plain(
                     new PrintStream(bytes, true, UTF_8), new PrintStream(bytes, true, UTF_8));
-    private final MoveOptions options = new MoveOptions();
+    private final FailoverOptions options = new FailoverOptions();
     private final Map<String, Status> dryRuns = new HashMap<>();
     private final List<String> asked = new ArrayList<>();
 
@@ -111,8 +114,8 @@ class SitePlanTest {
         mixed().print(terminal);
         assertThat(printed().replaceAll(" +", " "))
                 .contains("EMERGENCY FAILOVER from cluster1 to cluster2")
-                .contains("staging/shop prod 1 ready, 1 to confirm unknown")
-                .contains("✓ 2 VMs will be recovered (1 switched off, and not started)")
+                .contains("staging/shop prod 1 ready, 1 awaiting confirmation unknown")
+                .contains("✓ 2 VMs will be recovered (1 will stay powered off)")
                 .contains(
                         "1 VM can be recovered only after you confirm that cluster1 is off: staging/db")
                 .contains("✗ 1 VM cannot be recovered:\n - staging/torn (old): NeverSafe")
@@ -154,9 +157,9 @@ class SitePlanTest {
     void only_groups_that_need_it_are_requested_with_force() {
         options.force = true;
         List<GroupPlan> groups = mixed().groups();
-        assertThat(groups.stream().map(plan -> plan.request(true).map(Wish::force)))
+        assertThat(groups.stream().map(plan -> plan.request(true).map(FailoverRequest::force)))
                 .containsExactly(Optional.of(true), Optional.empty(), Optional.of(false));
-        assertThat(groups.getFirst().request(false).map(Wish::force)).contains(false);
+        assertThat(groups.getFirst().request(false).map(FailoverRequest::force)).contains(false);
     }
 
     @Test
@@ -185,7 +188,8 @@ class SitePlanTest {
         List<GroupPlan> groups = plan(RECOVERY, overview).groups();
         assertThat(groups).extracting(plan -> plan.group().name()).containsExactly("busy", "part");
         assertThat(groups.getFirst().request(true)).isEmpty();
-        assertThat(groups.getLast().request(true).map(Wish::target)).contains("cluster2");
+        assertThat(groups.getLast().request(true).map(FailoverRequest::target))
+                .contains("cluster2");
     }
 
     @Test
@@ -220,7 +224,7 @@ class SitePlanTest {
                 .hasMessageContaining("Known clusters: cluster1, cluster2");
         options.clusters.deployment = "prd";
         assertThatThrownBy(() -> plan(RECOVERY, overview))
-                .hasMessageContaining("no deployment \"prd\"");
+                .hasMessageContaining("deployment \"prd\" not found");
     }
 
     @Test
@@ -237,7 +241,7 @@ class SitePlanTest {
                                         .vm("Running")
                                         .with(Group.SPLIT_BRAIN, "True", "Diverged")),
                         quorum("Healthy", "Healthy"));
-        assertThat(plan(new Route.Home(), overview).groups())
+        assertThat(plan(new Route.Failback(), overview).groups())
                 .extracting(plan -> plan.vms().getFirst().kind())
                 .containsExactly(Kind.WAITING, Kind.BLOCKED);
     }
@@ -264,8 +268,8 @@ class SitePlanTest {
         assertThat(printed())
                 .isEqualTo(
                         """
-                        ✗ 2 of 4 VMs recovered on cluster2 (1 running, 1 switched off as before)
-                          Groups: 1 recovered, 1 partly recovered, 1 not recovered
+                        ✗ 2 of 4 VMs recovered on cluster2 (1 running, 1 still powered off)
+                          Groups: 1 recovered, 1 partially recovered, 1 not recovered
                           Waiting for your confirmation: 1 VM: staging/db
                           Blocked: 1 VM: staging/old
                           Make sure that cluster1 is off, then run:  pgctl failover --all --from cluster1 --emergency --force
@@ -287,7 +291,7 @@ class SitePlanTest {
                                         plan,
                                         List.of(
                                                 moved,
-                                                GroupResult.unfinished(web, Outcome.NO_ANSWER)))
+                                                GroupResult.unfinished(web, Outcome.TIMED_OUT)))
                                 .exitCode())
                 .isEqualTo(5);
     }

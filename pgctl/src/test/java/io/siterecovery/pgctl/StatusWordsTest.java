@@ -27,7 +27,7 @@ class StatusWordsTest {
     /** The sources of site statuses, readiness reasons, VM states, sync states and findings. */
     private static final Pattern FILES =
             Pattern.compile(
-                    "(Verdict|Readiness|PreflightRefusals|StopObstacles|ReadinessConditions|OwnershipConditions"
+                    "(Verdict|SiteHealth|Reason|ReadinessConditions|OwnershipConditions"
                             + "|MemberStatuses|ReplicationHealth|SiteLoss\\w+|ClusterSurvey|\\w*Advice)\\.java");
 
     private static final Pattern WORD = Pattern.compile("\"((?:[A-Z][a-z]+)+)\"");
@@ -40,6 +40,7 @@ class StatusWordsTest {
                     "Fenced",
                     "Asked",
                     "Admission",
+                    "AlreadyExists",
                     "Reactive",
                     "Held",
                     "DesiredState",
@@ -48,7 +49,7 @@ class StatusWordsTest {
 
     @Test
     void explain_knows_every_word_that_status_can_print() throws IOException {
-        Runbook runbook = Runbook.of(Files.readString(Path.of("../docs/runbook.md")));
+        Runbook runbook = Runbook.read();
         Set<String> words = words();
         assertThat(words)
                 .as("a source file was renamed")
@@ -61,7 +62,7 @@ class StatusWordsTest {
                         "Waiting",
                         "FailbackPending");
         assertThat(words.stream().filter(word -> runbook.rows(word).isEmpty()))
-                .as("words that no table of docs/runbook.md has in its first column")
+                .as("words that no table of docs/status.md has in its first column")
                 .isEmpty();
     }
 

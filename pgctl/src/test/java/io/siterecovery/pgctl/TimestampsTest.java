@@ -25,7 +25,7 @@ class TimestampsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "yesterday", "2026-13-01T00:00:00Z", "2026-01-01 00:00:00Z"})
-    void refuses_what_is_no_time(String text) {
+    void rejects_invalid_timestamps(String text) {
         assertThatThrownBy(() -> Timestamps.read(text)).isInstanceOf(DateTimeException.class);
     }
 }

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Rules for the addresses of a deployment's API servers. Tenants choose these addresses. The rules
- * keep them from making the control plane call its own host, neighbouring hosts or a metadata
- * service.
+ * Restricts which addresses a deployment's API servers may have. Tenants choose these addresses, so
+ * the rules prevent them from making the control plane call its own host, its neighbours or a cloud
+ * metadata service (SSRF).
  *
  * @param forbidden ranges that no deployment may use: the quorum cluster's pods, services and nodes
  * @param allowed if not empty, only these ranges may be used; loopback and link-local addresses may
@@ -39,7 +39,7 @@ public record AddressRules(List<Cidr> forbidden, List<Cidr> allowed, OurAddresse
         return new AddressRules(forbidden, ranges, ours);
     }
 
-    /** A copy for a deployment with these grants. */
+    /** A copy that applies a tenant policy. */
     public AddressRules granting(Granted granted) {
         return allowing(granted.allowed()).onPlatformSite(granted.platformSite());
     }
@@ -78,7 +78,7 @@ public record AddressRules(List<Cidr> forbidden, List<Cidr> allowed, OurAddresse
         public static Cidr parse(String text) {
             int slash = text.indexOf('/');
             if (slash < 0 || !LITERAL.matcher(text.substring(0, slash)).matches()) {
-                throw new IllegalArgumentException("not an address range like 10.0.0.0/8: " + text);
+                throw new IllegalArgumentException("not a CIDR range such as 10.0.0.0/8: " + text);
             }
             try {
                 byte[] address = plain(InetAddress.ofLiteral(text.substring(0, slash)));
@@ -89,7 +89,7 @@ public record AddressRules(List<Cidr> forbidden, List<Cidr> allowed, OurAddresse
                 return new Cidr(boxed(address), bits);
             } catch (NumberFormatException e) {
                 throw new IllegalArgumentException(
-                        "not an address range like 10.0.0.0/8: " + text, e);
+                        "not a CIDR range such as 10.0.0.0/8: " + text, e);
             }
         }
 
@@ -159,7 +159,7 @@ public record AddressRules(List<Cidr> forbidden, List<Cidr> allowed, OurAddresse
                     address.getAddress().getHostAddress()
                             + ":"
                             + address.getPort()
-                            + " belongs to the platform; no deployment may call it");
+                            + " belongs to the platform and cannot be used by a deployment");
         }
     }
 
@@ -172,11 +172,12 @@ public record AddressRules(List<Cidr> forbidden, List<Cidr> allowed, OurAddresse
         byte[] bytes = plain(address);
         String shown = address.getHostAddress();
         if (address.isAnyLocalAddress() || address.isMulticastAddress() || isBroadcast(bytes)) {
-            throw new Forbidden(shown + " is not the address of a single host");
+            throw new Forbidden(shown + " is not a unicast address");
         }
         for (Cidr range : forbidden) {
             if (range.contains(bytes)) {
-                throw new Forbidden(shown + " is in " + range + ", which no deployment may call");
+                throw new Forbidden(
+                        shown + " is in " + range + ", which is forbidden for all deployments");
             }
         }
         boolean named = allowed.stream().anyMatch(range -> range.contains(bytes));
@@ -187,8 +188,7 @@ public record AddressRules(List<Cidr> forbidden, List<Cidr> allowed, OurAddresse
             throw new Forbidden(shown + " is a loopback, link-local or metadata address");
         }
         if (!allowed.isEmpty()) {
-            throw new Forbidden(
-                    shown + " is not in the ranges allowed to this deployment: " + allowed);
+            throw new Forbidden(shown + " is not in this deployment's allowedCidrs: " + allowed);
         }
     }
 

@@ -32,7 +32,7 @@ public record Configuration(
 
     public static final String CONFIG_FILE = "SITE_RECOVERY_CONFIG_FILE";
 
-    /** Where the kubelet puts token and certificate authority of a pod's ServiceAccount. */
+    /** Where the kubelet mounts the token and CA certificate of a Pod's ServiceAccount. */
     private static final Path POD_ACCOUNT =
             Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
 
@@ -72,8 +72,8 @@ public record Configuration(
         }
 
         /**
-         * The login as it is now, with the names of {@link KafkaLogin}. Files can be replaced at
-         * any time.
+         * The current credentials, keyed as in {@link KafkaLogin}. The files are read on each call,
+         * because they can be replaced at any time.
          *
          * @throws IOException if a file cannot be read; its message names the file
          */
@@ -83,7 +83,7 @@ public record Configuration(
             login.put(KafkaLogin.PASSWORD, password.text());
             if (loginDir != null) {
                 login.putAll(KafkaLogin.read(loginDir));
-                // Strimzi's Secrets have the authority of clients under this name.
+                // Strimzi's user Secrets store the clients CA under this key, not the brokers' CA.
                 login.remove(KafkaLogin.AUTHORITY);
             }
             if (caFile != null) {
@@ -117,7 +117,7 @@ public record Configuration(
     /** A certificate chain and its private key, as PEM files. */
     public record Certificate(Path chain, Path key) {}
 
-    /** An invalid configuration. The message lists all faults. */
+    /** An invalid configuration. The message lists every error. */
     public static final class Faulty extends Exception {
 
         private static final long serialVersionUID = 1L;
@@ -178,7 +178,7 @@ public record Configuration(
         return properties;
     }
 
-    /** Looks up settings and collects their faults. */
+    /** Looks up settings and collects validation errors. */
     private record Values(
             Map<String, String> environment, Properties properties, List<String> faults) {
 
@@ -231,7 +231,7 @@ public record Configuration(
                 if (kafka.loginDir() != null && !KafkaLogin.missing(login).isEmpty()) {
                     faults.add(
                             Setting.KAFKA_LOGIN_DIR.environmentVariable()
-                                    + " must have the files "
+                                    + " must contain the files "
                                     + KafkaLogin.missing(login)
                                     + " for "
                                     + kafka.securityProtocol());

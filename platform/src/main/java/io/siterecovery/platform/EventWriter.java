@@ -29,12 +29,11 @@ public interface EventWriter {
     }
 
     /**
-     * Delivers a record only to readers in this process that used {@link
-     * EventReader#subscribeAhead}. It is not stored. This is for states that are sent again every
-     * second.
+     * Does nothing and returns false.
      *
-     * @return whether there is such a reader
+     * @deprecated every record goes through Kafka; use {@link #publish}
      */
+    @Deprecated
     default boolean tell(String topic, String key, Record data, Instant at) {
         return false;
     }
@@ -47,7 +46,7 @@ public interface EventWriter {
     /** Discards records that wait for a rate limit, because their tenant has stopped. */
     default void drop() {}
 
-    /** The current or a very recent outage of the brokers. Ask repeatedly: each call may probe. */
+    /** The current or a very recent broker outage. Poll this: each call may trigger a probe. */
     default Optional<KafkaOutage> outage() {
         return Optional.empty();
     }

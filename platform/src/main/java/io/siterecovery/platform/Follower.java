@@ -3,8 +3,8 @@ package io.siterecovery.platform;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 
 /**
- * Receives the objects of one kind, in order, on the context that called {@code follow}. An
- * unchanged object may be reported again.
+ * An event handler for a watch. It receives the objects of one kind, in order, on the context that
+ * called {@code follow}. An unchanged object may be delivered again.
  */
 public interface Follower {
 

@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The platform's grants to a deployment. The grants are annotations of the deployment's Namespace,
- * which tenants cannot write.
+ * The tenant policy: what the platform allows a deployment to do. It is stored in annotations on
+ * the deployment's Namespace, which tenants cannot write.
  *
  * @param allowed address ranges of its API servers; empty: all that are not forbidden for every
  *     deployment
@@ -72,7 +72,7 @@ public record Granted(
     }
 
     /**
-     * Reads the grants of a deployment.
+     * Reads a deployment's tenant policy.
      *
      * @param annotations of its Namespace
      * @throws IllegalArgumentException naming the annotation that is invalid
@@ -132,7 +132,7 @@ public record Granted(
                             + ApiGroups.LIMITS
                             + ": "
                             + name
-                            + " must be a whole number, 0 or more");
+                            + " must be a non-negative integer");
         }
         return OptionalInt.of(value.asInt());
     }

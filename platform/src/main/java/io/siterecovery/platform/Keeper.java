@@ -3,12 +3,12 @@ package io.siterecovery.platform;
 import java.util.Set;
 
 /**
- * A follower that can list the objects it knows. The client therefore need not remember them, which
- * would often take more memory than the follower itself. It may receive unchanged objects again,
- * and deletions of objects that it never received.
+ * A watch event handler that has its own cache of objects. The client then need not track their
+ * names, which would often take more memory than the cache itself. The handler may receive
+ * unchanged objects again, and deletions of objects that it never received.
  */
 public interface Keeper extends Follower {
 
-    /** The known objects of the kind. Those that a new list lacks are reported as vanished. */
+    /** The cached objects. Any that are missing from a relist are reported as deleted. */
     Set<ObjectName> kept();
 }

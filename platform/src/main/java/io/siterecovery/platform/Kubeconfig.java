@@ -35,8 +35,8 @@ public record Kubeconfig(
         record Token(SecretText value) implements Credential {}
 
         /**
-         * A file with a token that is replaced from time to time, as in a pod. Only the platform's
-         * own credential can be one: kubeconfigs of deployments name no files.
+         * A token file that is rotated periodically, as in a Pod. Only the platform's own
+         * credential can be a file; a deployment's kubeconfig may not reference files.
          */
         record TokenFile(Path path) implements Credential {}
 

@@ -19,10 +19,10 @@ public interface KubernetesApi {
     /** The deployment's name for the cluster; {@code quorum} for the quorum cluster. */
     String name();
 
-    /** Identifies the cluster and our user there. The answer is cached. */
+    /** Identifies the cluster and our user there. The result is cached. */
     Future<ClusterIdentity> identify();
 
-    /** Reads the present state of an object from the API server. */
+    /** Reads the current state of an object from the API server. */
     Future<Optional<GenericKubernetesResource>> get(
             ResourceKind kind, String namespace, String name);
 
@@ -39,7 +39,7 @@ public interface KubernetesApi {
     }
 
     /**
-     * Reads the present state of all objects of a kind.
+     * Reads the current state of all objects of a kind.
      *
      * @param namespace null: all namespaces
      */
@@ -47,8 +47,8 @@ public interface KubernetesApi {
             ResourceKind kind, @Nullable String namespace, @Nullable String labelSelector);
 
     /**
-     * Names of all objects that fulfil a condition, as they are now. Only the names are kept in
-     * memory, so this suits long lists with few matches.
+     * The names of all objects that currently match a predicate. Only the names are kept in memory,
+     * so this suits long lists with few matches.
      *
      * @param namespace null: all namespaces
      * @param condition tested on the whole object
@@ -105,25 +105,26 @@ public interface KubernetesApi {
                 new KubernetesFailure(KubernetesFailure.Reason.OTHER, 0, "cannot read " + path));
     }
 
-    /** Sends an order to a path that is not an object, for example a subresource of KubeVirt's. */
-    default Future<Void> put(String path, ObjectNode order) {
+    /** Sends a PUT request to a path that is not an object, for example a KubeVirt subresource. */
+    default Future<Void> put(String path, ObjectNode body) {
         return Future.failedFuture(
-                new KubernetesFailure(KubernetesFailure.Reason.OTHER, 0, "cannot order " + path));
+                new KubernetesFailure(KubernetesFailure.Reason.OTHER, 0, "cannot PUT " + path));
     }
 
     /**
-     * Ends a pod within a second, if it still has this uid. Its object stays until its node has
-     * seen it end.
+     * Deletes a Pod with a one-second grace period, if it still has this UID. The object remains
+     * until the kubelet confirms that the Pod has terminated.
      */
     default Future<Void> endPod(String namespace, String name, String uid) {
         return Future.failedFuture(
-                new KubernetesFailure(KubernetesFailure.Reason.OTHER, 0, "cannot end " + name));
+                new KubernetesFailure(
+                        KubernetesFailure.Reason.OTHER, 0, "cannot delete Pod " + name));
     }
 
     /**
-     * Calls an HTTP service inside the cluster through the proxy of the API server, so that it
-     * needs no address and no credential of its own. An answer of the service never fails the
-     * future, also if its code is an error.
+     * Calls an in-cluster HTTP service through the API server proxy, so that the service needs no
+     * external address or credential. A response from the service never fails the future, even if
+     * it has an error status.
      */
     default Future<ServiceAnswer> callService(ServiceRequest request) {
         return Future.failedFuture(
@@ -132,7 +133,7 @@ public interface KubernetesApi {
     }
 
     /**
-     * Watches a kind: the follower receives all existing objects and all later changes.
+     * Watches a kind. The handler receives all existing objects, then every change.
      *
      * @param namespace null: all namespaces
      */

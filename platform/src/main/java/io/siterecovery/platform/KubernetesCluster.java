@@ -90,7 +90,7 @@ public abstract class KubernetesCluster implements KubernetesApi, AutoCloseable 
     public abstract Future<JsonNode> read(String path);
 
     /**
-     * Posts a review such as {@code SubjectAccessReview} and returns the answer. The API server
+     * Posts a review such as {@code SubjectAccessReview} and returns the result. The API server
      * does not store it.
      *
      * @param path of the collection that it is posted to
@@ -110,22 +110,19 @@ public abstract class KubernetesCluster implements KubernetesApi, AutoCloseable 
     public abstract Future<Void> tryToList(ResourceKind kind);
 
     /**
-     * Checks whether the API server answers, ahead of all other calls. If only a new connection
-     * gets an answer, all calls and watches move to it.
+     * Checks whether the API server is reachable, bypassing the call queue. If only a new
+     * connection gets a response, all calls and watches switch to it.
      */
     public abstract Future<Void> probe(Duration within);
 
-    /**
-     * The same, but the answer to another tenant on the same connection counts for a second. For
-     * regular probes only: it says nothing about a failure that has just been seen.
-     */
+    /** The same as {@link #probe}. It remains for service modules of earlier releases. */
     public Future<Void> probeWithOthers(Duration within) {
         return probe(within);
     }
 
     /**
-     * Watches a kind: the follower receives all existing objects and all later changes. The watch
-     * continues after broken streams, expired versions and restarts of the API server.
+     * Watches a kind. The handler receives all existing objects, then every change. The watch
+     * survives broken streams, expired resource versions and API server restarts.
      *
      * @param namespace null: all namespaces
      */
@@ -138,10 +135,10 @@ public abstract class KubernetesCluster implements KubernetesApi, AutoCloseable 
     }
 
     /**
-     * Does the same for a follower that may already know all objects, from a watch with another
-     * credential.
+     * Resumes a watch for a handler whose cache was filled by a watch with another credential.
      *
-     * @param from {@link Watch#version} of that watch; empty: the follower receives all objects
+     * @param from the {@link Watch#version} of that watch; if empty, the handler receives all
+     *     objects
      */
     public abstract Watch follow(
             ResourceKind kind,

@@ -48,7 +48,7 @@ public record KubernetesEvent(
      * them by whole seconds only.
      *
      * @param instance the process that reports it
-     * @param count tells apart Events about the same object in the same millisecond
+     * @param count distinguishes Events about the same object in the same millisecond
      */
     public GenericKubernetesResource object(Instant at, String instance, long count) {
         String second = Instant.ofEpochSecond(at.getEpochSecond()).toString();

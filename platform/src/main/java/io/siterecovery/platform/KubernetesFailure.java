@@ -17,11 +17,11 @@ public final class KubernetesFailure extends RuntimeException {
         FORBIDDEN,
         /** Refused by the schema or by an admission policy. */
         INVALID,
-        /** No answer within the deadline. The result is unknown. */
+        /** No response before the deadline. The outcome is unknown. */
         UNREACHABLE,
         /** The version to watch from is too old (410). */
         EXPIRED,
-        /** The credential leads to another cluster than the one in the ProtectionZone. */
+        /** The kubeconfig points to a different cluster than the one in the ProtectionZone. */
         WRONG_CLUSTER,
         OTHER
     }
@@ -32,7 +32,7 @@ public final class KubernetesFailure extends RuntimeException {
     /**
      * Describes a failed call.
      *
-     * @param code the HTTP status; 0 without an answer
+     * @param code the HTTP status; 0 if there was no response
      */
     public KubernetesFailure(Reason reason, int code, String message) {
         super(message);

@@ -13,26 +13,25 @@ public enum Metric {
     GROUPS(
             "site_recovery_groups",
             Kind.GAUGE,
-            "protection groups by the state of their validation; a group with objects on both sites"
-                    + " counts once",
+            "protection groups by validation state; a group that exists at both sites is counted once",
             Label.TENANT,
             Label.STATE),
     GROUPS_HEALTH(
             "site_recovery_groups_replication",
             Kind.GAUGE,
-            "protection groups by the health of their replication",
+            "protection groups by replication health",
             Label.TENANT,
             Label.HEALTH),
     GROUPS_EMERGENCY(
             "site_recovery_groups_emergency",
             Kind.GAUGE,
-            "protection groups by what a loss of their active site would mean",
+            "protection groups by readiness for an emergency failover",
             Label.TENANT,
             Label.READINESS),
     GROUPS_STANDBY_LOSS(
             "site_recovery_groups_standby_loss",
             Kind.GAUGE,
-            "protection groups by what a loss of their standby site, or of the link, would mean",
+            "protection groups by the effect of losing the standby site or the replication link",
             Label.TENANT,
             Label.OUTCOME),
     GROUPS_RISK_UNKNOWN(
@@ -43,80 +42,77 @@ public enum Metric {
     DATA_AT_RISK_BYTES(
             "site_recovery_data_at_risk_bytes",
             Kind.GAUGE,
-            "bytes that the standby sites were measured to lack: the sum of `status.dataAtRisk`"
-                    + " over all groups; NaN instead of 0 if that of any group is unknown",
+            "measured bytes not yet replicated to the standby site: the sum of `status.dataAtRisk` over all groups; NaN instead of 0 if any group's value is unknown",
             Label.TENANT),
     DATA_AT_RISK_SECONDS(
             "site_recovery_data_at_risk_seconds",
             Kind.GAUGE,
-            "time since the group that is furthest behind was last in sync; 0 if all groups are in"
-                    + " sync, NaN if that is unknown",
+            "time since the most lagging group was last in sync; 0 if all groups are in sync, NaN if unknown",
             Label.TENANT),
     GROUPS_TESTED(
             "site_recovery_groups_tested",
             Kind.GAUGE,
-            "protection groups by what test failovers have proven of them",
+            "protection groups by test failover status",
             Label.TENANT,
             Label.PROOF),
     PROOF_AGE(
             "site_recovery_proof_age_seconds",
             Kind.GAUGE,
-            "time since the last test failover that succeeded, of the group where that is longest"
-                    + " ago; 0 if none was ever tested",
+            "age of the oldest last successful test failover among all groups; 0 if no group has been tested",
             Label.TENANT),
     FAILOVERS(
             "site_recovery_failovers",
             Kind.COUNTER,
-            "failovers that ended",
+            "finished failovers",
             Label.TENANT,
             Label.TYPE,
             Label.RESULT),
     FALLBACKS(
             "site_recovery_fallbacks",
             Kind.COUNTER,
-            "VMs that could not be started or stopped in the intended way; each has a Warning Event",
+            "VM starts and stops that could not use the intended method; each has a Warning Event",
             Label.TENANT,
             Label.FALLBACK),
     RECONCILE_ERRORS(
             "site_recovery_reconcile_errors",
             Kind.COUNTER,
-            "reconciliations that failed and are retried; write conflicts are not counted",
+            "failed reconciliations, which are retried; write conflicts are not counted",
             Label.TENANT,
             Label.CAUSE),
     STEP_SECONDS(
             "site_recovery_failover_step_seconds",
             Kind.SUMMARY,
-            "time that ended failovers spent in each step",
+            "time that finished failovers spent in each step",
             Label.TENANT,
             Label.STEP),
     POISON_RECORDS(
             "site_recovery_poison_records",
             Kind.COUNTER,
-            "records that fit no schema",
+            "Kafka records that match no schema",
             Label.TENANT,
             Label.TOPIC),
     QUEUE_DEPTH(
             "site_recovery_queue_depth",
             Kind.GAUGE,
-            "records of a topic that were read and not processed yet; reading pauses at 1,000",
+            "records read from a topic but not yet processed; reading pauses at 1,000",
             Label.TENANT,
             Label.TOPIC),
     CREDENTIAL_AGE(
             "site_recovery_credential_age_seconds",
             Kind.GAUGE,
-            "time since the Secret with the kubeconfig in use was last changed",
+            "time since the Secret with the active kubeconfig was last modified",
             Label.TENANT,
             Label.SITE),
     CREDENTIAL_REJECTED(
             "site_recovery_credential_rejected",
             Kind.GAUGE,
-            "1 while the site's API server rejects the kubeconfig in use, otherwise 0",
+            "1 while the site's API server rejects the active kubeconfig, otherwise 0",
             Label.TENANT,
             Label.SITE),
     KAFKA_CREDENTIAL_AGE(
             "site_recovery_kafka_credential_age_seconds",
             Kind.GAUGE,
-            "time since the last change of a Kafka user's password; exported by the tenant-manager",
+            "time since a Kafka user's password was last rotated; exported by the tenant-manager",
             Label.TENANT,
             Label.SECRET),
     TENANTS_RUNNING(
@@ -124,60 +120,59 @@ public enum Metric {
     PARTITIONS_HELD(
             "site_recovery_partitions_held",
             Kind.GAUGE,
-            "partitions of `site-recovery.tenants` that this instance holds"),
+            "partitions of `site-recovery.tenants` assigned to this instance"),
     ALL_GROUPS(
             "site_recovery_all_groups",
             Kind.GAUGE,
-            "as `site_recovery_groups`, over all deployments of this instance",
+            "`site_recovery_groups` summed over this instance's deployments",
             Label.STATE),
     ALL_GROUPS_HEALTH(
             "site_recovery_all_groups_replication",
             Kind.GAUGE,
-            "as `site_recovery_groups_replication`, over all deployments of this instance",
+            "`site_recovery_groups_replication` summed over this instance's deployments",
             Label.HEALTH),
     ALL_DATA_AT_RISK_BYTES(
             "site_recovery_all_data_at_risk_bytes",
             Kind.GAUGE,
-            "as `site_recovery_data_at_risk_bytes`, over all deployments of this instance"),
+            "`site_recovery_data_at_risk_bytes` summed over this instance's deployments"),
     ALL_DATA_AT_RISK_SECONDS(
             "site_recovery_all_data_at_risk_seconds",
             Kind.GAUGE,
-            "the greatest `site_recovery_data_at_risk_seconds` of this instance"),
+            "maximum `site_recovery_data_at_risk_seconds` on this instance"),
     ALL_GROUPS_TESTED(
             "site_recovery_all_groups_tested",
             Kind.GAUGE,
-            "as `site_recovery_groups_tested`, over all deployments of this instance",
+            "`site_recovery_groups_tested` summed over this instance's deployments",
             Label.PROOF),
     ALL_PROOF_AGE(
             "site_recovery_all_proof_age_seconds",
             Kind.GAUGE,
-            "the greatest `site_recovery_proof_age_seconds` of this instance"),
+            "maximum `site_recovery_proof_age_seconds` on this instance"),
     ALL_STEP_SECONDS(
             "site_recovery_all_failover_step_seconds",
             Kind.SUMMARY,
-            "time that ended failovers spent in each step, removed deployments included",
+            "time that finished failovers spent in each step, including removed deployments",
             Label.STEP),
     ALL_POISON_RECORDS(
             "site_recovery_all_poison_records",
             Kind.COUNTER,
-            "records that fit no schema, removed deployments included"),
+            "Kafka records that match no schema, including removed deployments"),
     ALL_QUEUE_DEPTH(
             "site_recovery_all_queue_depth",
             Kind.GAUGE,
-            "as `site_recovery_queue_depth`, over all topics that this instance reads"),
+            "`site_recovery_queue_depth` summed over the topics that this instance reads"),
     ALL_CREDENTIAL_AGE(
             "site_recovery_all_credential_age_seconds",
             Kind.GAUGE,
-            "the greatest `site_recovery_credential_age_seconds` of this instance"),
+            "maximum `site_recovery_credential_age_seconds` on this instance"),
     ALL_KAFKA_CREDENTIAL_AGE(
             "site_recovery_all_kafka_credential_age_seconds",
             Kind.GAUGE,
-            "the greatest `site_recovery_kafka_credential_age_seconds`; exported by the"
-                    + " tenant-manager"),
+            "maximum `site_recovery_kafka_credential_age_seconds`; exported by the tenant-manager"),
     ALL_FAILOVERS(
             "site_recovery_all_failovers",
             Kind.COUNTER,
-            "failovers that ended, removed deployments included",
+            "finished failovers, including removed deployments",
             Label.TYPE,
             Label.RESULT);
 
@@ -200,27 +195,27 @@ public enum Metric {
         STATE("`status.state`; unknown until it is set", "Active", "Failed", "unknown"),
         HEALTH("`status.replicationHealth`", "Healthy", "Degraded", "Unknown"),
         READINESS(
-                "reason of the condition `ReadyForEmergency`; Unknown if its status is",
+                "reason of the `ReadyForEmergency` condition; Unknown if the condition's status is Unknown",
                 "Unattended",
                 "ConfirmationNeeded",
                 "DataAtRisk",
                 "NotRecoverable",
                 "Unknown"),
         OUTCOME(
-                "reason of the condition `ToleratesStandbyLoss`; Unknown if its status is",
+                "reason of the `ToleratesStandbyLoss` condition; Unknown if the condition's status is Unknown",
                 "ProductionContinues",
                 "ProductionFreezes",
                 "Unknown"),
         PROOF(
-                "reason of the condition `Tested`; none without a test and without a schedule",
+                "reason of the `Tested` condition; none if the group has neither a test nor a schedule",
                 "Proven",
                 "Old",
                 "Failed",
                 "NeverTested",
                 "InvalidSchedule",
                 "none"),
-        TYPE("the failover's type; dry-run if it only checks", "planned", "emergency", "dry-run"),
-        RESULT("how it ended", "Completed", "Failed"),
+        TYPE("the type of failover", "planned", "emergency", "dry-run"),
+        RESULT("the failover's final state", "Completed", "Failed"),
         FALLBACK(
                 "reason of the Event",
                 "QuiesceFailed",
@@ -263,7 +258,7 @@ public enum Metric {
             return meaning;
         }
 
-        /** All allowed words; empty if they are names, for example of deployments. */
+        /** The allowed values; empty if the label holds names, such as deployment names. */
         public List<String> words() {
             return words;
         }

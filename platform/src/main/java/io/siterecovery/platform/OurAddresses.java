@@ -15,9 +15,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Addresses of the platform's own API server and brokers, which no deployment may call. The names
- * are looked up again every minute, in the background. If that fails, the last known addresses stay
- * valid, because name servers may fail together with a site.
+ * The addresses of the platform's own API server and brokers, which no deployment may call. Names
+ * are re-resolved every minute in the background. If that fails, the last known addresses are kept,
+ * because DNS may go down together with a site.
  */
 public final class OurAddresses {
 
@@ -57,7 +57,7 @@ public final class OurAddresses {
         return ours;
     }
 
-    /** Those without the API server. */
+    /** A copy with the brokers only. */
     OurAddresses brokers() {
         OurAddresses others = new OurAddresses(brokers, brokers);
         brokers.forEach(name -> others.addresses.put(name, addresses.getOrDefault(name, Set.of())));

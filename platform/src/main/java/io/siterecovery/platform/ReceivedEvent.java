@@ -23,8 +23,12 @@ public record ReceivedEvent(
         Map<String, String> headers,
         long checksum) {
 
-    /** The offset of a record of this process that no broker has acknowledged yet. */
-    public static final long AHEAD = -1;
+    /**
+     * No delivered record has this offset.
+     *
+     * @deprecated every record goes through Kafka
+     */
+    @Deprecated public static final long AHEAD = -1;
 
     public ReceivedEvent {
         headers = Map.copyOf(headers);

@@ -3,9 +3,9 @@ package io.siterecovery.platform;
 import com.fasterxml.jackson.databind.JsonNode;
 
 /**
- * The answer of an HTTP service.
+ * The response from an HTTP service.
  *
- * @param body a missing node if the answer is no JSON
+ * @param body a missing node if the response is not JSON
  */
 public record ServiceAnswer(int code, JsonNode body) {
 

@@ -41,11 +41,11 @@ public interface ServiceClient extends AutoCloseable {
     }
 
     /**
-     * Sends one request. The future fails with a {@link KubernetesFailure} only if there is no
-     * answer, and completes on the caller's context.
+     * Sends one request. The future completes on the caller's context, and fails with a {@link
+     * KubernetesFailure} only if there is no response.
      *
-     * @param path with its query
-     * @param deadline for the whole answer. The service may go on with its work after that
+     * @param path including the query
+     * @param deadline for the whole response. The service may keep working after it expires
      */
     Future<ServiceAnswer> call(
             String method, String path, @Nullable JsonNode body, Duration deadline);

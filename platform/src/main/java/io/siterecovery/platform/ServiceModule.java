@@ -17,17 +17,21 @@ public interface ServiceModule {
     }
 
     /**
-     * Whether there is memory for another tenant without urgent work. If not, that tenant starts
-     * later.
+     * Not called.
+     *
+     * @deprecated starts no longer wait for free memory
      */
+    @Deprecated
     default boolean hasRoom() {
         return true;
     }
 
     /**
-     * Tells every second whether tenants wait for their start. Meanwhile the module should put off
-     * work that protects nothing.
+     * Not called.
+     *
+     * @deprecated modules need not defer work while tenants start
      */
+    @Deprecated
     default void startsWait(boolean now) {}
 
     /**

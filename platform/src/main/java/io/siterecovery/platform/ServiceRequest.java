@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A request to an HTTP service inside a cluster.
  *
- * @param service {@code [https:]<name>:<port>}, as paths of the API server's proxy name it
- * @param path of the service, with its query
- * @param deadline for the whole answer. The service may go on with its work after that
+ * @param service {@code [https:]<name>:<port>}, as in API server proxy paths
+ * @param path on the service, including the query
+ * @param deadline for the whole response. The service may keep working after it expires
  */
 public record ServiceRequest(
         String namespace,

@@ -15,10 +15,11 @@ public interface Subscription {
     long position();
 
     /**
-     * Permits to skip records whose {@code ce_id} has this prefix, without decoding them. This is
-     * for readers of a topic that they write themselves. Some of these records may still be
-     * handled.
+     * Does nothing.
+     *
+     * @deprecated every record is delivered; check its {@code ce_id} in the handler
      */
+    @Deprecated
     default void passOver(String idPrefix) {}
 
     /** No record is handled after this has returned on the subscriber's context. */

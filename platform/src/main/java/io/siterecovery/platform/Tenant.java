@@ -11,7 +11,7 @@ import java.util.Optional;
  */
 public record Tenant(String name, String namespace, ProtectionZoneSpec zone, Granted granted) {
 
-    /** With this the namespaces of deployments begin on the platform's cluster. */
+    /** The prefix of deployment namespaces on the quorum cluster. */
     private static final String HUB = "dr-";
 
     public Tenant(String name, String namespace, ProtectionZoneSpec zone) {
@@ -74,7 +74,8 @@ public record Tenant(String name, String namespace, ProtectionZoneSpec zone, Gra
     /** The reason why this zone is not usable; empty if it is. */
     public Optional<String> fault() {
         if (primary().equals(dr())) {
-            return Optional.of("primary and dr are the same cluster, " + dr());
+            return Optional.of(
+                    "primary and dr must be different clusters, but both are named " + dr());
         }
         for (String site : List.of(primary(), dr())) {
             if (site.isEmpty() || site.contains("/")) {
@@ -90,9 +91,7 @@ public record Tenant(String name, String namespace, ProtectionZoneSpec zone, Gra
                 namespaces == null || namespaces.stream().anyMatch(n -> n.startsWith(HUB));
         if (granted.platformSite() && seesOthers) {
             return Optional.of(
-                    "one of the clusters is the platform's, which has namespaces of other"
-                            + " deployments: spec.namespaces has to list those of the VMs, none that"
-                            + " begins with "
+                    "one of the sites is the quorum cluster, which also hosts other deployments: list the VMs' namespaces in spec.namespaces, excluding any that start with "
                             + HUB);
         }
         return Optional.empty();

@@ -3,29 +3,29 @@ package io.siterecovery.platform;
 import java.util.Comparator;
 
 /**
- * The priority of calls to an API server while more calls wait than may run at the same time. It
- * belongs to the running work: all calls within {@link #during} have it.
+ * The priority of API server calls when more are queued than may run concurrently. It is scoped to
+ * the running task: every call within {@link #during} inherits it.
  *
  * @param level lower levels go first
- * @param left steps until the work is done. Among equal levels, the work with the fewest steps goes
- *     first. Some work is then complete early, instead of all at the very end
+ * @param left the number of remaining steps. Within a level, the task with the fewest goes first,
+ *     so that some tasks finish early instead of all finishing last
  */
 public record Urgency(int level, int left) implements Comparable<Urgency> {
 
-    private static final int MOST_IMPORTANT = 1;
-    private static final int LEAST_IMPORTANT = 5;
+    private static final int MAX_IMPORTANT = 1;
+    private static final int MIN_IMPORTANT = 5;
     private static final Comparator<Urgency> SOONER =
             Comparator.comparingInt(Urgency::level).thenComparingInt(Urgency::left);
     private static final ScopedValue<Urgency> CURRENT = ScopedValue.newInstance();
 
     /** For calls that all other work depends on, such as lists. */
-    public static final Urgency FIRST = new Urgency(MOST_IMPORTANT - 1, 0);
+    public static final Urgency FIRST = new Urgency(MAX_IMPORTANT - 1, 0);
 
     /** For a group without a priority. */
     public static final Urgency NORMAL = new Urgency(3, 0);
 
     /** For status updates and Events, on which no other work depends. */
-    public static final Urgency TELLS = new Urgency(LEAST_IMPORTANT + 1, 0);
+    public static final Urgency TELLS = new Urgency(MIN_IMPORTANT + 1, 0);
 
     /**
      * The urgency of a group's calls.
@@ -33,7 +33,7 @@ public record Urgency(int level, int left) implements Comparable<Urgency> {
      * @param priority of the group, 1 to 5; other values are replaced by the nearest of these
      */
     public static Urgency ofPriority(int priority) {
-        return new Urgency(Math.clamp(priority, MOST_IMPORTANT, LEAST_IMPORTANT), 0);
+        return new Urgency(Math.clamp(priority, MAX_IMPORTANT, MIN_IMPORTANT), 0);
     }
 
     /** A copy with this number of remaining steps. */

@@ -4,14 +4,14 @@ package io.siterecovery.platform;
 public interface Watch extends AutoCloseable {
 
     /**
-     * The resource version up to which the follower has received all changes, also after the end;
-     * empty if it has not received all objects.
+     * The resource version up to which the handler has received every change, even after the watch
+     * is closed; empty until the initial list is complete.
      */
     default String version() {
         return "";
     }
 
-    /** No callback starts after this has returned on the context of the follower. */
+    /** No callback starts after this has returned on the handler's context. */
     @Override
     void close();
 }

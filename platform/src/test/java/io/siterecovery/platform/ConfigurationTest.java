@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ConfigurationTest {
 
-    private static final Map<String, String> LEAST =
+    private static final Map<String, String> MIN =
             Map.of(
                     "SITE_RECOVERY_QUORUM_KUBECONFIG", "/q",
                     "SITE_RECOVERY_KAFKA_BOOTSTRAP_SERVERS", "b:9092");
@@ -24,7 +24,7 @@ class ConfigurationTest {
 
     @Test
     void missing_settings_have_defaults() throws Exception {
-        Configuration read = Configuration.load(LEAST);
+        Configuration read = Configuration.load(MIN);
         assertThat(read.quorumKubeconfig()).isEqualTo(Path.of("/q"));
         assertThat(read.kafka().securityProtocol()).isEqualTo("SASL_SSL");
         assertThat(read.kafka().deliveryTimeout()).isEqualTo(Duration.ofMinutes(2));
@@ -47,7 +47,7 @@ class ConfigurationTest {
 
     @Test
     void a_pod_uses_its_service_account_unless_a_kubeconfig_is_named() throws Exception {
-        Map<String, String> environment = new HashMap<>(LEAST);
+        Map<String, String> environment = new HashMap<>(MIN);
         environment.put("KUBERNETES_SERVICE_HOST", "10.96.0.1");
         assertThat(Configuration.load(environment).quorumKubeconfig()).isEqualTo(Path.of("/q"));
         environment.remove("SITE_RECOVERY_QUORUM_KUBECONFIG");
@@ -74,14 +74,14 @@ class ConfigurationTest {
 
     @Test
     void a_login_to_kafka_that_cannot_work_is_refused() throws Exception {
-        Map<String, String> environment = new HashMap<>(LEAST);
+        Map<String, String> environment = new HashMap<>(MIN);
         environment.put("SITE_RECOVERY_KAFKA_SASL_MECHANISM", "OAUTHBEARER");
         environment.put("SITE_RECOVERY_KAFKA_LOGIN_DIR", dir.toString());
         Files.writeString(dir.resolve("password"), "p");
         assertThatThrownBy(() -> Configuration.load(environment))
                 .hasMessageContaining("the SASL mechanism OAUTHBEARER is not supported; use")
                 .hasMessageContaining(
-                        "SITE_RECOVERY_KAFKA_LOGIN_DIR must have the files [user] for SASL_SSL");
+                        "SITE_RECOVERY_KAFKA_LOGIN_DIR must contain the files [user] for SASL_SSL");
         environment.put("SITE_RECOVERY_KAFKA_CA_FILE", "/no/such");
         assertThatThrownBy(() -> Configuration.load(environment))
                 .hasMessageContaining("cannot read the file /no/such");
@@ -90,13 +90,13 @@ class ConfigurationTest {
     @Test
     void a_misspelt_setting_in_the_file_is_refused_by_name() throws Exception {
         Path file = Files.writeString(dir.resolve("c.properties"), "http.prot=1\n");
-        assertThatThrownBy(() -> Configuration.load(LEAST, file))
+        assertThatThrownBy(() -> Configuration.load(MIN, file))
                 .hasMessageContaining("unknown setting http.prot");
     }
 
     @Test
     void the_password_is_not_printed() throws Exception {
-        Map<String, String> environment = new HashMap<>(LEAST);
+        Map<String, String> environment = new HashMap<>(MIN);
         environment.put("SITE_RECOVERY_KAFKA_PASSWORD", "s3cr3t");
         assertThat(Configuration.load(environment).toString()).doesNotContain("s3cr3t");
     }

@@ -40,7 +40,7 @@ class MetersTest {
             Files.writeString(page, made);
         }
         assertThat(Files.readString(page))
-                .as("docs/metrics.md is out of date; write it anew with: %s", REGENERATE)
+                .as("docs/metrics.md is out of date; regenerate it with: %s", REGENERATE)
                 .isEqualTo(made);
     }
 
@@ -138,8 +138,8 @@ class MetersTest {
                         # Metrics
 
                         The control plane serves these at `GET /metrics`, in Prometheus format. This page is generated from the enum `Metric`, which defines every metric.
-                        When a deployment stops on an instance, its series end there; the series over all deployments continue.
-                        Metrics of the JVM (`jvm_*`, `process_*`, `system_*`) and of Vert.x (`vertx_*`) are served as well.
+                        When an instance stops running a deployment, it drops that deployment's series. The `site_recovery_all_*` series remain.
+                        JVM metrics (`jvm_*`, `process_*`, `system_*`) and Vert.x metrics (`vertx_*`) are also exposed.
 
                         | metric | type | labels | meaning |
                         |---|---|---|---|

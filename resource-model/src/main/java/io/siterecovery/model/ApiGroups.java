@@ -40,7 +40,7 @@ public final class ApiGroups {
     /** On a ProtectionZone: the reason why planned failovers and new groups are refused. */
     public static final String CORDONED = PREFIX + "cordoned";
 
-    /** {@code <deployment>/<group>/<epoch>/<term>} on each VM and copy of a group. */
+    /** The fencing token {@code <deployment>/<group>/<epoch>/<term>} on each VM of a group. */
     public static final String CLAIM = PREFIX + "claim";
 
     /** On a Failover in {@code dr-<d>}: {@code <cluster>/<namespace>/<name>} of the request. */
@@ -61,8 +61,8 @@ public final class ApiGroups {
     public static final String ORDERED_BY = PREFIX + "ordered-by";
 
     /**
-     * Taint of a Node that returned, by its node agent. With the value {@link #UNRELEASED} the
-     * control plane has to release DRBD resources before the node opens.
+     * Taint that the node agent sets on a Node after a restart. With the value {@link #UNRELEASED},
+     * it stays until the control plane releases the node's DRBD resources.
      */
     public static final String NODE_NOT_READY = PREFIX + "not-ready";
 
@@ -89,7 +89,7 @@ public final class ApiGroups {
     /** On a namespace {@code dr-<d>}: the deployment's {@link ReplacedSites} as JSON. */
     public static final String REPLACED_SITES = PREFIX + "replaced-sites";
 
-    /** Users set it to true on a definition at the other site to let its source overwrite it. */
+    /** Set to true by users on a resource at the standby site to let its source overwrite it. */
     public static final String ADOPT = PREFIX + "adopt";
 
     /** On the copy of a ProtectionGroup or VM: digest of what was copied last. */
@@ -119,7 +119,7 @@ public final class ApiGroups {
      */
     public static final String POWER = PREFIX + "power";
 
-    /** On a VM: how often, and when last, it was switched back to its group's desiredState. */
+    /** On a VM: how often its power state was reset to the group's desiredState, and when last. */
     public static final String SWITCHED_BACK = PREFIX + "switched-back";
 
     /**
@@ -135,14 +135,14 @@ public final class ApiGroups {
     public static final String PINNED_REVISIONS = PREFIX + "pinned-revisions";
 
     /**
-     * On a Failover: the uid that it had when it was taken on. A backup restores the object with
-     * this mark, but with another uid and without its status.
+     * On a Failover: its uid when it was accepted. An object restored from a backup keeps this
+     * annotation, but has a new uid and no status.
      */
     public static final String TAKEN_ON = PREFIX + "taken-on";
 
     /**
-     * Users set it to true on a network, ConfigMap or other configuration that is right as it is at
-     * its site: it is neither changed from the other site nor copied over the other site's.
+     * Set to true by users on a network, ConfigMap or other configuration that intentionally
+     * differs between sites. It is not synced in either direction.
      */
     public static final String SITE_SPECIFIC = PREFIX + "site-specific";
 
@@ -152,7 +152,7 @@ public final class ApiGroups {
     /** On a DRBDVolume: the VM whose disk it is. */
     public static final String PROTECTED_VM = PREFIX + "protected-vm";
 
-    /** On a TestFailover that we made: when the group's {@code testSchedule} wanted it. */
+    /** On a scheduled TestFailover: the scheduled time. */
     public static final String SCHEDULED_FOR = PREFIX + "scheduled-for";
 
     public static final String FINALIZER = PREFIX + "protected";

@@ -81,10 +81,7 @@ public final class BootOrder {
                 && after.values().stream().allMatch(Set::isEmpty);
     }
 
-    /**
-     * Whether the VM counts as ready when the agent in its guest answers, and not when its probes
-     * succeed.
-     */
+    /** Whether the VM's readiness is determined by its guest agent instead of its probes. */
     public boolean asksGuestAgent(String vm) {
         return readyByAgent.contains(vm);
     }

@@ -4,17 +4,21 @@ import io.siterecovery.model.crd.Schema;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** A condition of a resource. Its message says what was seen, what that prevents and what to do. */
+/** A status condition. Its message says what happened, why, and what to do next. */
 public record Condition(
-        @Schema(value = "What the condition is about.", minLength = 1, maxLength = 316) String type,
+        @Schema(value = "Type of the condition.", minLength = 1, maxLength = 316) String type,
         @Schema(
-                        value = "Whether it holds.",
+                        value = "Status of the condition: True, False or Unknown.",
                         words = {"True", "False", "Unknown"})
                 String status,
-        @Schema(value = "The reason in one word, for programs.", maxLength = 1024) String reason,
-        @Schema(value = "The observation, its consequence and the remedy.", maxLength = 32768)
+        @Schema(value = "Machine-readable reason for the status, in CamelCase.", maxLength = 1024)
+                String reason,
+        @Schema(
+                        value =
+                                "Human-readable details, including the next step if action is "
+                                        + "required.",
+                        maxLength = 32768)
                 String message,
-        @Schema("When the condition last began or ceased to hold.")
-                @Nullable Instant lastTransitionTime,
-        @Schema("The generation of the object that was looked at.")
+        @Schema("Time when the status last changed.") @Nullable Instant lastTransitionTime,
+        @Schema("The metadata.generation that this condition is based on.")
                 @Nullable Long observedGeneration) {}

@@ -13,8 +13,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Words a data loss, so that statuses, events and pgctl say the same. A figure that is missing is
- * worded as unknown, never as zero. The console has the same wording in {@code loss.ts}.
+ * Formats data loss consistently for statuses, events and pgctl. A missing figure is shown as
+ * unknown, never as zero. The console has the same wording in {@code loss.ts}.
  */
 public final class DataLossText {
 

@@ -13,19 +13,23 @@ import org.jspecify.annotations.Nullable;
 public record DrbdReplicationPolicySpec(
         @Schema(
                         value =
-                                "C: a write is confirmed when both clusters have it. A: when the"
-                                        + " primary has it; the last writes may be lost with it.",
+                                "DRBD replication protocol. C (synchronous): a write is "
+                                        + "acknowledged once both clusters have it. A (asynchronous): a "
+                                        + "write is acknowledged once the primary has it, so recent writes "
+                                        + "can be lost if the primary fails.",
                         words = {"C", "A"},
                         byDefault = "\"C\"")
                 @Nullable String drbdProtocol,
         @Schema(
-                        value = "The storage class at the DR cluster for each one at the primary.",
+                        value =
+                                "Maps each storage class on the primary cluster to one on the DR "
+                                        + "cluster.",
                         minItems = 1,
                         maxItems = 64,
                         key = "primaryStorageClass")
                 List<ClassMapping> storageClassMappings,
-        @Schema("The cluster on which the VMs run.") Site primaryCluster,
-        @Schema("The cluster that gets the copies.") Site drCluster) {
+        @Schema("The cluster where the VMs run.") Site primaryCluster,
+        @Schema("The cluster that disks are replicated to.") Site drCluster) {
 
     /** The range of ports for DRBD's replication, for which firewalls are opened. */
     public static final int FIRST_PORT = 7000;
@@ -35,12 +39,12 @@ public record DrbdReplicationPolicySpec(
     /** Two storage classes with the same purpose. */
     public record ClassMapping(
             @Schema(
-                            value = "Name of the class at the primary.",
+                            value = "Storage class on the primary cluster.",
                             pattern = Names.SUBDOMAIN,
                             maxLength = Names.SUBDOMAIN_LENGTH)
                     String primaryStorageClass,
             @Schema(
-                            value = "Name of the class at the DR cluster.",
+                            value = "Storage class on the DR cluster.",
                             pattern = Names.SUBDOMAIN,
                             maxLength = Names.SUBDOMAIN_LENGTH)
                     String drStorageClass) {}
@@ -48,18 +52,21 @@ public record DrbdReplicationPolicySpec(
     /** A cluster, and where DRBD listens there. */
     public record Site(
             @Schema(
-                            value = "Name of the cluster, as in the ProtectionZone.",
+                            value = "Name of the cluster, as defined in the ProtectionZone.",
                             minLength = 1,
                             maxLength = Names.SUBDOMAIN_LENGTH)
                     String name,
-            @Schema(value = "<host>:<port>, with a port from 7000 to 7999.", maxLength = 260)
+            @Schema(
+                            value =
+                                    "DRBD replication address as <host>:<port>, with a port from "
+                                            + "7000 to 7999.",
+                            maxLength = 260)
                     @Rule(
                             value =
                                     "self.matches('^([A-Za-z0-9.-]+|\\\\[[0-9A-Fa-f:.]+\\\\]):7[0-9]{3}$')",
                             message =
-                                    "replicationEndpoint must be <host>:<port> with a port from 7000"
-                                            + " to 7999, the range that DRBD uses; for example"
-                                            + " 10.0.0.1:7000")
+                                    "replicationEndpoint must be <host>:<port> with a port from 7000 "
+                                            + "to 7999, for example 10.0.0.1:7000")
                     String replicationEndpoint) {
 
         /**

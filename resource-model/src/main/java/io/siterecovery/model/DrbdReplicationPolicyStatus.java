@@ -7,10 +7,15 @@ import org.jspecify.annotations.Nullable;
 /** Whether a DRBDReplicationPolicy can be used. */
 public record DrbdReplicationPolicyStatus(
         @Schema(
-                        value = "Whether ProtectionRequests can use it.",
+                        value =
+                                "Active if ProtectionRequests can use this policy; Failed if it "
+                                        + "is invalid.",
                         words = {"Active", "Failed"})
                 @Nullable String state,
-        @Schema("The generation of the policy that was looked at.")
+        @Schema("The metadata.generation that this status is based on.")
                 @Nullable Long observedGeneration,
-        @Schema(value = "The fault, and the remedy.", maxItems = 16, key = "type")
+        @Schema(
+                        value = "Validation result, including how to fix any errors.",
+                        maxItems = 16,
+                        key = "type")
                 @Nullable List<Condition> conditions) {}

@@ -6,105 +6,117 @@ import io.siterecovery.model.crd.Schema;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The order to move a group. Everything but {@code cancel} is immutable. */
+/** A request to fail over a group. All fields except {@code cancel} are immutable. */
 @Rule(
         value = "self.protectionGroup == oldSelf.protectionGroup",
-        message = "protectionGroup is immutable: make another Failover")
+        message = "protectionGroup is immutable: create a new Failover")
 @Rule(
         value =
                 "has(self.protectionGroupNamespace) == has(oldSelf.protectionGroupNamespace)"
                         + " && (!has(self.protectionGroupNamespace)"
                         + " || self.protectionGroupNamespace == oldSelf.protectionGroupNamespace)",
-        message = "protectionGroupNamespace is immutable: make another Failover")
+        message = "protectionGroupNamespace is immutable: create a new Failover")
 @Rule(
         value = "self.targetCluster == oldSelf.targetCluster",
-        message = "targetCluster is immutable: make another Failover")
+        message = "targetCluster is immutable: create a new Failover")
 @Rule(
         value = "self.failoverType == oldSelf.failoverType",
-        message = "failoverType is immutable: make another Failover")
-@Rule(value = "self.force == oldSelf.force", message = "force is immutable: make another Failover")
+        message = "failoverType is immutable: create a new Failover")
+@Rule(value = "self.force == oldSelf.force", message = "force is immutable: create a new Failover")
 @Rule(
         value =
                 "has(self.reason) == has(oldSelf.reason)"
                         + " && (!has(self.reason) || self.reason == oldSelf.reason)",
-        message = "reason is immutable: make another Failover")
+        message = "reason is immutable: create a new Failover")
 @Rule(
         value = "self.dryRun == oldSelf.dryRun",
-        message = "dryRun is immutable: make another Failover")
+        message = "dryRun is immutable: create a new Failover")
 @Rule(
         value =
                 "(has(self.partial) ? self.partial : 'Refuse')"
                         + " == (has(oldSelf.partial) ? oldSelf.partial : 'Refuse')",
-        message = "partial is immutable: make another Failover")
+        message = "partial is immutable: create a new Failover")
 @Rule(
         value = "self.cancel || !oldSelf.cancel",
-        message = "cancel cannot be taken back: make another Failover")
+        message = "cancel cannot be unset: create a new Failover")
 public record FailoverSpec(
         @Schema(
-                        value = "Name of the ProtectionGroup to move.",
+                        value = "Name of the ProtectionGroup to fail over.",
                         pattern = Names.SUBDOMAIN,
                         maxLength = Names.SUBDOMAIN_LENGTH)
                 String protectionGroup,
         @Schema(
                         value =
-                                "Namespace of the ProtectionGroup; needed only where its name alone"
-                                        + " is ambiguous. On a workload cluster it can only be"
-                                        + " the Failover's own.",
+                                "Namespace of the ProtectionGroup. Required only if the name is "
+                                        + "ambiguous. On a workload cluster, it must be the namespace of "
+                                        + "the Failover.",
                         pattern = Names.LABEL,
                         maxLength = Names.LABEL_LENGTH)
                 @Nullable String protectionGroupNamespace,
         @Schema(
                         value =
-                                "The cluster on which the VMs run afterwards: the name or an "
-                                        + "alias of a cluster, or primary, dr, primary-cluster, "
-                                        + "dr-cluster.",
+                                "Cluster to fail over to: a cluster name or alias, or one of "
+                                        + "primary, dr, primary-cluster and dr-cluster.",
                         minLength = 1,
                         maxLength = Names.SUBDOMAIN_LENGTH)
                 String targetCluster,
         @Schema(
                         value =
-                                "planned: both sites answer, and the target has all data."
-                                        + " emergency: the source may be lost; status.dataLoss says what the move costs.",
+                                "Type of failover. planned: requires both sites to be reachable "
+                                        + "and the target to have all data. emergency: works even if the "
+                                        + "source is down; status.dataLoss reports any data loss.",
                         words = {"planned", "emergency"},
                         byDefault = "\"planned\"")
                 @Nullable String failoverType,
         @Schema(
                         value =
-                                "Confirms that the lost site, or each silent host of it, is off: it runs nothing of the group and cannot write any more. Power the site or the host off first, or cut its storage network. An emergency needs this confirmation where DRBD proves nothing. With it, DRBD's taints are also removed from nodes where other groups of this deployment have VMs, and silent hosts of the target are ignored if another host has all data. Condition SafetyOverridden records what was ignored.",
+                                "Confirms that the unreachable site, or each of its unreachable "
+                                        + "hosts, runs none of the group's VMs and can no longer write. "
+                                        + "Power it off or disconnect its storage network first. An "
+                                        + "emergency failover requires this confirmation when DRBD cannot "
+                                        + "verify it. Also allows removing DRBD taints from nodes that run "
+                                        + "VMs of other groups in this deployment, and ignoring "
+                                        + "unreachable target hosts if another host has all data. The "
+                                        + "SafetyOverridden condition records the overridden checks.",
                         byDefault = "false")
                 @Nullable Boolean force,
-        @Schema(value = "The reason, for the audit trail.", maxLength = 1024)
+        @Schema(value = "Reason for the failover, recorded for auditing.", maxLength = 1024)
                 @Nullable String reason,
         @Schema(
                         value =
-                                "Only report what would happen, or why it would be refused. Nothing is changed; status.result begins with DryRun.",
+                                "Reports what would happen, or why the failover would be "
+                                        + "rejected, without changing anything. status.result then starts "
+                                        + "with DryRun.",
                         byDefault = "false")
                 @Nullable Boolean dryRun,
         @Schema(
                         value =
-                                "Give the group back to the source. Possible until the target is"
-                                        + " granted the group (condition Granted). May be set"
-                                        + " later.",
+                                "Set to true to cancel the failover and roll back to the source. "
+                                        + "Can be set after creation, and takes effect only until "
+                                        + "ownership is transferred to the target (the Granted condition).",
                         byDefault = "false")
                 @Nullable Boolean cancel,
         @Schema(
                         value =
-                                "Whether a planned failover may leave VMs behind that cannot "
-                                        + "move: Refuse moves all of them or none. Allow moves "
-                                        + "the others, and those are held stopped on both sites "
-                                        + "until another order moves them. An emergency always "
-                                        + "does so.",
+                                "What a planned failover does if some VMs cannot fail over. "
+                                        + "Refuse: fail over all VMs or none. Allow: fail over the others, "
+                                        + "and keep the remaining VMs stopped at both sites until another "
+                                        + "failover recovers them. An emergency failover always behaves as "
+                                        + "Allow.",
                         words = {"Refuse", "Allow"},
                         byDefault = "\"Refuse\"")
                 @Nullable String partial,
         @Schema(
-                        "Reconnects DRBD replicas that are StandAlone, instead of failing the group over. targetCluster must be the group's active site, whose data is kept. Requires drbdActions: Agent. Takes effect only if it is set when the Failover is created; force and failoverType are ignored.")
+                        "Reconnects StandAlone DRBD replicas instead of failing over. "
+                                + "targetCluster must be the group's active site, whose data is "
+                                + "kept. Requires drbdActions: Agent. Must be set when the "
+                                + "Failover is created; force and failoverType are ignored.")
                 @Rule(
                         value = "self == oldSelf",
                         message = "reprotect is immutable: create a new Failover")
                 @Nullable Reprotect reprotect) {
 
-    /** The approval for a repair of the replication. */
+    /** Approval for repairing replication. */
     public record Reprotect(
             @Schema(
                             value =

@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  * the effects of each state are carried out. On a request it is a mirror.
  */
 public record FailoverStatus(
-        @Schema("The generation of the object that was looked at.")
+        @Schema("The metadata.generation that this status is based on.")
                 @Nullable Long observedGeneration,
         @Schema(
-                        value = "How far the move has come.",
+                        value = "Current phase of the failover.",
                         words = {
                             "Pending",
                             "StoppingOnSource",
@@ -26,16 +26,22 @@ public record FailoverStatus(
                         byDefault = "\"Pending\"")
                 @Nullable String phase,
         @Schema(
-                        value = "Whether the order waits, runs, or has ended.",
+                        value = "Overall progress: Pending, InProgress, Completed or Failed.",
                         words = {"Pending", "InProgress", "Completed", "Failed"},
                         byDefault = "\"Pending\"")
                 @Nullable String status,
         @Schema(
-                        value = "How it ended; absent before. Programs wait for this field.",
+                        value =
+                                "Final state, unset until the failover finishes. Scripts should "
+                                        + "wait for this field.",
                         words = {"Completed", "Failed"})
                 @Nullable String state,
         @Schema(
-                        value = "What is being done now; absent at the end.",
+                        value =
+                                "Current step, unset once the failover finishes. Closing fences "
+                                        + "the source, Proving verifies replication, Granting transfers "
+                                        + "ownership, and AwaitingOperator means that manual action is "
+                                        + "required.",
                         words = {
                             "CheckingSafety",
                             "Closing",
@@ -48,38 +54,37 @@ public record FailoverStatus(
                             "RollingBack"
                         })
                 @Nullable String step,
-        @Schema(value = "The present state, the remedy, and the observations.", maxLength = 32768)
+        @Schema(
+                        value =
+                                "Human-readable status, including the next step and supporting "
+                                        + "details.",
+                        maxLength = 32768)
                 @Nullable String message,
-        @Schema("When the work began.") @Nullable Instant startedAt,
-        @Schema("When it ended.") @Nullable Instant finishedAt,
-        @Schema(value = "Seconds spent in each step.", maxItems = 32)
+        @Schema("Time when the failover started.") @Nullable Instant startedAt,
+        @Schema("Time when the failover finished.") @Nullable Instant finishedAt,
+        @Schema(value = "Duration of each step, in seconds.", maxItems = 32)
                 @Nullable Map<String, Double> durations,
-        @Schema(value = "The cluster the VMs leave.", maxLength = Names.SUBDOMAIN_LENGTH)
+        @Schema(value = "Name of the source cluster.", maxLength = Names.SUBDOMAIN_LENGTH)
                 @Nullable String sourceCluster,
-        @Schema(
-                        value = "The cluster the VMs go to, by its name.",
-                        maxLength = Names.SUBDOMAIN_LENGTH)
+        @Schema(value = "Name of the target cluster.", maxLength = Names.SUBDOMAIN_LENGTH)
                 @Nullable String targetCluster,
-        @Schema(
-                        value = "The VMs of the group, each with its state.",
-                        maxItems = Names.MEMBERS,
-                        key = "name")
+        @Schema(value = "Progress of each VM in the group.", maxItems = Names.MEMBERS, key = "name")
                 @Nullable List<MemberProgress> virtualMachines,
-        @Schema("What the move cost in data.") @Nullable DataLoss dataLoss,
-        @Schema("The state from which the control plane continues after a restart.")
+        @Schema("Data loss caused by the failover.") @Nullable DataLoss dataLoss,
+        @Schema("Internal state that the control plane uses to resume after a " + "restart.")
                 @Nullable Operation operation,
-        @Schema(value = "The conditions that were reached or refused.", maxItems = 32, key = "type")
+        @Schema(value = "Conditions of the failover.", maxItems = 32, key = "type")
                 @Nullable List<Condition> conditions,
         @Schema(
                         value =
-                                "The result in a few words: Moved, the reason of the failure, or"
-                                        + " the finding of a dry run. Absent until the end.",
+                                "Short result: Moved on success, otherwise the failure reason or "
+                                        + "the dry-run outcome. Unset until the failover finishes.",
                         maxLength = 128)
                 @Nullable String result,
         @Schema(
                         value =
-                                "The user who ordered it, as the API server of the cluster names"
-                                        + " that user. Absent if no API server guarantees it.",
+                                "User who requested the failover, as authenticated by the "
+                                        + "cluster's API server. Unset if the name could not be verified.",
                         maxLength = 1024)
                 @Nullable String orderedBy) {
 
@@ -157,17 +162,16 @@ public record FailoverStatus(
     }
 
     public record MemberProgress(
-            @Schema(value = "The VM's name.", maxLength = Names.SUBDOMAIN_LENGTH) String name,
-            @Schema(value = "Where it was seen.", maxLength = Names.SUBDOMAIN_LENGTH)
-                    String cluster,
-            @Schema(value = "What was seen of it.", maxLength = 63) String state,
-            @Schema("Seconds from the order to stop or start until it was seen done.")
-                    @Nullable Double seconds,
+            @Schema(value = "Name of the VM.", maxLength = Names.SUBDOMAIN_LENGTH) String name,
             @Schema(
-                            value = "The reason why the VM is left behind, and the remedy.",
-                            maxLength = 2048)
+                            value = "Cluster where the VM was observed.",
+                            maxLength = Names.SUBDOMAIN_LENGTH)
+                    String cluster,
+            @Schema(value = "Observed state of the VM.", maxLength = 63) String state,
+            @Schema("Seconds that the VM took to stop or start.") @Nullable Double seconds,
+            @Schema(value = "Why the VM was not recovered, and how to fix it.", maxLength = 2048)
                     @Nullable String reason,
-            @Schema("What the failover would do with the VM. Only a dry run has it.")
+            @Schema("Predicted outcome for the VM. Set only for a dry run.")
                     @Nullable Forecast forecast) {
 
         public MemberProgress(
@@ -188,7 +192,9 @@ public record FailoverStatus(
     public record Forecast(
             @Schema(
                             value =
-                                    "Ready: it fails over. NeedsConfirmation: it fails over only with force: true. Blocked: force does not help. AtTarget: nothing is left to do.",
+                                    "Ready: the VM can fail over. NeedsConfirmation: it can fail "
+                                            + "over only with force: true. Blocked: it cannot fail over, even "
+                                            + "with force. AtTarget: it is already at the target.",
                             words = {
                                 Forecast.READY,
                                 Forecast.NEEDS_CONFIRMATION,
@@ -196,12 +202,15 @@ public record FailoverStatus(
                                 Forecast.AT_TARGET
                             })
                     String outcome,
-            @Schema(value = "The site that it would leave.", maxLength = Names.SUBDOMAIN_LENGTH)
+            @Schema(
+                            value = "Site that the VM would fail over from.",
+                            maxLength = Names.SUBDOMAIN_LENGTH)
                     String from,
             @Schema(
-                            "True if it is not started, because its owner switched it off or it has finished.")
+                            "True if the VM would not be started, because its owner stopped "
+                                    + "it or it has run to completion.")
                     @Nullable Boolean staysOff,
-            @Schema(value = "What to know before confirming.", maxLength = 1024)
+            @Schema(value = "Warning to review before confirming the failover.", maxLength = 1024)
                     @Nullable String warning) {
 
         public static final String READY = "Ready";
@@ -212,60 +221,70 @@ public record FailoverStatus(
 
     public record DataLoss(
             @Schema(
-                            value = "Whether writes may be missing on the target.",
+                            value = "Whether writes may be missing at the target.",
                             words = {"NoLoss", "Lossy", "Unknown"})
                     String verdict,
-            @Schema(value = "At most so many bytes.", min = 0) @Nullable Long bytes,
-            @Schema("The last moment when all was in sync.") @Nullable Instant since,
-            @Schema(value = "The volumes concerned.", maxItems = 4096)
-                    @Nullable List<String> volumes) {}
+            @Schema(value = "Upper bound of the data loss, in bytes.", min = 0)
+                    @Nullable Long bytes,
+            @Schema("Time when all volumes were last in sync.") @Nullable Instant since,
+            @Schema(value = "Affected volumes.", maxItems = 4096) @Nullable List<String> volumes) {}
 
-    /** State for the control plane only, with which any instance can continue the operation. */
+    /** Internal state that lets any control plane instance resume the operation. */
     public record Operation(
-            @Schema("The group as <namespace>/<name>.") @Nullable String group,
-            @Schema("When the present step began.") @Nullable Instant stepSince,
-            @Schema("When the present step gives up.") @Nullable Instant deadline,
-            @Schema(value = "The ownership epoch that closing the group made.", min = 0)
+            @Schema("The ProtectionGroup, as <namespace>/<name>.") @Nullable String group,
+            @Schema("Time when the current step started.") @Nullable Instant stepSince,
+            @Schema("Time when the current step times out.") @Nullable Instant deadline,
+            @Schema(value = "Ownership epoch in which the source was fenced.", min = 0)
                     @Nullable Long closedEpoch,
             @Schema(
                             value =
-                                    "Per site id: only agents' records at or beyond this offset of"
-                                            + " the site's topic prove anything.",
+                                    "For each site ID, the first offset in the site's topic from "
+                                            + "which node agent reports count for verifying replication.",
                             min = 0,
                             maxItems = 16)
                     @Nullable Map<String, Long> proofFrom,
             @Schema(
-                            value = "Commands that a person has to type, one line per node.",
+                            value = "Commands that an administrator must run, one line per node.",
                             maxItems = 4096)
                     @Nullable List<String> commands,
             @Schema(
                             value =
-                                    "The rule of the proof: P planned, R the source answers, Q "
-                                            + "DRBD's quorum, F a person's confirmation.",
+                                    "Rule used to verify replication. P: planned failover. R: the "
+                                            + "source is reachable. Q: DRBD quorum. F: confirmed by the user.",
                             words = {"P", "R", "Q", "F"})
                     @Nullable String rule,
-            @Schema("What is being done about DRBD's taints on the target's nodes.")
+            @Schema("Progress of removing DRBD taints from the target's nodes.")
                     @Nullable Taints taints,
             @Schema(
-                            value = "VMs whose turn to start had not come when the deadline began.",
+                            value =
+                                    "VMs that were still waiting on the boot order when the deadline "
+                                            + "was set.",
                             maxItems = Names.MEMBERS)
                     @Nullable List<String> waiting,
-            @Schema("Reason of what ended or undid the operation.") @Nullable String refusalReason,
-            @Schema(value = "Message of what ended or undid the operation.", maxLength = 32768)
-                    @Nullable String refusalMessage,
-            @Schema(value = "VMs that do not come along.", maxItems = Names.MEMBERS, key = "name")
-                    @Nullable List<LeftBehind> leftBehind,
-            @Schema(value = "What to do about it.", maxLength = 32768) @Nullable String refusalNext,
-            @Schema(value = "The observations behind the verdict, one fact each.", maxItems = 16)
-                    @Nullable List<String> refusalSeen,
+            @Schema("Reason why the failover failed or was rolled back.")
+                    @Nullable String refusalReason,
             @Schema(
                             value =
-                                    "What was wrong with hosts of the target that the order's force"
-                                            + " passed over.",
+                                    "Message explaining why the failover failed or was rolled back.",
+                            maxLength = 32768)
+                    @Nullable String refusalMessage,
+            @Schema(
+                            value = "VMs that this failover does not recover.",
+                            maxItems = Names.MEMBERS,
+                            key = "name")
+                    @Nullable List<LeftBehind> leftBehind,
+            @Schema(value = "Suggested next step after the failure.", maxLength = 32768)
+                    @Nullable String refusalNext,
+            @Schema(value = "Observations that led to the failure, one per entry.", maxItems = 16)
+                    @Nullable List<String> refusalSeen,
+            @Schema(
+                            value = "Problems on target hosts that were overridden with force.",
                             maxItems = 256)
                     @Nullable List<String> passedOver,
             @Schema(
-                            value = "VMs that were left behind before and follow the others now.",
+                            value =
+                                    "VMs that an earlier failover did not recover and that this one "
+                                            + "includes.",
                             maxItems = Names.MEMBERS)
                     @Nullable List<String> recalled) {
 
@@ -302,16 +321,19 @@ public record FailoverStatus(
     }
 
     public record LeftBehind(
-            @Schema(value = "The VM's name.", maxLength = Names.SUBDOMAIN_LENGTH) String name,
-            @Schema(value = "The reason and the remedy.", maxLength = 2048) String reason) {}
+            @Schema(value = "Name of the VM.", maxLength = Names.SUBDOMAIN_LENGTH) String name,
+            @Schema(value = "Why the VM is not recovered, and how to fix it.", maxLength = 2048)
+                    String reason) {}
 
     /** DRBD taints that are being removed, recorded before the first removal. */
     public record Taints(
-            @Schema("When it is given up.") @Nullable Instant until,
-            @Schema(value = "Taints that are removed, as <key> on <node>.", maxItems = 4096)
+            @Schema("Time when taint removal times out.") @Nullable Instant until,
+            @Schema(value = "Taints being removed, as <key> on <node>.", maxItems = 4096)
                     @Nullable List<String> removed,
-            @Schema(value = "Groups that have VMs there and were ignored.", maxItems = 4096)
+            @Schema(
+                            value = "Other groups with VMs on the tainted nodes that were ignored.",
+                            maxItems = 4096)
                     @Nullable List<String> despite,
-            @Schema(value = "What is waited for first.", maxLength = 32768)
+            @Schema(value = "What taint removal is waiting for.", maxLength = 32768)
                     @Nullable String waitsFor) {}
 }

@@ -7,14 +7,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 
 /**
- * The admission policies of one deployment on a workload cluster. The first refuses to start or
- * create a VM that the ConfigMap {@link ApiGroups#FENCE} of its namespace lists; halting it stays
- * possible. The second lets only the deployment's account write that ConfigMap, except that it goes
- * with its namespace. The others are {@link OrdererPolicy} and {@link MigrationPolicy}.
+ * The admission policies of one deployment on a workload cluster. The first denies starting or
+ * creating a VM that is listed in its namespace's {@link ApiGroups#FENCE} ConfigMap; halting it is
+ * still allowed. The second lets only the deployment's account modify that ConfigMap, except when
+ * its namespace is being deleted. The others are {@link OrdererPolicy} and {@link MigrationPolicy}.
  *
- * <p>They are installed when a deployment is first served, because a new policy takes effect after
- * a second. A change of the ConfigMap applies from the next write. The deployment's account has no
- * exemption. Otherwise the trial start that proves the fence would prove nothing.
+ * <p>They are installed up front, because a new policy takes a second to become effective, whereas
+ * a change to the ConfigMap applies to the next write. The deployment's account is not exempt,
+ * because it verifies the fence with a dry-run start.
  */
 public final class FencePolicy {
 
@@ -130,8 +130,8 @@ public final class FencePolicy {
                         "messageExpression",
                         "(variables.isVmi ? 'VMI ' : 'VM ') + request.namespace + '/'"
                                 + " + variables.vmName + ' is fenced by Site Recovery ('"
-                                + " + params.data[variables.vmName] + '): its group is not held by"
-                                + " this cluster; starting it here is refused'");
+                                + " + params.data[variables.vmName] + '): this cluster is not the active site"
+                                + " of its ProtectionGroup. To run it here, request a failover'");
         return new PolicyObject(ResourceKind.ADMISSION_POLICY, policy);
     }
 
@@ -158,8 +158,7 @@ public final class FencePolicy {
                         "message",
                         "ConfigMap "
                                 + ApiGroups.FENCE
-                                + " keeps VMs from running on two sites; only Site Recovery"
-                                + " writes it");
+                                + " prevents VMs from running at both sites and can be modified only by Site Recovery");
         return new PolicyObject(ResourceKind.ADMISSION_POLICY, policy);
     }
 

@@ -7,58 +7,58 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The holder of a group and its operation lock. It is the only linearizable record of both, and
- * only the control plane writes it.
+ * A group's active site and failover lock. This is the only linearizable record of both, and only
+ * the control plane writes it.
  */
-@Rule(value = "self.epoch >= oldSelf.epoch", message = "epoch never goes back")
+@Rule(value = "self.epoch >= oldSelf.epoch", message = "epoch must not decrease")
 @Rule(
         value = "self.holder == oldSelf.holder || self.epoch > oldSelf.epoch",
-        message = "a new holder needs a higher epoch")
+        message = "epoch must increase when holder changes")
 @Rule(
         value =
                 "!has(self.instance) || !has(oldSelf.instance)"
                         + " || self.instance.term >= oldSelf.instance.term",
-        message = "instance.term never goes back")
+        message = "instance.term must not decrease")
 public record GroupOwnershipSpec(
         @Schema(
-                        value = "The VMs' namespace.",
+                        value = "Namespace of the ProtectionGroup and its VMs.",
                         pattern = Names.LABEL,
                         maxLength = Names.LABEL_LENGTH)
                 @Rule(value = "self == oldSelf", message = "namespace is immutable")
                 String namespace,
         @Schema(
-                        value = "The ProtectionGroup's name.",
+                        value = "Name of the ProtectionGroup.",
                         pattern = Names.SUBDOMAIN,
                         maxLength = Names.SUBDOMAIN_LENGTH)
                 @Rule(value = "self == oldSelf", message = "group is immutable")
                 String group,
-        @Schema("Who may run the group.") Holder holder,
-        @Schema(value = "Number of holder changes. It never decreases.", min = 0) long epoch,
+        @Schema("The site that owns the group and may run its VMs.") Holder holder,
+        @Schema(value = "Ownership epoch. It increases with every change of holder.", min = 0)
+                long epoch,
         @Schema(
-                        value = "Uid of the running Failover: the lock. Absent when none runs.",
+                        value =
+                                "UID of the Failover that holds the lock. Unset if no failover "
+                                        + "is in progress.",
                         minLength = 1,
                         maxLength = 128)
                 @Nullable String operation,
         @Schema(
-                        value = "The running Failover as <namespace>/<name>.",
+                        value = "The Failover that holds the lock, as <namespace>/<name>.",
                         maxLength = 2 * Names.SUBDOMAIN_LENGTH)
                 @Nullable String operationName,
-        @Schema("The instance of the control plane that acts for the group.")
-                @Nullable Instance instance,
-        @Schema(value = "The last Failovers carried out, oldest first.", maxItems = 200)
+        @Schema("Control plane instance that manages the group.") @Nullable Instance instance,
+        @Schema(value = "Most recent Failovers, oldest first.", maxItems = 200)
                 @Nullable List<Past> history,
         @Schema(
                         value =
-                                "The desired state of the VMs at the site that holds the group. "
-                                        + "It is stored here until the group's object at that "
-                                        + "site has it, and then absent.",
+                                "Pending desired state of the VMs at the active site. Cleared "
+                                        + "once it has been written to the ProtectionGroup at that site.",
                         words = {"running", "stopped"})
                 @Nullable String meant,
         @Schema(
                         value =
-                                "VMs that were left behind when the group was moved here. They "
-                                        + "are held stopped on every cluster until another "
-                                        + "failover moves them.",
+                                "VMs that were not recovered by a failover. They stay stopped at "
+                                        + "both sites until another failover recovers them.",
                         maxItems = Names.MEMBERS)
                 @Nullable List<String> leftBehind) {
 
@@ -92,41 +92,36 @@ public record GroupOwnershipSpec(
             message = "exactly one of at, moving and unclaimed must be set")
     @Rule(
             value = "!has(self.unclaimed) || self.unclaimed",
-            message = "unclaimed is either true or absent")
+            message = "unclaimed must be true or unset")
     public record Holder(
             @Schema(
-                            value = "The cluster that may run the group.",
+                            value = "The active cluster.",
                             minLength = 1,
                             maxLength = Names.SUBDOMAIN_LENGTH)
                     @Nullable String at,
-            @Schema("Set while the group moves: neither site may start it.")
+            @Schema("Set while the group is failing over. Neither site may start its " + "VMs.")
                     @Nullable Moving moving,
-            @Schema("Set until the VMs were seen running on exactly one site.")
+            @Schema("Set until the VMs are observed running at exactly one site.")
                     @Nullable Boolean unclaimed) {}
 
     public record Moving(
-            @Schema(
-                            value = "The cluster it leaves.",
-                            minLength = 1,
-                            maxLength = Names.SUBDOMAIN_LENGTH)
+            @Schema(value = "Source cluster.", minLength = 1, maxLength = Names.SUBDOMAIN_LENGTH)
                     String from,
-            @Schema(
-                            value = "The cluster it goes to.",
-                            minLength = 1,
-                            maxLength = Names.SUBDOMAIN_LENGTH)
+            @Schema(value = "Target cluster.", minLength = 1, maxLength = Names.SUBDOMAIN_LENGTH)
                     String to) {}
 
     public record Instance(
             @Schema(value = "Name of the instance.", minLength = 1, maxLength = 253) String id,
-            @Schema(value = "Number of times that an instance took the group over.", min = 0)
+            @Schema(value = "Number of times that an instance has taken over the group.", min = 0)
                     long term) {}
 
-    /** A Failover that was carried out. The same name is not carried out again. */
+    /** A Failover that has run. A Failover with the same name does not run again. */
     public record Past(
             @Schema(
-                            value = "Where it was ordered: <cluster>/<namespace>.",
+                            value = "Where the Failover was created, as <cluster>/<namespace>.",
                             maxLength = 2 * Names.SUBDOMAIN_LENGTH)
                     String origin,
-            @Schema(value = "Its name.", maxLength = Names.SUBDOMAIN_LENGTH) String name,
-            @Schema(value = "Its uid.", maxLength = 128) String uid) {}
+            @Schema(value = "Name of the Failover.", maxLength = Names.SUBDOMAIN_LENGTH)
+                    String name,
+            @Schema(value = "UID of the Failover.", maxLength = 128) String uid) {}
 }

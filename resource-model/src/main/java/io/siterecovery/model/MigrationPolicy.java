@@ -5,9 +5,9 @@ import io.siterecovery.model.FencePolicy.PolicyObject;
 import java.util.List;
 
 /**
- * The admission policy that refuses to migrate a member of a group live to another cluster.
- * KubeVirt would switch the VM off at its site, and the group would lose it. Migrations within the
- * cluster pass, even if the groups cannot be read.
+ * The admission policy that denies live migration of a group member to another cluster. KubeVirt
+ * would stop the VM at its site, and the group would lose it. Migrations within the cluster are
+ * allowed, even if the groups cannot be read.
  */
 final class MigrationPolicy {
 
@@ -38,10 +38,10 @@ final class MigrationPolicy {
                 .put("reason", "Forbidden")
                 .put(
                         "messageExpression",
-                        "'VM ' + request.namespace + '/' + object.spec.vmiName + ' belongs to the"
-                                + " ProtectionGroup ' + params.metadata.name + ', which would lose"
-                                + " it: take it out of the group before it is migrated to another"
-                                + " cluster, or move the group with a Failover'");
+                        "'VM ' + request.namespace + '/' + object.spec.vmiName + ' belongs to"
+                                + " ProtectionGroup ' + params.metadata.name + ' and cannot be migrated"
+                                + " to another cluster. Remove it from the group first, or fail over"
+                                + " the whole group'");
         return new PolicyObject(ResourceKind.ADMISSION_POLICY, policy);
     }
 

@@ -7,9 +7,9 @@ import io.siterecovery.model.FencePolicy.PolicyObject;
 import java.util.List;
 
 /**
- * The admission policy with which an API server guarantees the orderer of a Failover or a
- * TestFailover. The annotation {@link ApiGroups#ORDERED_BY} may only name the user who creates the
- * object, and cannot be changed afterwards. An object without it is admitted as well.
+ * The admission policy that authenticates the requester of a Failover or TestFailover. The {@link
+ * ApiGroups#ORDERED_BY} annotation is optional, must name the user who creates the object, and is
+ * immutable.
  */
 public final class OrdererPolicy {
 
@@ -37,16 +37,15 @@ public final class OrdererPolicy {
         ObjectNode policy = FencePolicy.object(ResourceKind.ADMISSION_POLICY, name);
         ObjectNode spec = policy.putObject("spec").put("failurePolicy", "Fail");
         ArrayNode rules = FencePolicy.constraints(spec, namespaces);
-        FAILOVERS.forEach(kind -> rule(rules, kind));
-        rule(rules, ResourceKind.TEST_FAILOVER);
+        CustomKind.with(CustomKind.Trait.REQUEST).forEach(kind -> rule(rules, kind));
         ArrayNode variables = spec.putArray("variables");
         FencePolicy.variable(variables, "named", annotation("object"));
         FencePolicy.variable(
                 variables,
                 "orderer",
                 "oldObject == null ? request.userInfo.username : " + annotation("oldObject"));
-        // A tool that restores a backup writes the names of other users. Such an order does not
-        // count as given by them.
+        // Backup tools restore objects that name other users. Such a request is not attributed to
+        // them.
         FencePolicy.variable(
                 variables, "restored", "oldObject == null && " + has("object", ApiGroups.TAKEN_ON));
         spec.putArray("validations")
@@ -61,12 +60,12 @@ public final class OrdererPolicy {
                         "'annotation "
                                 + ApiGroups.ORDERED_BY
                                 + " names ' + variables.named + ', but you are '"
-                                + " + request.userInfo.username + '; leave it out, or as it was'");
+                                + " + request.userInfo.username + '; omit it or leave it unchanged'");
         return new PolicyObject(ResourceKind.ADMISSION_POLICY, policy);
     }
 
     /**
-     * The rules that orders of a kind need. A request for a failover may be made through the alias.
+     * The policy rules that cover requests of a kind, including its alias.
      *
      * @param policy one of {@link #of}; the binding has no rules
      */

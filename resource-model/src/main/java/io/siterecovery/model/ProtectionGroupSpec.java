@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 public record ProtectionGroupSpec(
         @Schema(
                         value =
-                                "The VMs that are protected and moved together; all in one"
-                                        + " namespace, at most "
+                                "VMs that are protected and fail over together. They must be in "
+                                        + "the same namespace. Maximum: "
                                         + Names.MEMBERS
                                         + ".",
                         minItems = 1,
@@ -21,55 +21,55 @@ public record ProtectionGroupSpec(
                 List<Member> virtualMachines,
         @Schema(
                         value =
-                                "The power state of the VMs. It applies to all of them: a VM "
-                                        + "that is stopped by hand is started again, unless "
-                                        + "vmPower is Owner. On the site that does not hold the "
-                                        + "group, VMs always stay stopped.",
+                                "Desired power state of all VMs in the group. A VM that is "
+                                        + "stopped manually is restarted, unless vmPower is Owner. At the "
+                                        + "standby site, VMs always stay stopped.",
                         words = {"running", "stopped"},
                         byDefault = "\"running\"")
                 @Nullable String desiredState,
-        @Schema("How the volumes are replicated.") @Nullable ReplicationPolicy replicationPolicy,
+        @Schema("Replication settings for the group's volumes.")
+                @Nullable ReplicationPolicy replicationPolicy,
         @Schema(
                         value =
-                                "Do not start or stop VMs for desiredState, and copy no definitions."
-                                        + " On the site that does not hold the group VMs are stopped"
-                                        + " all the same.",
+                                "Suspends enforcing desiredState and syncing resources to the "
+                                        + "standby site. VMs at the standby site are still kept stopped.",
                         byDefault = "false")
                 @Nullable Boolean paused,
         @Schema(
                         value =
-                                "When many groups fail over to a cluster at once, those with a low"
-                                        + " number are served first. 1 is the most important.",
+                                "Failover priority when several groups fail over to a cluster at "
+                                        + "the same time, from 1 (highest) to 5 (lowest).",
                         min = 1,
                         max = 5,
                         byDefault = "3")
                 @Nullable Integer priority,
         @Schema(
                         value =
-                                "What to do when a copied definition at the other site was changed"
-                                        + " there: Mend it, or only Report it in condition Synced.",
+                                "What to do when a synced resource is changed at the standby "
+                                        + "site. Mend: revert the change. Report: only report it in the "
+                                        + "Synced condition.",
                         words = {"Mend", "Report"},
                         byDefault = "\"Mend\"")
                 @Nullable String driftPolicy,
         @Schema(
                         value =
-                                "The owner of the VMs' power state. Group, also if it is absent:"
-                                        + " desiredState holds for all of them. Owner: a VM that"
-                                        + " its owner stops stays off, is protected, and moves "
+                                "Who controls the power state of the VMs. Group (default): "
+                                        + "desiredState applies to all VMs. Owner: a VM that its owner "
+                                        + "stops stays stopped; it remains protected and fails over "
                                         + "without being started.",
                         words = {"Group", "Owner"})
                 @Nullable String vmPower,
         @Schema(
-                        "When the control plane tests a failover of the group at the other site;"
-                                + " absent: only TestFailovers that users create.")
+                        "Schedule for automatic test failovers. If unset, tests run only "
+                                + "when you create a TestFailover.")
                 @Nullable TestSchedule testSchedule,
         @Schema(
                         value =
-                                "The way to stop VMs in a planned failover. Guest, also if it is"
-                                        + " absent: each guest shuts down. Quiesce: its guest "
-                                        + "agent freezes the file systems, and the VM is powered"
-                                        + " off. Its applications are not told to stop. A VM "
-                                        + "whose agent does not answer shuts down.",
+                                "How VMs are stopped in a planned failover. Guest (default): "
+                                        + "each guest shuts down normally. Quiesce: the guest agent "
+                                        + "freezes the file systems and the VM is powered off, without "
+                                        + "stopping its applications first. A VM whose guest agent does "
+                                        + "not respond shuts down normally.",
                         words = {"Guest", "Quiesce"})
                 @Nullable String shutdown) {
 
@@ -152,25 +152,27 @@ public record ProtectionGroupSpec(
     /** A VM of the group. */
     public record Member(
             @Schema(
-                            value = "The VM's name.",
+                            value = "Name of the VM.",
                             pattern = Names.SUBDOMAIN,
                             maxLength = Names.SUBDOMAIN_LENGTH)
                     String name,
             @Schema(
-                            value = "The VM's namespace; absent: the group's own.",
+                            value =
+                                    "Namespace of the VM. Defaults to the namespace of the "
+                                            + "ProtectionGroup.",
                             pattern = Names.LABEL,
                             maxLength = Names.LABEL_LENGTH)
                     @Nullable String namespace,
             @Schema(
                             value =
-                                    "Groups start in the order 1 to 5 and stop in the order 5 to"
-                                            + " 1.",
+                                    "Boot group of the VM. Boot groups start in order from 1 to 5 "
+                                            + "and stop in reverse order.",
                             min = 1,
                             max = 5,
                             byDefault = "3")
                     @Nullable Integer bootGroup,
             @Schema(
-                            value = "VMs of this group that must be ready before this one starts.",
+                            value = "VMs in this group that must be ready before this VM starts.",
                             pattern = Names.SUBDOMAIN,
                             maxLength = Names.SUBDOMAIN_LENGTH,
                             maxItems = 32,
@@ -178,17 +180,16 @@ public record ProtectionGroupSpec(
                     @Nullable List<String> dependsOn,
             @Schema(
                             value =
-                                    "The condition for the start of VMs that depend on this one."
-                                            + " Ready, also if it is absent: its own probes "
-                                            + "succeed. GuestAgent: the agent in its guest "
-                                            + "answers.",
+                                    "When this VM counts as ready, so that dependent VMs can start. "
+                                            + "Ready (default): its readiness probe succeeds. GuestAgent: its "
+                                            + "guest agent is connected.",
                             words = {"Ready", "GuestAgent"})
                     @Nullable String readiness,
             @Schema(
                             value =
-                                    "Seconds that this VM may take to start in a failover; absent:"
-                                            + " VM_START_TIMEOUT. VMs whose turn it is at the same"
-                                            + " time have as long as the slowest of them.",
+                                    "Seconds that this VM may take to start during a failover. "
+                                            + "Defaults to VM_START_TIMEOUT. VMs that start together share the "
+                                            + "longest of their timeouts.",
                             min = 1,
                             max = 86_400)
                     @Nullable Integer startTimeoutSeconds) {
@@ -211,9 +212,9 @@ public record ProtectionGroupSpec(
     public record TestSchedule(
             @Schema(
                             value =
-                                    "Minute, hour, day of the month, month and day of the week, as"
-                                            + " cron reads them: 0 3 1 * * is three o'clock on the"
-                                            + " first of each month.",
+                                    "Schedule in cron format: minute, hour, day of the month, month "
+                                            + "and day of the week. For example, 0 3 1 * * runs at 03:00 on "
+                                            + "the first day of each month.",
                             maxLength = 120)
                     @Rule(
                             value = "self.matches('^[-0-9A-Za-z*/,]+( +[-0-9A-Za-z*/,]+){4}$')",
@@ -222,47 +223,53 @@ public record ProtectionGroupSpec(
                                             + " month and day of the week; for example 0 3 1 * *")
                     String cron,
             @Schema(
-                            value = "The time zone of the expression, for example Europe/Berlin.",
+                            value = "Time zone of the schedule, for example Europe/Berlin.",
                             pattern = "^[A-Za-z][-+A-Za-z0-9_/]*$",
                             maxLength = 64,
                             byDefault = "\"UTC\"")
                     @Nullable String timeZone,
             @Schema(
                             value =
-                                    "How long after that time the test may begin, for example 2h. It"
-                                            + " begins when no failover and no other test of the"
-                                            + " deployment runs.",
+                                    "How long after the scheduled time the test may still start, for "
+                                            + "example 2h. A test waits while a failover or another test is "
+                                            + "running in the deployment.",
                             minLength = 2,
                             maxLength = 15,
                             byDefault = "\"2h\"")
                     @Rule(
                             value = Names.TIME_RULE,
-                            message = "window must be a time such as 2h, 90m or 1h30m")
+                            message = "window must be a duration such as 2h, 90m or 1h30m")
                     @Nullable String window,
             @Schema(
-                            value = "How many of its TestFailovers are kept, with their reports.",
+                            value = "Number of finished scheduled TestFailovers to keep.",
                             min = 1,
                             max = 30,
                             byDefault = "3")
                     @Nullable Integer keep,
             @Schema(
-                            value = "As in a TestFailover.",
+                            value =
+                                    "Namespace for the test VMs. See spec.testNamespace of "
+                                            + "TestFailover.",
                             pattern = Names.LABEL,
                             maxLength = Names.LABEL_LENGTH,
                             byDefault = "\"dr-test-isolated\"")
                     @Nullable String testNamespace,
-            @Schema("As in a TestFailover.") @Nullable Verification verification) {}
+            @Schema("Checks to run on the test VMs. See spec.verification of " + "TestFailover.")
+                    @Nullable Verification verification) {}
 
     public record ReplicationPolicy(
             @Schema(
                             value =
-                                    "synchronous: a write is acknowledged when both sites have it."
-                                            + " asynchronous: when the active one has it.",
+                                    "Replication mode to report in the status; it does not configure DRBD. "
+                                            + "synchronous: a write is acknowledged once "
+                                            + "both sites have it. asynchronous: a write is acknowledged once "
+                                            + "the active site has it.",
                             words = {"synchronous", "asynchronous"},
                             byDefault = "\"synchronous\"")
                     @Nullable String type,
             @Schema(
-                            value = "The cluster that the replicas live on.",
+                            value =
+                                    "Cluster that the volumes are replicated to. Informational only.",
                             minLength = 1,
                             maxLength = Names.SUBDOMAIN_LENGTH)
                     @Nullable String remoteCluster) {}

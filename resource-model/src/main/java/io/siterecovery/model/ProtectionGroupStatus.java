@@ -9,59 +9,61 @@ import org.jspecify.annotations.Nullable;
 
 /** The observed state of a group on one cluster. */
 public record ProtectionGroupStatus(
-        @Schema("The generation of the object that was looked at.")
+        @Schema("The metadata.generation that this status is based on.")
                 @Nullable Long observedGeneration,
         @Schema(
                         value =
-                                "Active when the group passed validation. Failed when not:"
-                                        + " condition ValidationFailed lists what to correct.",
+                                "Active if the group passed validation. If Failed, the "
+                                        + "ValidationFailed condition lists the errors.",
                         words = {"Active", "Failed"})
                 @Nullable String state,
-        @Schema(value = "VMs that passed validation.", min = 0) @Nullable Integer vmCount,
+        @Schema(value = "Number of VMs that passed validation.", min = 0) @Nullable Integer vmCount,
         @Schema(
-                        value = "How the volumes are replicated.",
+                        value = "Replication mode of the group's volumes.",
                         words = {"synchronous", "asynchronous"})
                 @Nullable String replication,
         @Schema(
                         value =
-                                "The power state of the VMs on this cluster; mixed: some of them"
-                                        + " run; unknown: the cluster has not reported it.",
+                                "Power state of the VMs on this cluster. mixed: some VMs are "
+                                        + "running, starting or stopping. unknown: the cluster has not "
+                                        + "reported all VMs.",
                         words = {"running", "stopped", "mixed", "unknown"},
                         byDefault = "\"unknown\"")
                 @Nullable String currentState,
         @Schema(
                         value =
-                                "Healthy: every volume is complete on both sites and connected."
-                                        + " Unknown: not all of that was seen lately.",
+                                "Replication health. Healthy: every volume is up to date and "
+                                        + "connected at both sites. Degraded: a problem was reported. "
+                                        + "Unknown: recent reports are missing.",
                         words = {"Healthy", "Degraded", "Unknown"})
                 @Nullable String replicationHealth,
         @Schema(
-                        value = "Whether the other site has all the data.",
+                        value = "Whether the standby site has all data.",
                         words = {"InSync", "Syncing", "OutOfSync", "Unknown"})
                 @Nullable String syncState,
         @Schema(value = "Problems that do not prevent a failover.", maxItems = 256)
                 @Nullable List<String> warnings,
-        @Schema(value = "The cluster that may run the group.", maxLength = Names.SUBDOMAIN_LENGTH)
-                @Nullable String activeCluster,
-        @Schema(value = "Changes of the group's holder so far.", min = 0)
-                @Nullable Long ownershipEpoch,
         @Schema(
-                        value = "The VMs of the group, each with its state.",
-                        maxItems = Names.MEMBERS,
-                        key = "name")
+                        value = "The active cluster, which owns the group and may run its VMs.",
+                        maxLength = Names.SUBDOMAIN_LENGTH)
+                @Nullable String activeCluster,
+        @Schema(value = "Ownership epoch. It increases with every change of ownership.", min = 0)
+                @Nullable Long ownershipEpoch,
+        @Schema(value = "Status of each VM in the group.", maxItems = Names.MEMBERS, key = "name")
                 @Nullable List<MemberStatus> virtualMachines,
-        @Schema("What a loss of the active site would cost now.") @Nullable DataAtRisk dataAtRisk,
-        @Schema(value = "The group's conditions.", maxItems = 32, key = "type")
+        @Schema("Data that would be lost if the active site failed now.")
+                @Nullable DataAtRisk dataAtRisk,
+        @Schema(value = "Conditions of the group.", maxItems = 32, key = "type")
                 @Nullable List<Condition> conditions,
-        @Schema("The last test failover with a result.") @Nullable LastTest lastTest,
+        @Schema("The most recent conclusive test failover.") @Nullable LastTest lastTest,
         @Schema(
                         value =
-                                "History of the data at risk in the last day, the oldest entry "
-                                        + "first. Each entry holds until the next one.",
+                                "History of dataAtRisk over the last day, oldest first. Each "
+                                        + "entry applies until the next one.",
                         maxItems = MOST_RISKS)
                 @Nullable List<RiskStatus> pastDataAtRisk) {
 
-    /** Changes of the data at risk that a group remembers. */
+    /** Maximum number of entries in {@code pastDataAtRisk}. */
     public static final int MOST_RISKS = 50;
 
     public ProtectionGroupStatus(
@@ -130,28 +132,34 @@ public record ProtectionGroupStatus(
 
     /** The last TestFailover. This remains after its object was deleted. */
     public record LastTest(
-            @Schema(value = "The TestFailover: cluster, namespace and name.", maxLength = 400)
+            @Schema(value = "Cluster, namespace and name of the TestFailover.", maxLength = 400)
                     String name,
             @Schema(
-                            value = "How it ended.",
+                            value = "Result of the test.",
                             words = {"Succeeded", "Failed"})
                     String result,
-            @Schema("When it ended.") Instant finishedAt,
-            @Schema("When a test last showed that copies of all VMs work.")
-                    @Nullable Instant provenAt,
-            @Schema(value = "Its message.", maxLength = 4096) @Nullable String message,
-            @Schema("Seconds until all copies ran; of the last test that showed it.")
+            @Schema("Time when the test finished.") Instant finishedAt,
+            @Schema("Time of the last successful test.") @Nullable Instant provenAt,
+            @Schema(value = "Status message of the test.", maxLength = 4096)
+                    @Nullable String message,
+            @Schema(
+                            "Seconds until all test VMs were running, from the last test "
+                                    + "that measured it.")
                     @Nullable Long recoverySeconds) {}
 
     public record MemberStatus(
-            @Schema(value = "The VM's name.", maxLength = Names.SUBDOMAIN_LENGTH) String name,
-            @Schema(value = "What was seen of the VM.", maxLength = 63) String state,
-            @Schema(value = "The reason, if the state is not the desired one.", maxLength = 1024)
+            @Schema(value = "Name of the VM.", maxLength = Names.SUBDOMAIN_LENGTH) String name,
+            @Schema(value = "Observed state of the VM.", maxLength = 63) String state,
+            @Schema(value = "Why the VM is not in its desired state.", maxLength = 1024)
                     @Nullable String reason,
-            @Schema(value = "Its volumes, one by one.", maxItems = 64, key = "pvc")
+            @Schema(
+                            value = "Replication status of each volume of the VM.",
+                            maxItems = 64,
+                            key = "pvc")
                     @Nullable List<VolumeStatus> volumes,
             @Schema(
-                            "Set after a split brain: what the VM wrote that the active site does not have.")
+                            "Set after a split brain: data that the VM wrote and the active "
+                                    + "site does not have.")
                     @Nullable DivergedData divergence) {
 
         public MemberStatus(
@@ -166,55 +174,61 @@ public record ProtectionGroupStatus(
     /** The writes that the repair of a split brain discards. */
     public record DivergedData(
             @Schema(
-                            value = "The cluster that has these writes.",
+                            value = "Cluster that has the diverged data.",
                             maxLength = Names.SUBDOMAIN_LENGTH)
                     String cluster,
             @Schema(
-                            value = "Size of the changed blocks. Absent if DRBD did not report it.",
+                            value =
+                                    "Size of the diverged blocks in bytes. Unset if DRBD did not "
+                                            + "report it.",
                             min = 0)
                     @Nullable Long bytes,
-            @Schema("The writes were made after this time. Absent if unknown.")
+            @Schema("The diverged data was written after this time. Unset if unknown.")
                     @Nullable Instant since,
-            @Schema("The writes were made before this time. Absent while the VM can still write.")
+            @Schema(
+                            "The diverged data was written before this time. Unset while the "
+                                    + "VM can still write.")
                     @Nullable Instant until,
             @Schema(
-                            value = "The nodes that have these writes.",
+                            value = "Nodes that have the diverged data.",
                             maxItems = 256,
                             maxLength = Names.SUBDOMAIN_LENGTH)
                     List<String> nodes,
             @Schema(
                             value =
-                                    "To approve discarding the writes, list these ids in spec.reprotect.discard of a Failover. They change with each further write.",
+                                    "To approve discarding the diverged data, list these IDs in "
+                                            + "spec.reprotect.discard of a Failover. They change with every "
+                                            + "further write.",
                             maxItems = 256,
                             maxLength = 32)
                     List<String> ids) {}
 
     public record VolumeStatus(
-            @Schema(value = "The PersistentVolumeClaim's name.", maxLength = Names.SUBDOMAIN_LENGTH)
-                    String pvc,
-            @Schema(value = "The DRBD resource that holds it.", maxLength = 253)
+            @Schema(value = "Name of the PVC.", maxLength = Names.SUBDOMAIN_LENGTH) String pvc,
+            @Schema(value = "DRBD resource that backs the PVC.", maxLength = 253)
                     @Nullable String drbdResource,
-            @Schema(value = "The volume's number in that resource.", min = 0, max = 65535)
+            @Schema(value = "Volume number within the DRBD resource.", min = 0, max = 65535)
                     @Nullable Integer volume,
-            @Schema(value = "Disk state on this site, in DRBD's words.", maxLength = 63)
+            @Schema(value = "DRBD disk state at this site.", maxLength = 63)
                     @Nullable String localDisk,
-            @Schema(value = "Disk state on the other site, in DRBD's words.", maxLength = 63)
+            @Schema(value = "DRBD disk state at the other site.", maxLength = 63)
                     @Nullable String peerDisk,
-            @Schema(value = "Replication state, in DRBD's words.", maxLength = 63)
-                    @Nullable String replication,
-            @Schema(value = "Bytes the other site lacks, rounded up to a power of two.", min = 0)
+            @Schema(value = "DRBD replication state.", maxLength = 63) @Nullable String replication,
+            @Schema(value = "Bytes that are out of sync, rounded up to a power of two.", min = 0)
                     @Nullable Long outOfSyncBytes,
-            @Schema("When this state began.") @Nullable Instant since) {}
+            @Schema("Time when the volume entered this state.") @Nullable Instant since) {}
 
     public record DataAtRisk(
             @Schema(
                             value =
-                                    "An upper bound in bytes. If unknown is true, only what was measured so far.",
+                                    "Upper bound of the data at risk, in bytes. If unknown is true, "
+                                            + "only the amount measured so far.",
                             min = 0)
                     long bytes,
-            @Schema("The last time at which all volumes are known to have been in sync.")
-                    @Nullable Instant since,
-            @Schema("True if no upper bound is known; 0 bytes then does not mean no loss.")
+            @Schema("Time when all volumes were last known to be in sync.") @Nullable Instant since,
+            @Schema(
+                            "True if no upper bound is known. In that case, 0 bytes does not "
+                                    + "mean that no data is at risk.")
                     @Nullable Boolean unknown) {
 
         public DataAtRisk(long bytes, @Nullable Instant since) {

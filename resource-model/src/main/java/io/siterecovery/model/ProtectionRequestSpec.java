@@ -4,12 +4,12 @@ import io.siterecovery.model.crd.Names;
 import io.siterecovery.model.crd.Rule;
 import io.siterecovery.model.crd.Schema;
 
-/** The order to replicate the disks of one VM with the DRBD Operator. */
+/** A request to replicate the disks of one VM with the DRBD Operator. */
 @Rule(
         value = "self == oldSelf",
         message =
-                "a ProtectionRequest is immutable: delete it, which takes the VM back to ordinary"
-                        + " disks, and make another one")
+                "spec is immutable: delete this ProtectionRequest, which returns "
+                        + "the VM to unreplicated disks, and create a new one")
 public record ProtectionRequestSpec(
         @Schema(
                         value = "Name of the VirtualMachine.",
@@ -25,7 +25,8 @@ public record ProtectionRequestSpec(
                 String vmNamespace,
         @Schema(
                         value =
-                                "The cluster on which the VM runs, as the DRBDReplicationPolicy calls it.",
+                                "Cluster where the VM runs, as named in the "
+                                        + "DRBDReplicationPolicy.",
                         minLength = 1,
                         maxLength = Names.SUBDOMAIN_LENGTH)
                 String sourceCluster) {}

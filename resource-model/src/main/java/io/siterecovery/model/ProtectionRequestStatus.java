@@ -7,12 +7,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The progress of a VM's protection. Each object is noted here before it is created, so that it can
- * be removed again.
+ * The progress of protecting a VM. Each object is recorded here before it is created, so that it
+ * can always be cleaned up.
  */
 public record ProtectionRequestStatus(
         @Schema(
-                        value = "How far the VM's protection is.",
+                        value = "Current phase of protecting the VM.",
                         words = {
                             "Pending",
                             "Validating",
@@ -24,10 +24,14 @@ public record ProtectionRequestStatus(
                             "Failed"
                         })
                 @Nullable String phase,
-        @Schema(value = "The observation, and the remedy.", maxLength = 4096)
+        @Schema(
+                        value =
+                                "Human-readable status, including the next step if action is "
+                                        + "required.",
+                        maxLength = 4096)
                 @Nullable String message,
         @Schema(
-                        value = "What is done with the VM in this phase.",
+                        value = "Current step within the phase.",
                         words = {
                             "StoppingVM",
                             "CuttingOver",
@@ -39,55 +43,60 @@ public record ProtectionRequestStatus(
                             "Removing"
                         })
                 @Nullable String step,
-        @Schema("When the present phase or step began, or the copy last made progress.")
+        @Schema(
+                        "Time when the current phase or step started, or when the sync "
+                                + "last made progress.")
                 @Nullable Instant since,
-        @Schema(value = "The cluster on which the VM runs.", maxLength = Names.SUBDOMAIN_LENGTH)
+        @Schema(value = "Cluster where the VM runs.", maxLength = Names.SUBDOMAIN_LENGTH)
                 @Nullable String cluster,
-        @Schema("The VM's generation when it was seen stopped. A later one may have written.")
+        @Schema(
+                        "The VM's metadata.generation when it was observed stopped. A "
+                                + "later generation means that it may have written since.")
                 @Nullable Long stoppedGeneration,
-        @Schema("The generation of the request that was looked at.")
+        @Schema("The metadata.generation that this status is based on.")
                 @Nullable Long observedGeneration,
-        @Schema(value = "The disks of the VM.", maxItems = 256, key = "claim")
+        @Schema(value = "Disks of the VM.", maxItems = 256, key = "claim")
                 @Nullable List<Disk> disks,
-        @Schema(value = "Details, such as the progress of the copy.", maxItems = 16, key = "type")
+        @Schema(
+                        value = "Conditions, such as the progress of the initial sync.",
+                        maxItems = 16,
+                        key = "type")
                 @Nullable List<Condition> conditions) {
 
     /** The status before the first observation. */
     public static final ProtectionRequestStatus NONE =
             new ProtectionRequestStatus(null, null, null, null, null, null, null, null, null);
 
-    /** The same in another phase and step, since now. */
+    /** Returns a copy that enters the given phase and step now. */
     public ProtectionRequestStatus in(
             String next, @Nullable String nextStep, String words, Instant now) {
         return progress(next, words, nextStep, now);
     }
 
-    /** The same with another message. */
+    /** Returns a copy with a new message. */
     public ProtectionRequestStatus saying(String words) {
         return progress(phase, words, step, since);
     }
 
-    /** The same for a generation of the request. */
+    /** Returns a copy with a new observedGeneration. */
     public ProtectionRequestStatus observing(long generation) {
         return content(cluster, stoppedGeneration, generation, disks, conditions);
     }
 
-    /** The same after its VM was seen stopped. */
+    /** Returns a copy that records the VM generation at which it was observed stopped. */
     public ProtectionRequestStatus stoppedAt(long generation) {
         return content(cluster, generation, observedGeneration, disks, conditions);
     }
 
-    /** The same with its VM on another cluster. */
+    /** Returns a copy with a new cluster. */
     public ProtectionRequestStatus at(String now) {
         return content(now, stoppedGeneration, observedGeneration, disks, conditions);
     }
 
-    /** The same with other disks. */
     public ProtectionRequestStatus withDisks(List<Disk> all) {
         return content(cluster, stoppedGeneration, observedGeneration, all, conditions);
     }
 
-    /** The same with other conditions. */
     public ProtectionRequestStatus withConditions(List<Condition> all) {
         return content(cluster, stoppedGeneration, observedGeneration, disks, all);
     }
@@ -130,17 +139,19 @@ public record ProtectionRequestStatus(
     /**
      * A disk that is replicated.
      *
-     * @param frontend not known before the operator has made it
+     * @param frontend null until the operator has created it
      */
     public record Disk(
-            @Schema(value = "The claim before protection.", maxLength = Names.SUBDOMAIN_LENGTH)
+            @Schema(
+                            value = "The original PVC, which the VM used before it was protected.",
+                            maxLength = Names.SUBDOMAIN_LENGTH)
                     String claim,
             @Schema(
-                            value = "Name of its DRBDVolume on both clusters.",
+                            value = "Name of the disk's DRBDVolume on both clusters.",
                             maxLength = Names.SUBDOMAIN_LENGTH)
                     String volume,
             @Schema(
-                            value = "The claim that the VM uses while it is protected.",
+                            value = "PVC that the VM uses while it is protected.",
                             maxLength = Names.SUBDOMAIN_LENGTH)
                     @Nullable String frontend) {}
 }

@@ -17,18 +17,18 @@ import org.jspecify.annotations.Nullable;
                         + " || self.primary.clusterId != self.dr.clusterId",
         message = "primary and dr must be two different clusters: clusterId is the same")
 public record ProtectionZoneSpec(
-        @Schema("The site where the VMs run in normal times.") Site primary,
-        @Schema("The site that they move to.") Site dr,
+        @Schema("The site where the VMs normally run.") Site primary,
+        @Schema("The disaster recovery site.") Site dr,
         @Schema(
-                        value = "What replicates the volumes.",
+                        value = "Storage backend that replicates the volumes.",
                         words = {"linstor", "drbd-operator"},
                         byDefault = "\"linstor\"")
                 @Nullable String storageModel,
         @Schema(
                         value =
-                                "Namespaces of both clusters that belong to this deployment;"
-                                        + " absent: all. Required where another deployment shares a"
-                                        + " cluster.",
+                                "Namespaces on both clusters that belong to this deployment. "
+                                        + "Defaults to all namespaces. Required if a cluster is shared "
+                                        + "with another deployment.",
                         pattern = Names.LABEL,
                         maxLength = Names.LABEL_LENGTH,
                         minItems = 1,
@@ -37,31 +37,32 @@ public record ProtectionZoneSpec(
                 @Nullable List<String> namespaces,
         @Schema(
                         value =
-                                "What to do when a site is lost. Manual: wait for an order."
-                                        + " Automatic: move the groups whose DRBD quorum proves that"
-                                        + " the lost site cannot write.",
+                                "What to do when a site goes down. Manual: wait for a user to "
+                                        + "request a failover. Automatic: fail over the groups for which "
+                                        + "DRBD quorum shows that the failed site cannot write.",
                         words = {"Manual", "Automatic"},
                         byDefault = "\"Manual\"")
                 @Nullable String failureResponse,
         @Schema(
-                        value = "Seconds between a confirmed loss and an automatic failover.",
+                        value =
+                                "Seconds to wait after a site is confirmed down before starting "
+                                        + "an automatic failover.",
                         min = 60,
                         max = 86400,
                         byDefault = "60")
                 @Nullable Integer automaticDelaySeconds,
         @Schema(
                         value =
-                                "What to do where DRBD's taints keep the group's VMs from the"
-                                        + " target's nodes: Remove the taints, or let the group's VMs"
-                                        + " Tolerate them.",
+                                "What to do when DRBD taints prevent a group's VMs from being "
+                                        + "scheduled at the target. Remove: remove the taints. Tolerate: "
+                                        + "add tolerations to the group's VMs.",
                         words = {"Remove", "Tolerate"},
                         byDefault = "\"Remove\"")
                 @Nullable String taintPolicy,
         @Schema(
                         value =
-                                "Keys of the taints that DRBD's own agents set on nodes; absent:"
-                                        + " drbd.linbit.com/lost-quorum and"
-                                        + " drbd.linbit.com/force-io-error.",
+                                "Keys of the node taints that DRBD sets. Defaults to "
+                                        + "drbd.linbit.com/lost-quorum and drbd.linbit.com/force-io-error.",
                         pattern = Names.QUALIFIED,
                         maxLength = Names.QUALIFIED_LENGTH,
                         minItems = 1,
@@ -69,14 +70,17 @@ public record ProtectionZoneSpec(
                         distinct = true)
                 @Nullable List<String> drbdTaints,
         @Schema(
-                        value = "Which storage class stands for which on the other site.",
+                        value =
+                                "Maps storage classes at the primary site to their equivalents "
+                                        + "at the DR site.",
                         maxItems = 64,
                         key = "primaryStorageClass")
                 @Nullable List<StorageClassMapping> storageClassMappings,
         @Schema(
                         value =
-                                "Seconds by name: FAILOVER_TIMEOUT, OPERATOR_TIMEOUT,"
-                                        + " VM_START_TIMEOUT, DRBD_WAIT_TIME, TAINT_REMOVAL_WINDOW.",
+                                "Timeouts in seconds. Supported keys: FAILOVER_TIMEOUT, "
+                                        + "OPERATOR_TIMEOUT, VM_START_TIMEOUT, DRBD_WAIT_TIME and "
+                                        + "TAINT_REMOVAL_WINDOW.",
                         min = 1,
                         max = 86400,
                         maxItems = 16)
@@ -86,23 +90,32 @@ public record ProtectionZoneSpec(
                                         + " 'VM_START_TIMEOUT', 'DRBD_WAIT_TIME',"
                                         + " 'TAINT_REMOVAL_WINDOW'])",
                         message =
-                                "known timeouts are FAILOVER_TIMEOUT, OPERATOR_TIMEOUT,"
-                                        + " VM_START_TIMEOUT, DRBD_WAIT_TIME and TAINT_REMOVAL_WINDOW")
+                                "supported timeouts are FAILOVER_TIMEOUT, OPERATOR_TIMEOUT, "
+                                        + "VM_START_TIMEOUT, DRBD_WAIT_TIME and TAINT_REMOVAL_WINDOW")
                 @Nullable Map<String, Integer> timeouts,
         @Schema(
-                        "Where LINSTOR's controller answers, for test failovers; absent: the"
-                                + " service linstor-controller of Piraeus on the quorum cluster.")
+                        "Address of the LINSTOR controller, used for test failovers. "
+                                + "Defaults to the Piraeus Service linstor-controller on the "
+                                + "quorum cluster.")
                 @Nullable LinstorService linstor,
         @Schema(
                         value =
-                                "Who runs the DRBD commands that a recovery needs. Agent: the node agents. Manual: an administrator, from the commands in the status. Absent: Manual.",
+                                "Who runs the DRBD commands that a recovery needs. Agent: the "
+                                        + "node agents. Manual (default): an administrator, using the "
+                                        + "commands shown in the status.",
                         words = {"Agent", "Manual"})
                 @Nullable String drbdActions,
-        @Schema("The check of network isolation that runs before a test failover starts VMs.")
+        @Schema(
+                        "Settings for the network isolation check that runs before a "
+                                + "test failover starts VMs.")
                 @Nullable TestIsolation testIsolation,
         @Schema(
                         value =
-                                "How many finished Failovers are kept. Dry runs with refused Failovers, and TestFailovers, are each counted separately. Objects that would run again if they were applied again, and those of GitOps tools, are never deleted. Absent: all are kept.",
+                                "Number of finished Failovers to keep. The limit applies "
+                                        + "separately to dry runs and rejected Failovers (counted "
+                                        + "together), and to TestFailovers. Objects that are managed by "
+                                        + "GitOps tools, or that would run again if reapplied, are never "
+                                        + "deleted. If unset, all are kept.",
                         min = 1,
                         max = 100000)
                 @Nullable Integer historyLimit) {
@@ -261,36 +274,40 @@ public record ProtectionZoneSpec(
      */
     public record LinstorService(
             @Schema(
-                            value = "The cluster with the service: quorum, primary or dr.",
+                            value = "Cluster that hosts the Service: quorum, primary or dr.",
                             words = {"quorum", "primary", "dr"},
                             byDefault = "\"quorum\"")
                     @Nullable String cluster,
             @Schema(
-                            value = "Namespace of the service.",
+                            value = "Namespace of the Service.",
                             pattern = Names.LABEL,
                             maxLength = Names.LABEL_LENGTH,
                             byDefault = "\"piraeus-datastore\"")
                     @Nullable String namespace,
             @Schema(
                             value =
-                                    "Name and port of the service; https:<name>:<port> where it"
-                                            + " speaks TLS.",
+                                    "The Service as <name>:<port>, or https:<name>:<port> if it uses "
+                                            + "TLS.",
                             pattern = "^(https?:)?[a-z]([-a-z0-9]*[a-z0-9])?:[a-z0-9-]{1,15}$",
                             maxLength = 90,
                             byDefault = "\"linstor-controller:3370\"")
                     @Nullable String service,
             @Schema(
                             value =
-                                    "Free space that a storage pool needs before a test failover, in"
-                                            + " percent of the size of the copied disks. When half of"
-                                            + " that is left, the copies are removed.",
+                                    "Free space that a storage pool needs before a test failover, as "
+                                            + "a percentage of the size of the copied disks. The test VMs are "
+                                            + "removed if free space drops below half of this.",
                             min = 0,
                             max = 100,
                             byDefault = "10")
                     @Nullable Integer testSpacePercent,
             @Schema(
                             value =
-                                    "URL of the controller, such as https://linstor.example.com:3371. If set, it is called directly, with the credentials in the Secret linstor-credentials of this namespace, and cluster, namespace and service are ignored.",
+                                    "URL of the controller, such as "
+                                            + "https://linstor.example.com:3371. If set, the controller is "
+                                            + "called directly with the credentials in the Secret "
+                                            + "linstor-credentials in this namespace, and cluster, namespace "
+                                            + "and service are ignored.",
                             pattern =
                                     "^https?://([A-Za-z0-9]([-A-Za-z0-9.]*[A-Za-z0-9])?|\\[[0-9A-Fa-f:.]+\\])(:[0-9]{1,5})?/?$",
                             maxLength = 280)
@@ -312,12 +329,12 @@ public record ProtectionZoneSpec(
 
     public record Site(
             @Schema(
-                            value = "The cluster's name in this deployment.",
+                            value = "Name of the cluster in this deployment.",
                             pattern = Names.LABEL,
                             maxLength = Names.LABEL_LENGTH)
                     String name,
             @Schema(
-                            value = "Other names that a Failover may call it by.",
+                            value = "Alternative names that a Failover can use as targetCluster.",
                             minLength = 1,
                             maxLength = Names.SUBDOMAIN_LENGTH,
                             maxItems = 16,
@@ -325,20 +342,20 @@ public record ProtectionZoneSpec(
                     @Nullable List<String> aliases,
             @Schema(
                             value =
-                                    "UID of the cluster's namespace kube-system. It identifies a"
-                                            + " physical cluster.",
+                                    "UID of the cluster's kube-system namespace, which identifies "
+                                            + "the physical cluster.",
                             minLength = 1,
                             maxLength = 128)
                     @Nullable String clusterId) {}
 
     public record StorageClassMapping(
             @Schema(
-                            value = "Class on the primary.",
+                            value = "Storage class at the primary site.",
                             minLength = 1,
                             maxLength = Names.SUBDOMAIN_LENGTH)
                     String primaryStorageClass,
             @Schema(
-                            value = "Class on the DR site.",
+                            value = "Storage class at the DR site.",
                             minLength = 1,
                             maxLength = Names.SUBDOMAIN_LENGTH)
                     String drStorageClass) {}

@@ -8,35 +8,35 @@ import org.jspecify.annotations.Nullable;
 
 /** The observed state of a deployment and its sites. */
 public record ProtectionZoneStatus(
-        @Schema("The generation of the object that was looked at.")
+        @Schema("The metadata.generation that this status is based on.")
                 @Nullable Long observedGeneration,
-        @Schema(value = "The state of the deployment.", maxLength = 63) @Nullable String phase,
-        @Schema(value = "The two sites.", maxItems = 2, key = "name")
+        @Schema(value = "Current phase of the deployment.", maxLength = 63) @Nullable String phase,
+        @Schema(value = "Status of each site.", maxItems = 2, key = "name")
                 @Nullable List<SiteStatus> sites,
-        @Schema(value = "The limits of the deployment and their use.", maxItems = 16, key = "name")
+        @Schema(
+                        value = "Limits of the deployment and their current usage.",
+                        maxItems = 16,
+                        key = "name")
                 @Nullable List<LimitStatus> limits,
-        @Schema(value = "The deployment's conditions.", maxItems = 32, key = "type")
+        @Schema(value = "Conditions of the deployment.", maxItems = 32, key = "type")
                 @Nullable List<Condition> conditions,
         @Schema(
                         value =
-                                "The namespaces of the deployment: the first 12 characters of a"
-                                        + " clusterId, a slash and a namespace of that cluster, or * for all. No"
-                                        + " other deployment gets them.",
+                                "Namespaces reserved for this deployment, as <first 12 "
+                                        + "characters of clusterId>/<namespace>, with * for all "
+                                        + "namespaces. No other deployment can use them.",
                         maxLength = 76,
                         maxItems = 2048,
                         distinct = true)
                 @Nullable List<String> namespaces,
         @Schema(
-                        value =
-                                "The sites' verdicts in a few words: Healthy, or each site with its"
-                                        + " own.",
+                        value = "Summary of site status: Healthy, or the status of each site.",
                         maxLength = 1024)
                 @Nullable String verdicts,
         @Schema(
                         value =
-                                "History of the data at risk of all groups in the last day, the "
-                                        + "oldest entry first. Each entry holds until the next "
-                                        + "one.",
+                                "History of the data at risk across all groups over the last "
+                                        + "day, oldest first. Each entry applies until the next one.",
                         maxItems = 200)
                 @Nullable List<RiskStatus> dataAtRisk) {
 
@@ -80,20 +80,23 @@ public record ProtectionZoneStatus(
                 observedGeneration, phase, sites, limits, conditions, held, verdicts, dataAtRisk);
     }
 
-    /** A copy with another past of the data at risk. */
+    /** A copy with a new history of the data at risk. */
     public ProtectionZoneStatus risking(@Nullable List<RiskStatus> past) {
         return new ProtectionZoneStatus(
                 observedGeneration, phase, sites, limits, conditions, namespaces, verdicts, past);
     }
 
     public record RiskStatus(
-            @Schema("When it began.") Instant at,
+            @Schema("Time from which this entry applies.") Instant at,
             @Schema(
                             value =
-                                    "An upper bound in bytes. If unknown is true, only what was measured so far.",
+                                    "Upper bound of the data at risk, in bytes. If unknown is true, "
+                                            + "only the amount measured so far.",
                             min = 0)
                     long bytes,
-            @Schema("True if no upper bound is known; 0 bytes then does not mean no loss.")
+            @Schema(
+                            "True if no upper bound is known. In that case, 0 bytes does not "
+                                    + "mean that no data is at risk.")
                     @Nullable Boolean unknown) {
 
         public RiskStatus(Instant at, long bytes) {
@@ -103,7 +106,7 @@ public record ProtectionZoneStatus(
 
     public record LimitStatus(
             @Schema(
-                            value = "What is limited.",
+                            value = "Name of the limit.",
                             words = {
                                 "groups",
                                 "virtualMachines",
@@ -111,13 +114,13 @@ public record ProtectionZoneStatus(
                                 "eventBytesPerSecond"
                             })
                     String name,
-            @Schema(value = "The present use, counted at intervals.", min = 0) long used,
-            @Schema(value = "The limit; absent: none.", min = 0) @Nullable Long limit) {}
+            @Schema(value = "Current usage, updated periodically.", min = 0) long used,
+            @Schema(value = "The limit. Unset if unlimited.", min = 0) @Nullable Long limit) {}
 
     public record SiteStatus(
-            @Schema(value = "The cluster's name.", maxLength = Names.SUBDOMAIN_LENGTH) String name,
+            @Schema(value = "Name of the cluster.", maxLength = Names.SUBDOMAIN_LENGTH) String name,
             @Schema(
-                            value = "The fault, if there is one.",
+                            value = "Status of the site.",
                             words = {
                                 "Healthy",
                                 "ApiOnlyDown",
@@ -127,7 +130,7 @@ public record ProtectionZoneStatus(
                                 "Unknown"
                             })
                     String verdict,
-            @Schema("When this verdict began.") @Nullable Instant since,
-            @Schema(value = "The report of each witness, with its age.", maxItems = 16)
+            @Schema("Time when the site entered this status.") @Nullable Instant since,
+            @Schema(value = "Result and age of each health check.", maxItems = 16)
                     @Nullable List<String> witnesses) {}
 }

@@ -105,9 +105,7 @@ public final class ResourceKind {
     public static final ResourceKind PRIORITY_CLASS =
             new ResourceKind("scheduling.k8s.io", "v1", "PriorityClass", "priorityclasses", false);
 
-    /**
-     * Claims for devices. Which devices there are differs between sites, so they are not copied.
-     */
+    /** Not synced, because the available devices differ between sites. */
     public static final ResourceKind RESOURCE_CLAIM =
             new ResourceKind("resource.k8s.io", "v1", "ResourceClaim", "resourceclaims", true);
 
@@ -181,7 +179,7 @@ public final class ResourceKind {
         this.qualified = group.isEmpty() ? kind : kind + "." + group;
     }
 
-    /** The same kind as clusters of another age serve it. */
+    /** The same kind in another API version. */
     public ResourceKind at(String otherVersion) {
         return new ResourceKind(group, otherVersion, kind, plural, namespaced);
     }

@@ -7,60 +7,67 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The order to start copies of a group at the other site, beside production. */
+/**
+ * A request to start copies of a group's VMs at the standby site while production keeps running.
+ */
 @Rule(
         value = "self.protectionGroupRef == oldSelf.protectionGroupRef",
-        message = "protectionGroupRef is immutable: make another TestFailover")
+        message = "protectionGroupRef is immutable: create a new TestFailover")
 @Rule(
         value = "self.testNamespace == oldSelf.testNamespace",
-        message = "testNamespace is immutable: make another TestFailover")
+        message = "testNamespace is immutable: create a new TestFailover")
 @Rule(
         value =
                 "!has(self.protectionGroupRef.__namespace__)"
                         + " || self.protectionGroupRef.__namespace__ != self.testNamespace",
         message =
-                "testNamespace must not be the group's own namespace: name one that does not exist")
+                "testNamespace must not be the group's own namespace: choose a "
+                        + "namespace that does not exist yet")
 public record TestFailoverSpec(
-        @Schema("The ProtectionGroup to try out.") GroupReference protectionGroupRef,
+        @Schema("The ProtectionGroup to test.") GroupReference protectionGroupRef,
         @Schema(
                         value =
-                                "Namespace for the copies. It must not exist: it is created for the"
-                                        + " test and deleted with it.",
+                                "Namespace for the test VMs. It must not already exist; it is "
+                                        + "created for the test and deleted during cleanup.",
                         pattern = Names.LABEL,
                         maxLength = Names.LABEL_LENGTH,
                         byDefault = "\"dr-test-isolated\"")
                 @Nullable String testNamespace,
         @Schema(
                         value =
-                                "Accepted for manifests that name one. LINSTOR takes the snapshots"
-                                        + " itself, from the replicas of the site, and needs no class.",
+                                "Preferred VolumeSnapshotClass for disks that the DRBD Operator "
+                                        + "replicates. Ignored for LINSTOR volumes, which LINSTOR "
+                                        + "snapshots directly.",
                         maxLength = Names.SUBDOMAIN_LENGTH)
                 @Nullable String snapshotClassName,
-        @Schema("What is checked besides that each VM runs.") @Nullable Verification verification,
+        @Schema("Checks to run in addition to verifying that each VM starts.")
+                @Nullable Verification verification,
         @Schema(
                         value =
-                                "Manual: the copies stay until the TestFailover is deleted or"
-                                        + " retentionTime is over. Automatic: they are removed as soon as"
-                                        + " they were checked; the report stays.",
+                                "When the test VMs are removed. Manual: when the TestFailover is "
+                                        + "deleted or retentionTime expires. Automatic: as soon as "
+                                        + "verification finishes. The report is kept as long as the "
+                                        + "TestFailover exists.",
                         words = {"Manual", "Automatic"},
                         byDefault = "\"Manual\"")
                 @Nullable String cleanupPolicy,
         @Schema(
                         value =
-                                "How long the copies stay at most after the check, for example 2h or"
-                                        + " 1h30m.",
+                                "Maximum time to keep the test VMs after verification, for "
+                                        + "example 2h or 1h30m.",
                         minLength = 2,
                         maxLength = 15,
                         byDefault = "\"24h\"")
                 @Rule(
                         value = Names.TIME_RULE,
                         message =
-                                "retentionTime must be a time such as 2h, 90m or 1h30m; with 0h the"
-                                        + " copies are removed after the check")
+                                "retentionTime must be a duration such as 2h, 90m or 1h30m; use "
+                                        + "0h to remove the test VMs right after verification")
                 @Nullable String retentionTime,
         @Schema(
-                        "Until when the test may begin. Until then it waits while a failover or"
-                                + " another test of the deployment runs. Absent: it begins at once.")
+                        "Latest time at which the test may start. Until then, it waits "
+                                + "while a failover or another test is running in the deployment. "
+                                + "If unset, the test starts immediately.")
                 @Nullable Instant startBefore) {
 
     public TestFailoverSpec(
@@ -88,7 +95,9 @@ public record TestFailoverSpec(
                             maxLength = Names.SUBDOMAIN_LENGTH)
                     String name,
             @Schema(
-                            value = "Namespace of its VMs; absent: the TestFailover's own.",
+                            value =
+                                    "Namespace of the ProtectionGroup. Defaults to the namespace of "
+                                            + "the TestFailover.",
                             pattern = Names.LABEL,
                             maxLength = Names.LABEL_LENGTH)
                     @Nullable String namespace) {}
@@ -97,14 +106,14 @@ public record TestFailoverSpec(
     public record Verification(
             @Schema(
                             value =
-                                    "Whether the guest agent of each VM that has one in production"
-                                            + " must answer and show mounted file systems.",
+                                    "Requires the guest agent to respond and report mounted file "
+                                            + "systems in each VM that runs one in production.",
                             byDefault = "true")
                     @Nullable Boolean dataConsistency,
             @Schema(
                             value =
-                                    "Checks of the applications in the copies. Jobs in the "
-                                            + "test's namespace run them when all VMs work.",
+                                    "Application checks. They run as Jobs in the test namespace "
+                                            + "after all VMs have passed verification.",
                             maxItems = 16,
                             key = "name")
                     @Nullable List<Probe> probes) {
@@ -117,55 +126,62 @@ public record TestFailoverSpec(
     /** A check. Jobs find the copies by the names of their VMs. */
     @Rule(
             value = "[has(self.tcp), has(self.http), has(self.exec)].filter(one, one).size() == 1",
-            message = "a probe has one of tcp, http and exec")
+            message = "a probe must set exactly one of tcp, http and exec")
     @Rule(
             value = "has(self.exec) ? has(self.image) : has(self.vm)",
-            message = "tcp and http need vm; exec needs image")
+            message = "tcp and http probes require vm; exec probes require image")
     public record Probe(
             @Schema(
-                            value = "Name of the probe, for the report.",
+                            value = "Name of the probe, shown in the report.",
                             pattern = Names.LABEL,
                             maxLength = 40)
                     String name,
             @Schema(
-                            value = "The VM whose copy is asked.",
+                            value = "Name of the VM to probe. Required for tcp and http probes.",
                             pattern = Names.SUBDOMAIN,
                             maxLength = Names.SUBDOMAIN_LENGTH)
                     @Nullable String vm,
-            @Schema("Succeeds when the port is open.") @Nullable Tcp tcp,
-            @Schema("Succeeds when a GET is answered with the wanted status.") @Nullable Http http,
-            @Schema("Succeeds when the command ends with 0.") @Nullable Exec exec,
+            @Schema("Succeeds if a TCP connection to the port can be opened.") @Nullable Tcp tcp,
+            @Schema("Succeeds if an HTTP GET request returns the expected status.")
+                    @Nullable Http http,
+            @Schema("Succeeds if the command exits with code 0.") @Nullable Exec exec,
             @Schema(
                             value =
-                                    "The container's image. For tcp and http it needs bash and"
-                                            + " timeout; absent: docker.io/library/bash:5.2.",
+                                    "Container image for the probe. Required for exec probes. For "
+                                            + "tcp and http probes, it must include bash and timeout, and "
+                                            + "defaults to docker.io/library/bash:5.2.",
                             minLength = 1,
                             maxLength = 512)
                     @Nullable String image,
             @Schema(
                             value =
-                                    "How long the probe may take. tcp and http try again until then.",
+                                    "Timeout in seconds. tcp and http probes retry until it expires.",
                             min = 1,
                             max = 300,
                             byDefault = "30")
                     @Nullable Integer timeoutSeconds) {
 
-        public record Tcp(@Schema(value = "The port.", min = 1, max = 65535) int port) {}
+        public record Tcp(@Schema(value = "Port to connect to.", min = 1, max = 65535) int port) {}
 
         public record Http(
-                @Schema(value = "The port.", min = 1, max = 65535) int port,
+                @Schema(value = "Port to connect to.", min = 1, max = 65535) int port,
                 @Schema(
-                                value = "The path, with its query.",
+                                value = "Request path, including any query string.",
                                 pattern = "^/[!-~]*$",
                                 maxLength = 1024,
                                 byDefault = "\"/\"")
                         @Nullable String path,
-                @Schema(value = "The wanted status; absent: 200 to 399.", min = 100, max = 599)
+                @Schema(
+                                value =
+                                        "Expected HTTP status code. If unset, any code from 200 to 399 "
+                                                + "succeeds.",
+                                min = 100,
+                                max = 599)
                         @Nullable Integer status) {}
 
         public record Exec(
                 @Schema(
-                                value = "The program and its arguments. No shell reads them.",
+                                value = "Command and arguments. The command is not run in a shell.",
                                 minLength = 0,
                                 maxLength = 4096,
                                 minItems = 1,

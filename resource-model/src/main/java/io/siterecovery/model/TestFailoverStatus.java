@@ -7,12 +7,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The progress and the report of a test failover. Each object is noted here before it is created,
- * so that it can be removed again.
+ * The progress and report of a test failover. Each object is recorded here before it is created, so
+ * that it can always be cleaned up.
  */
 public record TestFailoverStatus(
         @Schema(
-                        value = "The present work, or the result.",
+                        value = "Current phase of the test, or its result.",
                         words = {
                             "CreatingSnapshots",
                             "CreatingVolumes",
@@ -24,32 +24,35 @@ public record TestFailoverStatus(
                         })
                 @Nullable String phase,
         @Schema(
-                        value = "How the test ended, also while it is cleaned up.",
+                        value = "Result of the test. It remains set during cleanup.",
                         words = {"Succeeded", "Failed"})
                 @Nullable String result,
-        @Schema(value = "The observation, and the remedy.", maxLength = 4096)
+        @Schema(
+                        value =
+                                "Human-readable status, including the next step if action is "
+                                        + "required.",
+                        maxLength = 4096)
                 @Nullable String message,
-        @Schema("When the test began.") @Nullable Instant startedAt,
-        @Schema("When its result was known.") @Nullable Instant finishedAt,
-        @Schema("When nothing was left of the copies.") @Nullable Instant removedAt,
-        @Schema(value = "The cluster with the copies.", maxLength = Names.SUBDOMAIN_LENGTH)
+        @Schema("Time when the test started.") @Nullable Instant startedAt,
+        @Schema("Time when the result was determined.") @Nullable Instant finishedAt,
+        @Schema("Time when cleanup finished.") @Nullable Instant removedAt,
+        @Schema(value = "Cluster where the test VMs run.", maxLength = Names.SUBDOMAIN_LENGTH)
                 @Nullable String cluster,
-        @Schema("The pause of production's writes that a snapshot needs.")
+        @Schema("The pause in production writes caused by taking the snapshots.")
                 @Nullable WritePause writePause,
         @Schema(value = "Name of the snapshot in LINSTOR.", maxLength = 63)
                 @Nullable String snapshot,
-        @Schema(value = "The disks and their copies.", maxItems = 4096) @Nullable List<Disk> disks,
-        @Schema(
-                        value = "The VMs and what was seen of their copies.",
-                        maxItems = Names.MEMBERS,
-                        key = "name")
+        @Schema(value = "Disks of the group and their test copies.", maxItems = 4096)
+                @Nullable List<Disk> disks,
+        @Schema(value = "Status of each test VM.", maxItems = Names.MEMBERS, key = "name")
                 @Nullable List<Machine> virtualMachines,
-        @Schema(value = "The group, as namespace/name.", maxLength = 317) @Nullable String group,
-        @Schema("What the test has shown.") @Nullable Report report,
+        @Schema(value = "The ProtectionGroup, as <namespace>/<name>.", maxLength = 317)
+                @Nullable String group,
+        @Schema("Test report.") @Nullable Report report,
         @Schema(
                         value =
-                                "The user who ordered the test. Absent if no API server vouches for"
-                                        + " the name.",
+                                "User who requested the test, as authenticated by the API "
+                                        + "server. Unset if the name could not be verified.",
                         maxLength = 1024)
                 @Nullable String orderedBy) {
 
@@ -118,42 +121,39 @@ public record TestFailoverStatus(
                 null);
     }
 
-    /** The same in another phase. */
+    /** Returns a copy with a new phase and message. */
     public TestFailoverStatus in(String next, String words) {
         return progress(next, result, words, finishedAt, removedAt);
     }
 
-    /** The same with its result, which is known from now on. */
+    /** Returns a copy with the final result. */
     public TestFailoverStatus ended(String how, String next, String words, Instant now) {
         return progress(next, how, words, now, removedAt);
     }
 
-    /** The same after its copies were removed. */
+    /** Returns a copy that records the end of cleanup. */
     public TestFailoverStatus removed(Instant now) {
         return progress(result, result, message, finishedAt, now);
     }
 
-    /** The same with another pause of writes. */
     public TestFailoverStatus with(WritePause pause) {
         return content(pause, virtualMachines, group, report, orderedBy);
     }
 
-    /** The same with other words on its VMs. */
     public TestFailoverStatus with(List<Machine> machines) {
         return content(writePause, machines, group, report, orderedBy);
     }
 
-    /** The same of a group. */
+    /** Returns a copy that names the tested group. */
     public TestFailoverStatus of(String tested) {
         return content(writePause, virtualMachines, tested, report, orderedBy);
     }
 
-    /** The same with what the test has shown. */
     public TestFailoverStatus with(Report shown) {
         return content(writePause, virtualMachines, group, shown, orderedBy);
     }
 
-    /** The same with the user who ordered it; null: not known. */
+    /** Returns a copy with the requester; null if unknown. */
     public TestFailoverStatus orderedBy(@Nullable String user) {
         return content(writePause, virtualMachines, group, report, user);
     }
@@ -207,16 +207,17 @@ public record TestFailoverStatus(
     /** The results of a test. */
     public record Report(
             @Schema(
-                            "Whether the test ended without a result about the group: a failover"
-                                    + " began, it could not begin itself, or it was deleted.")
+                            "True if the test ended without showing whether the group can be "
+                                    + "recovered: it could not start, was interrupted by a failover, "
+                                    + "or was deleted.")
                     @Nullable Boolean inconclusive,
-            @Schema("Seconds from the start of the first copy until all of them ran.")
+            @Schema("Seconds from starting the first test VM until all were running.")
                     @Nullable Long recoverySeconds,
-            @Schema("Seconds that a whole failover of the group usually took before.")
+            @Schema("Median duration of the group's earlier failovers, in seconds.")
                     @Nullable Long estimateSeconds,
-            @Schema(value = "The probes, one by one.", maxItems = 16, key = "name")
+            @Schema(value = "Result of each probe.", maxItems = 16, key = "name")
                     @Nullable List<ProbeResult> probes,
-            @Schema("The check of network isolation that ran before the VMs started.")
+            @Schema("Result of the network isolation check that ran before the VMs " + "started.")
                     @Nullable Isolation isolation) {
 
         public Report(
@@ -239,47 +240,56 @@ public record TestFailoverStatus(
 
     /** The result of a probe. */
     public record ProbeResult(
-            @Schema(value = "The probe.", maxLength = 40) String name,
+            @Schema(value = "Name of the probe.", maxLength = 40) String name,
             @Schema(
-                            value = "Its state.",
+                            value = "State of the probe.",
                             words = {"Running", "Succeeded", "Failed"})
                     String state,
-            @Schema(value = "Its message.", maxLength = 1024) @Nullable String message) {}
+            @Schema(value = "Output of the probe, or why it failed.", maxLength = 1024)
+                    @Nullable String message) {}
 
     /**
      * The time in which production's writes were suspended. LINSTOR suspends writes on all replicas
      * while it takes a snapshot.
      */
     public record WritePause(
-            @Schema(value = "The orderer: an instance of the control plane.", maxLength = 253)
+            @Schema(value = "Control plane instance that requested the snapshots.", maxLength = 253)
                     String by,
-            @Schema("When it was ordered.") Instant since,
-            @Schema("When the node agents confirmed that all disks take writes again.")
+            @Schema("Time when the snapshots were requested.") Instant since,
+            @Schema(
+                            "Time when the node agents confirmed that writes had resumed on "
+                                    + "all disks.")
                     @Nullable Instant until,
             @Schema(
-                            "Milliseconds without writes, as reported by the nodes; the longest pause of"
-                                    + " all disks.")
+                            "Longest write pause of any disk in milliseconds, as reported by "
+                                    + "the nodes.")
                     @Nullable Long milliseconds) {}
 
     /** A disk of the group and its copy. */
     public record Disk(
-            @Schema(value = "The claim, in both namespaces.", maxLength = Names.SUBDOMAIN_LENGTH)
+            @Schema(
+                            value = "Name of the PVC, in both the production and test namespaces.",
+                            maxLength = Names.SUBDOMAIN_LENGTH)
                     String claim,
-            @Schema(value = "Its resource in LINSTOR.", maxLength = 253) String resource,
-            @Schema("Number of the volume in the resource.") int volume,
-            @Schema(value = "The node whose replica is copied.", maxLength = 253) String node,
-            @Schema(value = "The copy's resource in LINSTOR.", maxLength = 253) String copy) {}
+            @Schema(value = "LINSTOR resource of the production disk.", maxLength = 253)
+                    String resource,
+            @Schema("Volume number within the resource.") int volume,
+            @Schema(value = "Node whose replica is copied.", maxLength = 253) String node,
+            @Schema(value = "LINSTOR resource of the test copy.", maxLength = 253) String copy) {}
 
     /** A VM and its copy. */
     public record Machine(
-            @Schema(value = "The VM.", maxLength = Names.SUBDOMAIN_LENGTH) String name,
+            @Schema(value = "Name of the VM.", maxLength = Names.SUBDOMAIN_LENGTH) String name,
             @Schema(
-                            value = "The state of its copy.",
+                            value = "State of the test VM.",
                             words = {"Waiting", "Starting", "Running", "Verified", "Failed"})
                     String state,
-            @Schema("When its copy was made.") @Nullable Instant since,
-            @Schema("Seconds until it ran.") @Nullable Long seconds,
-            @Schema("Whether production's guest agent answered when the test began.")
+            @Schema("Time when the test VM was created.") @Nullable Instant since,
+            @Schema("Seconds that the test VM took to start.") @Nullable Long seconds,
+            @Schema(
+                            "Whether the production VM's guest agent was connected when the "
+                                    + "test started.")
                     @Nullable Boolean agent,
-            @Schema(value = "What was seen of it.", maxLength = 1024) @Nullable String message) {}
+            @Schema(value = "Details about the test VM's state.", maxLength = 1024)
+                    @Nullable String message) {}
 }

@@ -7,12 +7,15 @@ import org.jspecify.annotations.Nullable;
 public record TestIsolation(
         @Schema(
                         value =
-                                "What happens if isolation is not confirmed. Enforce: the test fails before any VM starts. Warn: the VMs start, and the result has a warning. Absent: Enforce.",
+                                "What happens if isolation cannot be confirmed. Enforce "
+                                        + "(default): the test fails before any VM starts. Warn: the VMs "
+                                        + "start, and the result includes a warning.",
                         words = {"Enforce", "Warn"})
                 @Nullable String policy,
         @Schema(
                         value =
-                                "Image of the check, with bash and timeout. Absent: docker.io/library/bash:5.2.",
+                                "Container image for the check. It must include bash and "
+                                        + "timeout. Defaults to docker.io/library/bash:5.2.",
                         minLength = 1,
                         maxLength = 512)
                 @Nullable String image) {

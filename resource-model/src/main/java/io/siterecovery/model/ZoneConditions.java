@@ -3,8 +3,8 @@ package io.siterecovery.model;
 import java.util.List;
 
 /**
- * Conditions of a ProtectionZone that name what keeps the control plane from observing its sites.
- * Each is False, or absent.
+ * ProtectionZone conditions that explain why the control plane cannot observe its sites. Each is
+ * either False or absent.
  */
 public final class ZoneConditions {
     public static final String KAFKA = "KafkaAvailable";

@@ -12,7 +12,7 @@ class DataLossTextTest {
     private static final Instant AT = Instant.parse("2026-12-26T21:39:46.500Z");
 
     @Test
-    void only_a_proven_figure_is_worded_as_one() {
+    void only_a_verified_figure_is_shown_as_a_number() {
         assertThat(DataLossText.of(new DataLoss("NoLoss", 0L, AT, null), AT, false))
                 .isEqualTo("none");
         assertThat(DataLossText.of(new DataLoss("Lossy", 4097L, null, null), AT, false))

@@ -21,7 +21,7 @@ class SecretTextTest {
     }
 
     @Test
-    void it_is_read_from_json_and_compared_by_what_it_says() throws JsonProcessingException {
+    void is_read_from_json_and_compared_by_content() throws JsonProcessingException {
         Login read =
                 new ObjectMapper()
                         .readValue("{\"user\": \"jane\", \"password\": \"x\"}", Login.class);

@@ -6,11 +6,11 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
 
-/** {@code bin/sandbox}: the embedded world that the control plane can run in. */
+/** {@code bin/sandbox}: a simulated environment in which the control plane can run. */
 @Command(
         name = "bin/sandbox",
         description =
-                "An embedded world for Site Recovery: Kubernetes, KubeVirt, CSI, DRBD, Kafka.",
+                "Run Site Recovery in a simulated environment with Kubernetes, KubeVirt, CSI, DRBD and Kafka.",
         subcommands = {
             QuickstartCommand.class,
             HardwareCommand.Power.class,

@@ -25,15 +25,15 @@ final class CallFailures {
                         .toList();
         String detail = plain(causes.getLast().getMessage());
         if (causes.stream().anyMatch(CertificateException.class::isInstance)) {
-            return "%s has a certificate that is not trusted (%s). Check its host name, and the certificate authority in %s"
+            return "%s has a certificate that is not trusted (%s). Check its host name and the certificate authority in %s"
                     .formatted(server, detail, caSetting);
         }
         if (causes.stream().anyMatch(SSLException.class::isInstance)) {
             return server + " failed the TLS handshake. Check that its address serves HTTPS";
         }
         return causes.stream().anyMatch(UnknownHostException.class::isInstance)
-                ? server + " is not known to DNS"
-                : server + " does not answer";
+                ? server + " cannot be resolved in DNS"
+                : server + " is unreachable";
     }
 
     /** Another server's text as one line of limited length. */

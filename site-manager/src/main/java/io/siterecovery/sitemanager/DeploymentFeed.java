@@ -1,6 +1,6 @@
 package io.siterecovery.sitemanager;
 
-import io.siterecovery.sitemanager.PersonalCalls.Answer;
+import io.siterecovery.sitemanager.UserClient.Response;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientRequest;
@@ -17,58 +17,58 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One stream of the onboarding API for all browsers that show a deployment. It is opened with the
- * token of one of the viewers. If the API refuses that token, the viewer is disconnected, and the
- * token of the next one is used. Belongs to one context.
+ * Fans one onboarding API stream out to all browsers that display a deployment. The stream uses one
+ * viewer's token. If the API rejects it, that viewer is disconnected and the next viewer's token is
+ * used. Confined to one context.
  */
 final class DeploymentFeed {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeploymentFeed.class);
     private static final long BATCH_MS = 50;
-    private static final long BEAT_MS = 1_000;
+    private static final long HEARTBEAT_MS = 1_000;
     private static final long RECONNECT_MS = 1_000;
 
-    /** The API sends a beat every second; a stream that is silent for longer is opened again. */
-    private static final long SILENT_MS = 15_000;
+    /** The API sends a heartbeat every second. A stream that is idle for this long is reopened. */
+    private static final long IDLE_TIMEOUT_MS = 15_000;
 
-    /** Interval of short answers to a browser behind a proxy that delays streams. */
-    private static final long BRIEF_RETRY_MS = 2_000;
+    /** The polling interval for a browser behind a proxy that buffers streams. */
+    private static final long POLL_INTERVAL_MS = 2_000;
 
     /** How long the stream stays open after the last viewer has left, because most come back. */
     private static final long LINGER_MS = 10_000;
 
-    private static final int BEATS_BETWEEN_CHECKS = 30;
-    private static final int LARGEST_EVENT = 4 << 20;
+    private static final int HEARTBEATS_BETWEEN_CHECKS = 30;
+    private static final int MAX_EVENT_BYTES = 4 << 20;
 
     private final Vertx vertx;
-    private final PersonalCalls calls;
+    private final UserClient calls;
     private final Sessions sessions;
     private final String deployment;
     private final Clock clock;
     private final Deque<FeedReader> viewers = new ArrayDeque<>();
     private final RiskHistory history = new RiskHistory();
     private final StringBuilder changes = new StringBuilder();
-    private ShownResources resources = new ShownResources();
+    private ConsoleResources resources = new ConsoleResources();
     private @Nullable FeedPart state;
     private boolean listed;
     private boolean connecting;
     private @Nullable HttpClientRequest upstream;
 
-    /** Number of the present upstream. Data from an earlier one is ignored. */
+    /** Identifies the current upstream connection. Data from an earlier one is ignored. */
     private int generation;
 
-    private long heardAt;
+    private long lastEventAt;
 
     /**
      * Whether a control plane runs the deployment; null if the onboarding API does not report it.
      */
-    private @Nullable Boolean led;
+    private @Nullable Boolean controlPlaneRunning;
 
     private long timer;
-    private int beats;
+    private int heartbeats;
 
     DeploymentFeed(
-            Vertx vertx, PersonalCalls calls, Sessions sessions, String deployment, Clock clock) {
+            Vertx vertx, UserClient calls, Sessions sessions, String deployment, Clock clock) {
         this.vertx = vertx;
         this.calls = calls;
         this.sessions = sessions;
@@ -76,18 +76,18 @@ final class DeploymentFeed {
         this.clock = clock;
     }
 
-    /** Adds a browser. The caller has checked that this person may see the deployment. */
+    /** Adds a browser. The caller must have authorized the user to view the deployment. */
     void join(FeedReader viewer) {
         viewer.onGone(() -> leave(viewer));
         viewers.add(viewer);
         if (viewers.size() == 1) {
             if (upstream == null) {
-                heardAt = clock.millis();
+                lastEventAt = clock.millis();
             }
-            timer = vertx.setPeriodic(BEAT_MS, _ -> beat());
+            timer = vertx.setPeriodic(HEARTBEAT_MS, _ -> heartbeat());
         }
-        String retry = viewer.isBrief() ? "retry: " + BRIEF_RETRY_MS + "\n\n" : "";
-        send(viewer, FeedPart.of(retry + beatText()));
+        String retry = viewer.isPolling() ? "retry: " + POLL_INTERVAL_MS + "\n\n" : "";
+        send(viewer, FeedPart.of(retry + heartbeatText()));
         connect();
         if (listed) {
             sendAll(viewer);
@@ -104,7 +104,7 @@ final class DeploymentFeed {
     private void close() {
         if (viewers.isEmpty()) {
             disconnect();
-            resources = new ShownResources();
+            resources = new ConsoleResources();
             state = null;
             listed = false;
         }
@@ -136,7 +136,7 @@ final class DeploymentFeed {
                             } else if (response.succeeded()) {
                                 read(with, response.result());
                             } else {
-                                lost("no answer");
+                                lost("the onboarding API is unreachable");
                             }
                         });
     }
@@ -145,20 +145,20 @@ final class DeploymentFeed {
         int status = response.statusCode();
         if (status == 401 || status == 403 || status == 404) {
             dismiss(with, status, refusal(status));
-            lost("refused with " + status);
+            lost("the onboarding API rejected the token with HTTP " + status);
             return;
         }
         if (status != 200) {
-            lost("the onboarding API answered " + status);
+            lost("the onboarding API returned HTTP " + status);
             return;
         }
         resources.relist();
         int mine = generation;
-        RecordParser events = RecordParser.newDelimited("\n\n", event -> take(mine, event));
-        events.maxRecordSize(LARGEST_EVENT);
+        RecordParser events = RecordParser.newDelimited("\n\n", event -> onEvent(mine, event));
+        events.maxRecordSize(MAX_EVENT_BYTES);
         events.exceptionHandler(_ -> ended(mine, "an event was too large"));
         response.handler(events);
-        response.exceptionHandler(_ -> ended(mine, "the connection broke"));
+        response.exceptionHandler(_ -> ended(mine, "the connection was lost"));
         response.endHandler(_ -> ended(mine, "the onboarding API ended the stream"));
     }
 
@@ -180,7 +180,7 @@ final class DeploymentFeed {
     }
 
     private void disconnect() {
-        history.interrupted(heardAt);
+        history.interrupted(lastEventAt);
         HttpClientRequest last = upstream;
         upstream = null;
         generation++;
@@ -189,7 +189,7 @@ final class DeploymentFeed {
         }
     }
 
-    private void take(int stream, Buffer event) {
+    private void onEvent(int stream, Buffer event) {
         if (stream != generation) {
             return;
         }
@@ -206,27 +206,27 @@ final class DeploymentFeed {
             // A comment only keeps the connection open.
             return;
         }
-        heardAt = clock.millis();
+        lastEventAt = clock.millis();
         if (type.equals("resource")) {
             changed(data);
         } else if (type.equals("listed")) {
             String message = resources.listed();
             listed = true;
-            history.goesOn(heardAt);
-            history.keepOnly(resources.groups());
+            history.resumed(lastEventAt);
+            history.retainOnly(resources.groups());
             changes.setLength(0);
             state = null;
-            tellAll(message);
+            broadcast(message);
         } else if (type.equals("beat")) {
-            led = new JsonObject(data).getBoolean("controlPlane");
+            controlPlaneRunning = new JsonObject(data).getBoolean("controlPlane");
         }
     }
 
     /** Sends the changes to browsers that have the state, and the whole state to the others. */
-    private void tellAll(String message) {
+    private void broadcast(String message) {
         FeedPart part = FeedPart.of(message + historyText());
         for (FeedReader viewer : List.copyOf(viewers)) {
-            if (viewer.isInformed()) {
+            if (viewer.hasSnapshot()) {
                 send(viewer, part);
             } else {
                 sendAll(viewer);
@@ -236,8 +236,8 @@ final class DeploymentFeed {
 
     private void changed(String data) {
         JsonObject resource = new JsonObject(data);
-        history.seen(resource, heardAt);
-        String event = resources.take(resource);
+        history.observe(resource, lastEventAt);
+        String event = resources.apply(resource);
         if (event.isEmpty()) {
             return;
         }
@@ -266,7 +266,7 @@ final class DeploymentFeed {
             all = FeedPart.of(resources.all() + historyText());
             state = all;
         }
-        if (viewer.isBrief()) {
+        if (viewer.isPolling()) {
             leave(viewer);
             viewer.end(all);
         } else {
@@ -278,37 +278,37 @@ final class DeploymentFeed {
         return "event: history\ndata: " + history.shown(clock.millis()).encode() + "\n\n";
     }
 
-    private void beat() {
-        FeedPart beat = FeedPart.of(beatText());
-        viewers.forEach(viewer -> send(viewer, beat));
-        if (clock.millis() - heardAt > SILENT_MS && upstream != null) {
-            heardAt = clock.millis();
-            lost("the onboarding API is silent");
+    private void heartbeat() {
+        FeedPart heartbeat = FeedPart.of(heartbeatText());
+        viewers.forEach(viewer -> send(viewer, heartbeat));
+        if (clock.millis() - lastEventAt > IDLE_TIMEOUT_MS && upstream != null) {
+            lastEventAt = clock.millis();
+            lost("no heartbeat from the onboarding API");
         }
-        beats++;
-        if (beats % BEATS_BETWEEN_CHECKS == 0) {
+        heartbeats++;
+        if (heartbeats % HEARTBEATS_BETWEEN_CHECKS == 0) {
             checkViewers();
         }
     }
 
     /** The server's time, because a browser's clock may be wrong, and the age of the feed. */
-    private String beatText() {
+    private String heartbeatText() {
         long now = clock.millis();
         return "event: beat\ndata: {\"at\":"
                 + now
                 + ",\"silentMs\":"
-                + Math.max(0, now - heardAt)
-                + (led == null ? "" : ",\"led\":" + led)
+                + Math.max(0, now - lastEventAt)
+                + (controlPlaneRunning == null ? "" : ",\"led\":" + controlPlaneRunning)
                 + "}\n\n";
     }
 
     private void checkViewers() {
         for (FeedReader viewer : List.copyOf(viewers)) {
             if (!sessions.isOpen(viewer.session())) {
-                dismiss(viewer, 401, "You are logged out.");
+                dismiss(viewer, 401, "You have been logged out.");
                 continue;
             }
-            Answer answer =
+            Response answer =
                     calls.api(
                             viewer.session().token(),
                             HttpMethod.GET,
@@ -323,6 +323,8 @@ final class DeploymentFeed {
     private String refusal(int status) {
         return status == 401
                 ? "Your token has expired. Log in again."
-                : "Deployment " + deployment + " does not exist, or you may not see it.";
+                : "Deployment "
+                        + deployment
+                        + " does not exist, or you do not have permission to view it.";
     }
 }

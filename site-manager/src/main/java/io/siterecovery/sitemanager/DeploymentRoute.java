@@ -1,22 +1,22 @@
 package io.siterecovery.sitemanager;
 
 /**
- * All requests of browsers about a deployment. The test of rights uses this list, so that it covers
- * every new route.
+ * Every route that concerns a deployment. The authorization test iterates over these, so it covers
+ * each new route.
  */
 public enum DeploymentRoute {
-    /** The deployment, and the orders that this person may give. */
+    /** The deployment, and the actions that this user is allowed to perform. */
     SHOW("GET", ""),
     /** The state and its changes, with the history of the data at risk. */
     FOLLOW("GET", "/feed"),
-    /** Checks of both clusters, with the age of their credentials. */
+    /** The preflight checks of both clusters, including the age of their credentials. */
     CHECK("GET", "/preflight"),
     ORDER("POST", "/failovers"),
     CANCEL("POST", "/failovers/:failover/cancel"),
     /** Removes a dry run. */
     FORGET("DELETE", "/failovers/:failover"),
     TEST("POST", "/tests"),
-    /** Removes the copies of a test. */
+    /** Cleans up a test failover. */
     CLEAR("DELETE", "/tests/:test"),
     CORDON("POST", "/cordon");
 

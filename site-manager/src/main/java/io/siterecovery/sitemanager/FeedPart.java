@@ -6,8 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.zip.Deflater;
 
 /**
- * A part of an event stream, for all browsers that follow a deployment. It is compressed once, not
- * once for each browser: parts that were compressed alone and flushed make up a valid stream.
+ * A chunk of an event stream, shared by all browsers that display a deployment. It is compressed
+ * only once, because independently compressed and flushed chunks concatenate into a valid stream.
  *
  * @param packed as raw deflate data
  */

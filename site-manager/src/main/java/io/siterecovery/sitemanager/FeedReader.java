@@ -5,7 +5,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
 import java.util.zip.CRC32;
 
-/** A browser that follows a deployment. */
+/** A browser that is subscribed to a deployment's feed. */
 final class FeedReader {
 
     /** Deflate, without a name, a time or a system. */
@@ -14,16 +14,15 @@ final class FeedReader {
     private static final byte[] LAST_BLOCK = {3, 0};
 
     /**
-     * Maximum number of bytes that wait for a browser. Above it, the browser gets the whole state
-     * later.
+     * Maximum bytes queued for a browser. Beyond this, it gets a full snapshot once it catches up.
      */
-    private static final int LONGEST_QUEUE = 8 << 20;
+    private static final int MAX_QUEUE = 8 << 20;
 
     private final Session session;
     private final HttpServerResponse response;
     private final boolean packed;
 
-    /** Whether the browser gets the state once and then asks again. */
+    /** Whether the browser polls: it gets one snapshot, then reconnects. */
     private final boolean brief;
 
     private final CRC32 checksum = new CRC32();
@@ -32,7 +31,7 @@ final class FeedReader {
     private boolean behind;
 
     /**
-     * @param packed whether the browser takes compressed answers
+     * @param packed whether the browser accepts gzip
      */
     FeedReader(Session session, HttpServerResponse response, boolean packed, boolean brief) {
         this.session = session;
@@ -40,10 +39,10 @@ final class FeedReader {
         this.packed = packed;
         this.brief = brief;
         response.setChunked(true)
-                .setWriteQueueMaxSize(LONGEST_QUEUE)
+                .setWriteQueueMaxSize(MAX_QUEUE)
                 .putHeader("Content-Type", "text/event-stream")
                 .putHeader("Cache-Control", "no-store")
-                // Neither proxies nor the server's own compression may collect events.
+                // Neither proxies nor the server's own compression may buffer events.
                 .putHeader("X-Accel-Buffering", "no")
                 .putHeader("Content-Encoding", packed ? "gzip" : "identity");
         if (packed) {
@@ -55,12 +54,12 @@ final class FeedReader {
         return session;
     }
 
-    boolean isBrief() {
+    boolean isPolling() {
         return brief;
     }
 
     /** Whether the browser has the whole state, so that it needs only changes. */
-    boolean isInformed() {
+    boolean hasSnapshot() {
         return informed;
     }
 

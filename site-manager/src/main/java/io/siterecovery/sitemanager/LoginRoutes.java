@@ -2,8 +2,8 @@ package io.siterecovery.sitemanager;
 
 import io.siterecovery.model.SecretText;
 import io.siterecovery.sitemanager.OidcLogin.Tokens;
-import io.siterecovery.sitemanager.PersonalCalls.Answer;
 import io.siterecovery.sitemanager.Sessions.Session;
+import io.siterecovery.sitemanager.UserClient.Response;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.Cookie;
 import io.vertx.core.http.HttpMethod;
@@ -21,30 +21,25 @@ import org.slf4j.LoggerFactory;
 final class LoginRoutes {
 
     private static final Logger LOG = LoggerFactory.getLogger(LoginRoutes.class);
-    private static final int LONGEST_TOKEN = 16 << 10;
+    private static final int MAX_TOKEN = 16 << 10;
     private static final String CALLBACK = "/api/login/callback";
 
-    /** Name of the cookie that binds a login at the issuer to the browser that began it. */
+    /** The cookie that binds an OIDC login to the browser that started it. */
     private static final String STATE = "site-manager-login";
 
-    /** Part of an ID token's life after which it is replaced. */
+    /** The fraction of an ID token's lifetime after which it is refreshed. */
     private static final double REFRESH_AFTER = 0.7;
 
-    /**
-     * Interval of the attempts while the issuer does not answer. The session continues afterwards.
-     */
+    /** The retry interval while the issuer is unreachable. The session survives the outage. */
     private static final long RETRY_MS = 5_000;
 
     private final Vertx vertx;
     private final Sessions sessions;
-    private final PersonalCalls calls;
+    private final UserClient calls;
     private final @Nullable OidcLogin oidc;
 
     LoginRoutes(
-            Vertx vertx,
-            Sessions sessions,
-            PersonalCalls calls,
-            OidcLogin.@Nullable Issuer issuer) {
+            Vertx vertx, Sessions sessions, UserClient calls, OidcLogin.@Nullable Issuer issuer) {
         this.vertx = vertx;
         this.sessions = sessions;
         this.calls = calls;
@@ -67,12 +62,12 @@ final class LoginRoutes {
 
     private void withToken(RoutingContext context) {
         String text = SiteManager.body(context).getString("token", "").strip();
-        if (text.isEmpty() || text.length() > LONGEST_TOKEN || !text.matches("[!-~]+")) {
-            SiteManager.refuse(context, 400, "paste a token of the quorum cluster");
+        if (text.isEmpty() || text.length() > MAX_TOKEN || !text.matches("[!-~]+")) {
+            SiteManager.refuse(context, 400, "enter a valid token from the quorum cluster");
             return;
         }
         SecretText token = SecretText.of(text);
-        Answer review = review(token);
+        Response review = review(token);
         if (review.ok()) {
             Session session = open(context, token, isSecure(context));
             SiteManager.json(context, 200, new JsonObject().put("user", session.user()));
@@ -83,7 +78,7 @@ final class LoginRoutes {
 
     private void begin(RoutingContext context, OidcLogin issuer) {
         try {
-            OidcLogin.Begun login = issuer.begin(origin(context) + CALLBACK);
+            OidcLogin.Started login = issuer.begin(origin(context) + CALLBACK);
             context.response().addCookie(Sessions.cookie(STATE, login.state(), isSecure(context)));
             SiteManager.json(context, 200, new JsonObject().put("location", login.location()));
         } catch (OidcLogin.Refused e) {
@@ -98,7 +93,7 @@ final class LoginRoutes {
         String state = Objects.requireNonNullElse(context.request().getParam("state"), "");
         String code = Objects.requireNonNullElse(context.request().getParam("code"), "");
         if (begun == null || state.isEmpty() || !begun.getValue().equals(state)) {
-            end(context, 400, "This login was not begun in this browser.");
+            end(context, 400, "This login was not started in this browser.");
             return;
         }
         if (code.isEmpty()) {
@@ -107,7 +102,7 @@ final class LoginRoutes {
                             context.request().getParam("error"), "no reason given");
             fail(
                     context,
-                    "the issuer refused the login: "
+                    "the issuer rejected the login: "
                             + OidcLogin.reason(
                                     error, context.request().getParam("error_description")));
             return;
@@ -115,7 +110,7 @@ final class LoginRoutes {
         try {
             OidcLogin.Finished login = issuer.finish(state, code);
             SecretText token = login.tokens().id();
-            Answer review = review(token);
+            Response review = review(token);
             if (!review.ok()) {
                 fail(context, review.message());
                 return;
@@ -134,7 +129,7 @@ final class LoginRoutes {
 
     private static void fail(RoutingContext context, @Nullable String reason) {
         logFailure(reason);
-        end(context, 403, "The login failed: " + reason + ".");
+        end(context, 403, "Login failed: " + reason + ".");
     }
 
     private static void logFailure(@Nullable String reason) {
@@ -145,7 +140,7 @@ final class LoginRoutes {
         context.response()
                 .setStatusCode(status)
                 .putHeader("Content-Type", "text/plain; charset=utf-8")
-                .end(message + " Open Site Manager again, and log in there.\n");
+                .end(message + " Return to Site Manager and log in again.\n");
     }
 
     /** Replaces the ID token before it expires, for as long as the session lasts. */
@@ -172,19 +167,19 @@ final class LoginRoutes {
                         Tokens next = issuer.refresh(refresh);
                         session.latest().set(next.id());
                         renew(issuer, session, next);
-                    } catch (OidcLogin.Silent e) {
+                    } catch (OidcLogin.Unavailable e) {
                         renewIn(RETRY_MS, issuer, session, refresh);
                     } catch (OidcLogin.Refused e) {
                         LOG.atInfo()
                                 .addKeyValue("user", session.user())
                                 .addKeyValue("reason", e.getMessage())
-                                .log("token not renewed; the person has to log in again");
+                                .log("token refresh failed; the user must log in again");
                     }
                 });
     }
 
     /** Asks the onboarding API, which has the quorum cluster review the token. */
-    private Answer review(SecretText token) {
+    private Response review(SecretText token) {
         return calls.api(token, HttpMethod.GET, "/deployments?limit=1", null);
     }
 
@@ -200,7 +195,7 @@ final class LoginRoutes {
                 new JsonObject()
                         .put("apiVersion", "authentication.k8s.io/v1")
                         .put("kind", "SelfSubjectReview");
-        Answer answer =
+        Response answer =
                 calls.cluster(
                         token,
                         HttpMethod.POST,

@@ -32,14 +32,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Login at the OpenID Connect issuer that the quorum cluster trusts: authorization code with PKCE.
- * The ID token becomes the person's token. The quorum cluster checks its signature at each use, so
- * this class does not.
+ * Logs in at the OpenID Connect issuer that the quorum cluster trusts, using the authorization code
+ * flow with PKCE. The ID token becomes the user's bearer token. The quorum cluster verifies its
+ * signature on every use, so this class does not.
  */
 final class OidcLogin {
 
-    private static final Duration LONGEST_LOGIN = Duration.ofMinutes(10);
-    private static final int MOST_LOGINS = 1_000;
+    private static final Duration MAX_LOGIN = Duration.ofMinutes(10);
+    private static final int MAX_LOGINS = 1_000;
     private static final int RANDOM_BYTES = 32;
     private static final long TIMEOUT_MS = 10_000;
     private static final String CLIENT_SETTINGS =
@@ -73,15 +73,15 @@ final class OidcLogin {
     /**
      * The tokens from the issuer.
      *
-     * @param refresh absent: the person has to log in again when the ID token expires
+     * @param refresh absent if the user must log in again when the ID token expires
      */
     record Tokens(SecretText id, @Nullable SecretText refresh, Duration life) {}
 
-    /** A finished login; secure if the browser came by HTTPS. */
+    /** A completed login; secure if the browser used HTTPS. */
     record Finished(Tokens tokens, boolean secure) {}
 
     /** A login that has begun. The browser keeps the state in a cookie. */
-    record Begun(String state, String location) {}
+    record Started(String state, String location) {}
 
     private record Pending(String nonce, String verifier, String redirect) {}
 
@@ -97,7 +97,7 @@ final class OidcLogin {
         }
     }
 
-    /** The issuer refuses the login, or gives a token that the quorum cluster would refuse. */
+    /** The issuer rejected the login, or issued a token that the quorum cluster would reject. */
     static class Refused extends RuntimeException {
 
         private static final long serialVersionUID = 1L;
@@ -107,12 +107,12 @@ final class OidcLogin {
         }
     }
 
-    /** The issuer does not answer. It may do so later. */
-    static final class Silent extends Refused {
+    /** The issuer is unavailable. A retry may succeed. */
+    static final class Unavailable extends Refused {
 
         private static final long serialVersionUID = 1L;
 
-        Silent(String reason) {
+        Unavailable(String reason) {
             super(reason);
         }
     }
@@ -123,8 +123,8 @@ final class OidcLogin {
     private final SecureRandom random = new SecureRandom();
     private final Cache<String, Pending> pending =
             Caffeine.newBuilder()
-                    .maximumSize(MOST_LOGINS)
-                    .expireAfterWrite(LONGEST_LOGIN)
+                    .maximumSize(MAX_LOGINS)
+                    .expireAfterWrite(MAX_LOGIN)
                     .executor(Runnable::run)
                     .build();
 
@@ -149,7 +149,7 @@ final class OidcLogin {
      *
      * @param redirect where the issuer sends the browser afterwards
      */
-    Begun begin(String redirect) {
+    Started begin(String redirect) {
         Pending login = new Pending(secret(), secret(), redirect);
         String state = secret();
         pending.put(state, login);
@@ -163,18 +163,18 @@ final class OidcLogin {
         query.put("code_challenge", challenge(login.verifier()));
         query.put("code_challenge_method", "S256");
         String endpoint = endpoint("authorization_endpoint");
-        return new Begun(state, endpoint + (endpoint.contains("?") ? "&" : "?") + form(query));
+        return new Started(state, endpoint + (endpoint.contains("?") ? "&" : "?") + form(query));
     }
 
     /**
      * Exchanges the issuer's code for tokens.
      *
-     * @throws Refused if the login was not begun here or has been finished, or by the issuer
+     * @throws Refused if the login is unknown or already completed, or the issuer rejects it
      */
     Finished finish(String state, String code) {
         Pending login = pending.asMap().remove(state);
         if (login == null) {
-            throw new Refused("this login has expired or was used already");
+            throw new Refused("this login has expired or was already used");
         }
         Map<String, String> request = new LinkedHashMap<>();
         request.put("grant_type", "authorization_code");
@@ -183,7 +183,7 @@ final class OidcLogin {
         request.put("code_verifier", login.verifier());
         Tokens tokens = tokens(request, null);
         if (!login.nonce().equals(claims(tokens.id()).getString("nonce"))) {
-            throw new Refused("the issuer answered another login");
+            throw new Refused("the ID token belongs to a different login (nonce mismatch)");
         }
         return new Finished(tokens, login.redirect().startsWith("https://"));
     }
@@ -217,7 +217,7 @@ final class OidcLogin {
                         form(request));
         String id = answer.getString("id_token");
         if (id == null) {
-            throw new Refused("the issuer gave no ID token");
+            throw new Refused("the issuer did not return an ID token");
         }
         String refresh = answer.getString("refresh_token");
         JsonObject claims = claims(SecretText.of(id));
@@ -230,7 +230,10 @@ final class OidcLogin {
                 Duration.ofSeconds(Math.max(0, expires - issued)));
     }
 
-    /** Checks a token. The quorum cluster would also refuse a wrong one, but without a reason. */
+    /**
+     * Validates a token. The quorum cluster would also reject an invalid one, but without saying
+     * why.
+     */
     private void check(@Nullable Object audience, Instant expires) {
         boolean ours =
                 audience instanceof JsonArray all
@@ -238,17 +241,16 @@ final class OidcLogin {
                         : issuer.clientId().equals(audience);
         if (!ours) {
             throw new Refused(
-                    "the issuer's token is for the client "
+                    "the ID token was issued for client "
                             + audience
-                            + " and not for "
-                            + issuer.clientId()
-                            + ", which SITE_RECOVERY_OIDC_CLIENT_ID names");
+                            + ", but SITE_RECOVERY_OIDC_CLIENT_ID is "
+                            + issuer.clientId());
         }
         if (!expires.isAfter(clock.instant())) {
             throw new Refused(
-                    "the issuer's token has expired at "
+                    "the ID token already expired at "
                             + expires
-                            + " already; compare the clocks of the issuer and of Site Manager");
+                            + "; check that the issuer's and Site Manager's clocks are synchronized");
         }
     }
 
@@ -262,7 +264,7 @@ final class OidcLogin {
                         "");
         String endpoint = found.getString(name);
         if (endpoint == null) {
-            throw new Refused("the issuer does not name its " + name);
+            throw new Refused("the issuer's discovery document has no " + name);
         }
         return endpoint;
     }
@@ -291,7 +293,7 @@ final class OidcLogin {
                     "the issuer "
                             + options.getHost()
                             + (proxy == null ? "" : " (through the proxy " + proxy.getHost() + ")");
-            throw new Silent(
+            throw new Unavailable(
                     CallFailures.describe(
                             server, e, "SITE_RECOVERY_OIDC_CA_FILE (chart value oidc.caSecret)"));
         }
@@ -309,24 +311,22 @@ final class OidcLogin {
                                         : null)
                         : "";
         if (response.status() >= 500 || response.status() == 429) {
-            throw new Silent(
-                    "the issuer has failed with "
-                            + status
-                            + (reason.isEmpty() ? "" : ": " + reason));
+            throw new Unavailable(
+                    "the issuer failed with " + status + (reason.isEmpty() ? "" : ": " + reason));
         }
         if (!reason.isEmpty() && options.getMethod().equals(HttpMethod.POST)) {
-            throw new Refused("the issuer refused the login: " + reason);
+            throw new Refused("the issuer rejected the login: " + reason);
         }
-        // A gateway in front of an issuer that restarts may answer with a page of its own.
+        // While an issuer restarts, its gateway may respond with an error page of its own.
         String message =
-                "the issuer answered %s with %s and no OpenID Connect document. Check %s"
+                "the issuer did not return an OpenID Connect document for %s (%s). Check %s"
                         .formatted(
                                 CallFailures.plain(options.getURI()),
                                 status,
                                 response.status() == 401
                                         ? CLIENT_SETTINGS
                                         : "SITE_RECOVERY_OIDC_ISSUER (chart value oidc.issuer)");
-        throw response.status() == 200 ? new Silent(message) : new Refused(message);
+        throw response.status() == 200 ? new Unavailable(message) : new Refused(message);
     }
 
     /** The issuer's reason for a refusal (RFC 6749, 4.1.2.1 and 5.2), with the setting to check. */
@@ -342,11 +342,11 @@ final class OidcLogin {
                 };
     }
 
-    /** The content of a token, unchecked. */
+    /** A token's claims, unverified. */
     private static JsonObject claims(SecretText token) {
         String[] parts = token.text().split("\\.", -1);
         if (parts.length != 3) {
-            throw new Refused("the issuer's ID token is no JWT");
+            throw new Refused("the issuer's ID token is not a JWT");
         }
         return new JsonObject(
                 new String(Base64.getUrlDecoder().decode(parts[1]), StandardCharsets.UTF_8));

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the built page from the jar. */
+/** Serves the console's static files from the jar. */
 final class PageFiles {
 
     private static final String FOLDER = "web";
@@ -38,8 +38,8 @@ final class PageFiles {
 
     private static final String NOT_BUILT =
             """
-            Site Manager runs, but this build has no page, because Node.js or its libraries were missing.
-            Install Node.js 20.19 or later, and build again: mvn -pl site-manager -am package
+            Site Manager is running, but was built without its web console because Node.js or the npm dependencies were missing.
+            Install Node.js 20.19 or later and rebuild: mvn -pl site-manager -am package
             """;
 
     static void protect(RoutingContext context) {
@@ -69,11 +69,11 @@ final class PageFiles {
                         });
     }
 
-    /** Sends scripts and styles as they were compressed for the first browser. */
+    /** Serves scripts and styles gzipped, compressing each file on first use. */
     private static void compressed(RoutingContext context) {
         String file = String.valueOf(context.pathParam("file"));
         byte @Nullable [] content =
-                file.matches(LARGE) && takesGzip(context)
+                file.matches(LARGE) && acceptsGzip(context)
                         ? COMPRESSED.computeIfAbsent(file, PageFiles::compress)
                         : null;
         if (content == null) {
@@ -105,8 +105,8 @@ final class PageFiles {
         }
     }
 
-    /** Whether the browser takes compressed answers. */
-    static boolean takesGzip(RoutingContext context) {
+    /** Whether the browser accepts gzip. */
+    static boolean acceptsGzip(RoutingContext context) {
         String takes = context.request().getHeader(HttpHeaders.ACCEPT_ENCODING);
         return takes != null && GZIP.matcher(takes).find();
     }

@@ -9,10 +9,7 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
 
-/**
- * Reads the body of a request only when its handler asks for it, which is after the handler has
- * checked the user's rights.
- */
+/** Reads a request body only on demand, which is after the handler has authorized the user. */
 final class RequestBodies {
 
     static final int MAX_BYTES = 64 << 10;

@@ -20,9 +20,9 @@ final class RiskHistory {
     private static final long KEPT_MS = 3_600_000;
 
     /** Maximum number of changes for a group. The oldest are dropped. */
-    private static final int MOST_CHANGES = 200;
+    private static final int MAX_CHANGES = 200;
 
-    private static final int MOST_GAPS = 100;
+    private static final int MAX_GAPS = 100;
 
     private record Change(long at, @Nullable Long bytes) {}
 
@@ -31,13 +31,13 @@ final class RiskHistory {
     private long since;
     private long interruptedAt;
 
-    /** Notes that the stream delivers data. */
-    void goesOn(long now) {
+    /** Records that the stream is delivering data. */
+    void resumed(long now) {
         if (since == 0) {
             since = now;
         } else if (interruptedAt > 0) {
             gaps.add(new long[] {interruptedAt, now});
-            if (gaps.size() > MOST_GAPS) {
+            if (gaps.size() > MAX_GAPS) {
                 since = Objects.requireNonNull(gaps.poll())[1];
             }
         }
@@ -51,7 +51,7 @@ final class RiskHistory {
     }
 
     /** Records the state of a group, from the site that runs it. */
-    void seen(JsonObject resource, long now) {
+    void observe(JsonObject resource, long now) {
         JsonObject object = resource.getJsonObject("object");
         if (!resource.getString("kind", "").equals("ProtectionGroup") || object == null) {
             return;
@@ -70,7 +70,7 @@ final class RiskHistory {
             return;
         }
         changes.add(new Change(now, bytes));
-        while (changes.size() > MOST_CHANGES) {
+        while (changes.size() > MAX_CHANGES) {
             changes.remove();
         }
     }
@@ -82,11 +82,11 @@ final class RiskHistory {
     }
 
     /** Removes all other groups. A new deployment may have the name of a removed one. */
-    void keepOnly(Set<String> present) {
+    void retainOnly(Set<String> present) {
         groups.keySet().retainAll(present);
     }
 
-    /** The history for the page. Groups without data at risk are left out. */
+    /** The history for the console. Groups without data at risk are left out. */
     JsonObject shown(long now) {
         long from = now - KEPT_MS;
         JsonObject shown = new JsonObject();

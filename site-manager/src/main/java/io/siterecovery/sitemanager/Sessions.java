@@ -13,20 +13,20 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sessions of logged-in people. Their tokens stay in this process. A browser has only a random
- * cookie, which scripts cannot read.
+ * The sessions of logged-in users. Tokens never leave the server: a browser holds only a random
+ * HttpOnly cookie.
  */
 final class Sessions {
 
     static final String COOKIE = "site-manager";
     private static final Duration IDLE = Duration.ofHours(12);
-    private static final int MOST = 10_000;
+    private static final int MAX_SESSIONS = 10_000;
     private static final int ID_BYTES = 32;
 
     /**
      * A session.
      *
-     * @param name of the person, as the quorum cluster reports it; empty if it does not
+     * @param name the user name reported by the quorum cluster; empty if it reports none
      * @param latest the token; one from an issuer is replaced before it expires
      */
     record Session(String id, Optional<String> name, AtomicReference<SecretText> latest) {
@@ -43,7 +43,7 @@ final class Sessions {
     private final SecureRandom random = new SecureRandom();
     private final Cache<String, Session> sessions =
             Caffeine.newBuilder()
-                    .maximumSize(MOST)
+                    .maximumSize(MAX_SESSIONS)
                     .expireAfterAccess(IDLE)
                     .executor(Runnable::run)
                     .build();
@@ -82,7 +82,7 @@ final class Sessions {
     /**
      * The browser's cookie. Other sites cannot send it with a write.
      *
-     * @param secure whether the browser came by HTTPS
+     * @param secure whether the browser used HTTPS
      */
     static Cookie cookie(String name, String value, boolean secure) {
         return Cookie.cookie(name, value)

@@ -5,8 +5,8 @@ import static io.vertx.core.Future.await;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.siterecovery.platform.Configuration.Certificate;
-import io.siterecovery.sitemanager.PersonalCalls.Answer;
 import io.siterecovery.sitemanager.Sessions.Session;
+import io.siterecovery.sitemanager.UserClient.Response;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.http.HttpMethod;
@@ -29,21 +29,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The server of the web page. It keeps the sessions, and calls the APIs with the token of each
- * person.
+ * The console's web server. It holds the sessions and calls the APIs with each user's own token.
  */
 final class SiteManager extends VerticleBase {
 
     private static final Logger LOG = LoggerFactory.getLogger(SiteManager.class);
-    private static final int LARGEST_HEADER = 32 << 10;
+    private static final int MAX_HEADER_BYTES = 32 << 10;
     private static final Duration RENEWAL = Duration.ofHours(1);
     private static final String SESSION = "session";
-    private static final int MOST_PREFLIGHTS = 1_000;
+    private static final int MAX_PREFLIGHTS = 1_000;
 
     /**
-     * A cached answer, shared by several people.
+     * A cached preflight result, shared between users.
      *
-     * @param clusters of the deployment, because another one may have its name later
+     * @param clusters the deployment's clusters, because its name may be reused later
      */
     private record Preflight(long at, String clusters, JsonObject body) {
 
@@ -61,7 +60,7 @@ final class SiteManager extends VerticleBase {
     private final Map<String, DeploymentFeed> feeds = new HashMap<>();
     private final Cache<String, Preflight> preflights =
             Caffeine.newBuilder()
-                    .maximumSize(MOST_PREFLIGHTS)
+                    .maximumSize(MAX_PREFLIGHTS)
                     .expireAfterWrite(Duration.ofMinutes(10))
                     .executor(Runnable::run)
                     .build();
@@ -72,7 +71,7 @@ final class SiteManager extends VerticleBase {
         this.settings = settings;
     }
 
-    /** The port that the page is served on, once started. */
+    /** The port that the console is served on, once started. */
     int port() {
         return port;
     }
@@ -84,17 +83,17 @@ final class SiteManager extends VerticleBase {
 
     @Override
     public Future<?> start() {
-        PersonalCalls calls = new PersonalCalls(vertx, settings);
+        UserClient calls = new UserClient(vertx, settings);
         Router router = Router.router(vertx);
         router.route().handler(PageFiles::protect);
         router.get("/healthz").handler(context -> json(context, 200, new JsonObject()));
-        router.route("/api/*").handler(this::refuseForeignWrites);
+        router.route("/api/*").handler(this::rejectCrossOriginWrites);
         router.route("/api/*").handler(RequestBodies::hold);
         new LoginRoutes(vertx, sessions, calls, settings.issuer()).on(router);
         router.route("/api/*").handler(this::authenticate);
         router.get("/api/session").handler(context -> whoAmI(context, calls));
         router.delete("/api/session").handler(this::logOut);
-        OrderRoutes orders = new OrderRoutes(calls, clock);
+        ActionRoutes orders = new ActionRoutes(calls, clock);
         for (DeploymentRoute route : DeploymentRoute.values()) {
             router.route(
                             HttpMethod.valueOf(route.method()),
@@ -117,19 +116,16 @@ final class SiteManager extends VerticleBase {
     }
 
     private void answer(
-            DeploymentRoute route,
-            RoutingContext context,
-            PersonalCalls calls,
-            OrderRoutes orders) {
+            DeploymentRoute route, RoutingContext context, UserClient calls, ActionRoutes orders) {
         switch (route) {
             case SHOW -> deployment(context, calls, orders);
             case FOLLOW -> follow(context, calls);
             case CHECK -> preflight(context, calls);
-            case ORDER -> orders.order(context);
+            case ORDER -> orders.failover(context);
             case CANCEL -> orders.cancel(context);
-            case FORGET -> orders.forget(context);
+            case FORGET -> orders.deleteDryRun(context);
             case TEST -> orders.test(context);
-            case CLEAR -> orders.clear(context);
+            case CLEAR -> orders.deleteTest(context);
             case CORDON -> orders.cordon(context);
         }
     }
@@ -137,7 +133,7 @@ final class SiteManager extends VerticleBase {
     private Future<HttpServer> listen(Router router) {
         HttpServerOptions options =
                 new HttpServerOptions()
-                        .setMaxHeaderSize(LARGEST_HEADER)
+                        .setMaxHeaderSize(MAX_HEADER_BYTES)
                         .setCompressionSupported(true)
                         .setIdleTimeout(120);
         Certificate files = settings.certificate();
@@ -169,13 +165,12 @@ final class SiteManager extends VerticleBase {
                         e ->
                                 LOG.atWarn()
                                         .addKeyValue("reason", e.getMessage())
-                                        .log("cannot load the new certificate; the old one stays"));
+                                        .log(
+                                                "failed to reload the TLS certificate; still using the previous one"));
     }
 
-    /**
-     * Refuses writes from pages of other sites, which would act for a person who is logged in here.
-     */
-    private void refuseForeignWrites(RoutingContext context) {
+    /** Rejects cross-origin writes, which would act on behalf of a logged-in user (CSRF). */
+    private void rejectCrossOriginWrites(RoutingContext context) {
         HttpMethod method = context.request().method();
         if (method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD)) {
             context.next();
@@ -186,7 +181,7 @@ final class SiteManager extends VerticleBase {
         if (origin.equals("https://" + own) || origin.equals("http://" + own)) {
             context.next();
         } else {
-            refuse(context, 403, "requests of other sites are refused");
+            refuse(context, 403, "cross-origin requests are not allowed");
         }
     }
 
@@ -200,9 +195,9 @@ final class SiteManager extends VerticleBase {
                         () -> refuse(context, 401, "log in first"));
     }
 
-    private void whoAmI(RoutingContext context, PersonalCalls calls) {
+    private void whoAmI(RoutingContext context, UserClient calls) {
         Session session = session(context);
-        Answer list = calls.api(session.token(), HttpMethod.GET, "/deployments?limit=500", null);
+        Response list = calls.api(session.token(), HttpMethod.GET, "/deployments?limit=500", null);
         if (!list.ok()) {
             refuseAs(context, list);
             return;
@@ -220,16 +215,16 @@ final class SiteManager extends VerticleBase {
         json(context, 200, new JsonObject());
     }
 
-    /** The deployment, and the orders that this person may give. */
-    private void deployment(RoutingContext context, PersonalCalls calls, OrderRoutes orders) {
+    /** The deployment, and the actions that this user is allowed to perform. */
+    private void deployment(RoutingContext context, UserClient calls, ActionRoutes orders) {
         Session session = session(context);
         String name = name(context, "deployment");
-        Answer answer = calls.api(session.token(), HttpMethod.GET, "/deployments/" + name, null);
+        Response answer = calls.api(session.token(), HttpMethod.GET, "/deployments/" + name, null);
         if (!answer.ok()) {
             refuseAs(context, answer);
             return;
         }
-        Answer rights = orders.rights(session, name);
+        Response rights = orders.permissions(session, name);
         if (rights.ok()) {
             json(context, 200, answer.body().put("may", rights.body()));
         } else {
@@ -237,10 +232,10 @@ final class SiteManager extends VerticleBase {
         }
     }
 
-    private void follow(RoutingContext context, PersonalCalls calls) {
+    private void follow(RoutingContext context, UserClient calls) {
         Session session = session(context);
         String name = name(context, "deployment");
-        Answer answer = calls.api(session.token(), HttpMethod.GET, "/deployments/" + name, null);
+        Response answer = calls.api(session.token(), HttpMethod.GET, "/deployments/" + name, null);
         if (!answer.ok()) {
             refuseAs(context, answer);
             return;
@@ -252,20 +247,20 @@ final class SiteManager extends VerticleBase {
                             new FeedReader(
                                     session,
                                     context.response(),
-                                    PageFiles.takesGzip(context),
+                                    PageFiles.acceptsGzip(context),
                                     "true".equals(context.request().getParam("brief"))));
         }
     }
 
     /**
-     * Runs the preflight. The answer is shared for some minutes, because it needs calls to both
+     * Runs the preflight checks. The result is cached for a few minutes, because it calls both
      * clusters.
      */
-    private void preflight(RoutingContext context, PersonalCalls calls) {
+    private void preflight(RoutingContext context, UserClient calls) {
         Session session = session(context);
         String name = name(context, "deployment");
         String path = "/deployments/" + name;
-        Answer deployment = calls.api(session.token(), HttpMethod.GET, path, null);
+        Response deployment = calls.api(session.token(), HttpMethod.GET, path, null);
         if (!deployment.ok()) {
             refuseAs(context, deployment);
             return;
@@ -277,7 +272,7 @@ final class SiteManager extends VerticleBase {
             json(context, 200, known.shown(clock.millis()));
             return;
         }
-        Answer answer = calls.api(session.token(), HttpMethod.GET, path + "/preflight", null);
+        Response answer = calls.api(session.token(), HttpMethod.GET, path + "/preflight", null);
         if (answer.ok()) {
             Preflight found = new Preflight(clock.millis(), clusters, answer.body());
             preflights.put(name, found);
@@ -304,7 +299,7 @@ final class SiteManager extends VerticleBase {
         return RequestBodies.read(context);
     }
 
-    static void refuseAs(RoutingContext context, Answer answer) {
+    static void refuseAs(RoutingContext context, Response answer) {
         refuse(context, answer.status() == 0 ? 502 : answer.status(), answer.message());
     }
 
@@ -316,14 +311,17 @@ final class SiteManager extends VerticleBase {
             refuse(context, 400, String.valueOf(cause.getMessage()));
         } else if (cause instanceof io.vertx.core.json.DecodeException
                 || cause instanceof ClassCastException) {
-            refuse(context, 400, "the body is not the expected JSON");
+            refuse(context, 400, "the request body is not the expected JSON");
         } else if (context.statusCode() == 413) {
-            refuse(context, 413, "the body may have at most " + RequestBodies.MAX_BYTES + " bytes");
+            refuse(
+                    context,
+                    413,
+                    "the request body must not exceed " + RequestBodies.MAX_BYTES + " bytes");
         } else if (cause != null && !(cause instanceof HttpException)) {
             LOG.atError().setCause(cause).log("request failed");
-            refuse(context, 500, "the server has failed; its log has the reason");
+            refuse(context, 500, "internal error; see the Site Manager log for details");
         } else {
-            refuse(context, Math.max(400, context.statusCode()), "the request is refused");
+            refuse(context, Math.max(400, context.statusCode()), "the request was rejected");
         }
     }
 

@@ -12,29 +12,29 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** {@code bin/site-manager}: the process that serves the web page. */
+/** {@code bin/site-manager}: the process that serves the web console. */
 @Command(
         name = "site-manager",
         mixinStandardHelpOptions = true,
-        description = "Serves Site Manager, the web page of Site Recovery.",
+        description = "Serves Site Manager, the Site Recovery web console.",
         footer = {
             "",
-            "Settings come from the environment:",
-            "  SITE_RECOVERY_API_URL            the onboarding API; required",
-            "  SITE_RECOVERY_API_CA_FILE        PEM file with its certificate authority",
-            "  SITE_RECOVERY_QUORUM_KUBECONFIG  address and authority of the quorum",
-            "                                   cluster; not needed in a pod there",
+            "Environment variables:",
+            "  SITE_RECOVERY_API_URL            URL of the onboarding API (required)",
+            "  SITE_RECOVERY_API_CA_FILE        PEM file with the API's CA certificate",
+            "  SITE_RECOVERY_QUORUM_KUBECONFIG  kubeconfig with the quorum cluster's",
+            "                                   address and CA; not needed in-cluster",
             "  SITE_RECOVERY_HTTP_HOST          address to listen on; default: 0.0.0.0",
             "  SITE_RECOVERY_HTTP_PORT          port to listen on; default: 8080",
             "  SITE_RECOVERY_HTTP_CERTIFICATE_FILE, SITE_RECOVERY_HTTP_KEY_FILE",
-            "                                   PEM files; without them: plain HTTP",
+            "                                   PEM files for TLS; default: plain HTTP",
             "  SITE_RECOVERY_OIDC_ISSUER        OpenID Connect issuer that the quorum",
-            "                                   cluster trusts; without it, people log in",
+            "                                   cluster trusts; if unset, users log in",
             "                                   with a token",
             "  SITE_RECOVERY_OIDC_CLIENT_ID, SITE_RECOVERY_OIDC_CLIENT_SECRET",
-            "                                   the cluster's client at that issuer",
+            "                                   the cluster's OIDC client credentials",
             "  SITE_RECOVERY_OIDC_SCOPES        default: openid profile email",
-            "  SITE_RECOVERY_OIDC_CA_FILE       PEM file with the issuer's authority",
+            "  SITE_RECOVERY_OIDC_CA_FILE       PEM file with the issuer's CA certificate",
             "  SITE_RECOVERY_OIDC_PROXY         proxy for the issuer: http://HOST:PORT"
         })
 public final class SiteManagerCommand implements Callable<Integer> {
@@ -71,7 +71,7 @@ public final class SiteManagerCommand implements Callable<Integer> {
         try {
             vertx.close().await(STOP_SECONDS, TimeUnit.SECONDS);
         } catch (Exception e) {
-            LOG.atWarn().addKeyValue("reason", String.valueOf(e)).log("stop timed out");
+            LOG.atWarn().addKeyValue("reason", String.valueOf(e)).log("shutdown timed out");
         }
     }
 }

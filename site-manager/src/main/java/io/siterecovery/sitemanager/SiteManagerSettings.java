@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param api address of the onboarding API, without a path
  * @param apiAuthority PEM file; absent: the authorities that the JDK trusts
  * @param certificate absent: plain HTTP, for a sandbox or behind a TLS proxy
- * @param issuer absent: people log in with a token only
+ * @param issuer absent if users log in with a token only
  */
 record SiteManagerSettings(
         URI api,
@@ -66,8 +66,8 @@ record SiteManagerSettings(
         String client = environment.getOrDefault("SITE_RECOVERY_OIDC_CLIENT_ID", "").strip();
         if (!address.matches("https?://[^?#@\\s]+") || client.isEmpty()) {
             throw new IllegalArgumentException(
-                    "SITE_RECOVERY_OIDC_ISSUER must be the address of the issuer, and"
-                            + " SITE_RECOVERY_OIDC_CLIENT_ID the name of this client there");
+                    "SITE_RECOVERY_OIDC_ISSUER must be the issuer's URL, and"
+                            + " SITE_RECOVERY_OIDC_CLIENT_ID must be set with it");
         }
         String secret = environment.getOrDefault("SITE_RECOVERY_OIDC_CLIENT_SECRET", "").strip();
         return new OidcLogin.Issuer(
@@ -99,7 +99,7 @@ record SiteManagerSettings(
         if (!text.matches("https?://[^/?#@\\s]+/?")) {
             throw new IllegalArgumentException(
                     API_URL
-                            + " is required: the onboarding API, as in https://tenant-manager:8080");
+                            + " is required: set it to the onboarding API's URL, for example https://tenant-manager:8080");
         }
         return URI.create(text.replaceFirst("/$", ""));
     }

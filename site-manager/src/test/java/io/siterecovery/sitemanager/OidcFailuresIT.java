@@ -44,11 +44,11 @@ class OidcFailuresIT {
                     """
                     401 | {"error": "invalid_client", "error_description": "bad\\nsecret"} | Refused | invalid_client (bad secret). Check SITE_RECOVERY_OIDC_CLIENT_ID and
                     400 | {"error": "invalid_scope"}                           | Refused | invalid_scope. Check SITE_RECOVERY_OIDC_SCOPES
-                    400 | {"error": "invalid_grant", "error_description": 7}   | Refused | refused the login: invalid_grant
+                    400 | {"error": "invalid_grant", "error_description": 7}   | Refused | rejected the login: invalid_grant
                     401 | Unauthorized                                         | Refused | oidc.clientSecret
-                    404 | <html>                                               | Refused | /token with status 404 and no OpenID Connect document
-                    200 | <html>                                               | Silent  | status 200 and no OpenID Connect document
-                    503 | {"error": "temporarily_unavailable"}                 | Silent  | status 503: temporarily_unavailable
+                    404 | <html>                                               | Refused | /token (status 404). Check SITE_RECOVERY_OIDC_ISSUER
+                    200 | <html>                                               | Retry   | did not return an OpenID Connect document
+                    503 | {"error": "temporarily_unavailable"}                 | Retry   | status 503: temporarily_unavailable
                     """)
     void the_issuers_reason_is_shown(int code, String answer, String kind, String message)
             throws Exception {
@@ -57,7 +57,10 @@ class OidcFailuresIT {
         OidcLogin login = login("http://127.0.0.1:" + serve(new HttpServerOptions()), null);
         assertThatThrownBy(() -> login.refresh(SecretText.of("refresh")))
                 .hasMessageContaining(message)
-                .matches(failure -> failure.getClass().getSimpleName().equals(kind), kind);
+                .isExactlyInstanceOf(
+                        kind.equals("Retry")
+                                ? OidcLogin.Unavailable.class
+                                : OidcLogin.Refused.class);
     }
 
     @Test

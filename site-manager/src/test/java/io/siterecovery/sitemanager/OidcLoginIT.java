@@ -128,7 +128,7 @@ class OidcLoginIT {
                 || !claims.getIssuer().equals(issuerName)
                 || !claims.getAudience().contains(CLIENT)
                 || claims.getExpirationTime().toInstant().isBefore(Instant.now())) {
-            throw new IllegalArgumentException("the quorum cluster rejects this token");
+            throw new IllegalArgumentException("the quorum cluster rejected this token");
         }
         return claims;
     }
@@ -164,8 +164,8 @@ class OidcLoginIT {
     void a_token_for_another_client_is_refused_with_its_name() throws Exception {
         tokens(Map.of("aud", "wiki"), 60);
         assertThat(refusal())
-                .startsWith("The login failed: the issuer's token is for the client ")
-                .contains("wiki", "and not for site-manager, which SITE_RECOVERY_OIDC_CLIENT_ID");
+                .startsWith("Login failed: the ID token was issued for client ")
+                .contains("wiki", ", but SITE_RECOVERY_OIDC_CLIENT_ID is site-manager");
     }
 
     @Test
@@ -184,21 +184,21 @@ class OidcLoginIT {
     void a_token_that_has_expired_tells_of_clocks() throws Exception {
         tokens(Map.of(), -60);
         assertThat(refusal())
-                .contains("the issuer's token has expired at 20")
-                .contains("; compare the clocks of the issuer and of Site Manager");
+                .contains("the ID token already expired at 20")
+                .contains("; check that the issuer's and Site Manager's clocks");
     }
 
     @Test
-    void without_the_issuer_people_log_in_with_a_token() throws Exception {
+    void users_log_in_with_a_token_while_the_issuer_is_down() throws Exception {
         String token = issuer.issueToken(ISSUER, "ada", CLIENT).serialize();
         Login begun = begin();
         issuer.shutdown();
         assertThat(get(begun.callback(), begun.cookie()).body())
-                .startsWith("The login failed: the issuer " + loopback.getCanonicalHostName())
-                .contains("does not answer");
+                .startsWith("Login failed: the issuer " + loopback.getCanonicalHostName())
+                .contains("is unreachable");
         HttpResponse<String> refused = post("/api/login", "{}");
         assertThat(refused.statusCode()).isEqualTo(502);
-        assertThat(refused.body()).contains("does not answer; log in with a token");
+        assertThat(refused.body()).contains("is unreachable; log in with a token");
         assertThat(post("/api/session", "{\"token\":\"" + token + "\"}").statusCode())
                 .isEqualTo(200);
     }

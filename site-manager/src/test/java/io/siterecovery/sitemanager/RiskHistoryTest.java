@@ -14,10 +14,10 @@ class RiskHistoryTest {
 
     @Test
     void changes_of_the_last_hour_are_kept_and_what_it_began_with() {
-        history.goesOn(1);
+        history.resumed(1);
         for (int minute = 0; minute < 3; minute++) {
-            history.seen(group("web", "cluster1", minute), minute * HOUR / 2);
-            history.seen(group("web", "cluster1", minute), minute * HOUR / 2 + 1);
+            history.observe(group("web", "cluster1", minute), minute * HOUR / 2);
+            history.observe(group("web", "cluster1", minute), minute * HOUR / 2 + 1);
         }
         assertThat(history.shown(HOUR + HOUR / 4).getJsonObject("groups").encode())
                 .isEqualTo("{\"shop/web\":[[0,0],[1800000,1],[3600000,2]]}");
@@ -27,26 +27,26 @@ class RiskHistoryTest {
 
     @Test
     void only_the_site_that_runs_a_group_knows_what_is_at_risk() {
-        history.seen(group("web", "cluster2", 8), 5);
+        history.observe(group("web", "cluster2", 8), 5);
         assertThat(history.shown(9).getJsonObject("groups")).isEmpty();
-        history.seen(group("web", "cluster1", 8), 6);
+        history.observe(group("web", "cluster1", 8), 6);
         assertThat(history.shown(9).getJsonObject("groups")).hasSize(1);
     }
 
     @Test
     void a_time_without_news_is_a_gap() {
-        history.goesOn(1);
+        history.resumed(1);
         history.interrupted(5);
         history.interrupted(7);
-        history.goesOn(9);
+        history.resumed(9);
         assertThat(history.shown(10).getJsonArray("gaps").encode()).isEqualTo("[[5,9]]");
     }
 
     @Test
     void groups_of_a_deployment_that_was_removed_are_not_shown_to_the_next_one() {
-        history.seen(group("web", "cluster1", 8), 5);
+        history.observe(group("web", "cluster1", 8), 5);
         assertThat(history.shown(9).getJsonObject("groups")).hasSize(1);
-        history.keepOnly(Set.of("other/group"));
+        history.retainOnly(Set.of("other/group"));
         assertThat(history.shown(9).getJsonObject("groups")).isEmpty();
     }
 

@@ -31,11 +31,11 @@ class ShownResourcesTest {
                  {"type": "Other", "status": "True", "message": "not shown"}]}}
             """;
 
-    private final ShownResources resources = new ShownResources();
+    private final ConsoleResources resources = new ConsoleResources();
 
     @Test
-    void a_group_is_sent_with_what_the_page_shows_of_it() {
-        resources.take(resource("ProtectionGroup", "shop", "web", GROUP));
+    void a_group_is_reduced_to_the_fields_that_the_console_displays() {
+        resources.apply(resource("ProtectionGroup", "shop", "web", GROUP));
         assertThat(all())
                 .isEqualTo(
                         new JsonArray(
@@ -50,20 +50,20 @@ class ShownResourcesTest {
     }
 
     @Test
-    void kinds_that_the_page_does_not_show_are_not_sent() {
-        assertThat(resources.take(resource("GroupOwnership", "shop", "web", "{}"))).isEmpty();
-        assertThat(resources.take(resource("Failover", "shop", "request", "{}"))).isEmpty();
+    void kinds_that_the_console_does_not_display_are_not_sent() {
+        assertThat(resources.apply(resource("GroupOwnership", "shop", "web", "{}"))).isEmpty();
+        assertThat(resources.apply(resource("Failover", "shop", "request", "{}"))).isEmpty();
         assertThat(resources.all()).isEqualTo("event: state\ndata: []\n\n");
     }
 
     @Test
     void a_change_that_is_not_seen_is_no_event() {
-        String vm = resources.take(resource("VirtualMachine", "shop", "<a>\"\n", "{}"));
+        String vm = resources.apply(resource("VirtualMachine", "shop", "<a>\"\n", "{}"));
         assertThat(vm).startsWith("event: resource\ndata: {").endsWith("}\n\n");
         assertThat(new JsonObject(vm.substring(vm.indexOf('{'))).getString("name"))
                 .isEqualTo("<a>\"\n");
-        assertThat(resources.take(resource("VirtualMachine", "shop", "<a>\"\n", "{}"))).isEmpty();
-        assertThat(resources.take(resource("VirtualMachine", "shop", "<a>\"\n", null)))
+        assertThat(resources.apply(resource("VirtualMachine", "shop", "<a>\"\n", "{}"))).isEmpty();
+        assertThat(resources.apply(resource("VirtualMachine", "shop", "<a>\"\n", null)))
                 .contains("\"object\":null");
     }
 
@@ -71,18 +71,18 @@ class ShownResourcesTest {
     @Test
     void a_stream_that_begins_again_changes_only_what_is_different_at_its_end() {
         for (String name : List.of("stays", "goes", "changes")) {
-            resources.take(resource("ProtectionRequest", "shop", name, "{\"status\": 2}"));
+            resources.apply(resource("ProtectionRequest", "shop", name, "{\"status\": 2}"));
         }
         String before = resources.all();
         resources.relist();
         assertThat(
-                        resources.take(
+                        resources.apply(
                                 resource("ProtectionRequest", "shop", "stays", "{\"status\": 1}")))
                 .isEmpty();
         assertThat(resources.all()).isEqualTo(before);
-        resources.take(resource("ProtectionRequest", "shop", "stays", "{\"status\": 2}"));
-        resources.take(resource("ProtectionRequest", "shop", "changes", "{\"status\": 3}"));
-        resources.take(resource("ProtectionRequest", "shop", "comes", "{}"));
+        resources.apply(resource("ProtectionRequest", "shop", "stays", "{\"status\": 2}"));
+        resources.apply(resource("ProtectionRequest", "shop", "changes", "{\"status\": 3}"));
+        resources.apply(resource("ProtectionRequest", "shop", "comes", "{}"));
         assertThat(resources.listed().split("\n\n"))
                 .satisfiesExactly(
                         goes -> assertThat(goes).contains("\"goes\",\"object\":null"),

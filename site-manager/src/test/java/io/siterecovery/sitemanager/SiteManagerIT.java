@@ -187,29 +187,29 @@ class SiteManagerIT {
         audience = "wiki";
         assertThat(refusal())
                 .isEqualTo(
-                        "The login failed: the issuer's token is for the client wiki and not for"
-                                + " site-manager, which SITE_RECOVERY_OIDC_CLIENT_ID names. Open"
-                                + " Site Manager again, and log in there.\n");
+                        "Login failed: the ID token was issued for client wiki, but"
+                                + " SITE_RECOVERY_OIDC_CLIENT_ID is site-manager. Return to"
+                                + " Site Manager and log in again.\n");
         audience = "site-manager";
         life = -60;
         assertThat(refusal())
-                .contains("the issuer's token has expired at 20")
-                .contains("; compare the clocks of the issuer and of Site Manager");
+                .contains("the ID token already expired at 20")
+                .contains("; check that the issuer's and Site Manager's clocks");
     }
 
     @Test
-    void without_the_issuer_people_log_in_with_a_token_and_sessions_go_on() throws Exception {
+    void token_login_and_sessions_survive_an_issuer_outage() throws Exception {
         Login login = begin();
         String session = session(get(login.callback(), login.cookie()));
         Login late = begin();
         issuerIsDown = true;
         int before = tokens.get();
         assertThat(get(late.callback(), late.cookie()).body())
-                .startsWith("The login failed: the issuer 127.0.0.1 does not answer.");
+                .startsWith("Login failed: the issuer 127.0.0.1 is unreachable.");
         HttpResponse<String> refused = post("/api/login", "{}", url);
         assertThat(refused.statusCode()).isEqualTo(502);
         assertThat(refused.body())
-                .contains("the issuer 127.0.0.1 does not answer; log in with a token");
+                .contains("the issuer 127.0.0.1 is unreachable; log in with a token");
         assertThat(post("ada", url).statusCode()).isEqualTo(200);
 
         // The first token has been due for renewal since then.
@@ -301,7 +301,7 @@ class SiteManagerIT {
 
     /** The quorum cluster grants no right. */
     @Test
-    void nothing_is_ordered_for_who_has_no_right_to_it() throws Exception {
+    void nothing_is_created_for_an_unauthorized_user() throws Exception {
         String cookie = logIn("ada", url).replaceFirst(";.*", "");
         for (DeploymentRoute route : DeploymentRoute.values()) {
             if (route.isReading()) {
@@ -319,7 +319,7 @@ class SiteManagerIT {
                                     .build(),
                             BodyHandlers.ofString());
             assertThat(answer.statusCode()).as(route.name()).isEqualTo(403);
-            assertThat(answer.body()).contains("your roles do not permit you to");
+            assertThat(answer.body()).contains("you do not have permission to");
         }
     }
 
@@ -338,7 +338,7 @@ class SiteManagerIT {
                 .isEqualTo(403);
         HttpResponse<String> login = post("/api/session", large, url);
         assertThat(login.statusCode()).isEqualTo(413);
-        assertThat(login.body()).contains("at most 65536 bytes");
+        assertThat(login.body()).contains("must not exceed 65536 bytes");
         assertThat(post("/api/session", "[]", url).statusCode()).isEqualTo(400);
     }
 
@@ -353,8 +353,7 @@ class SiteManagerIT {
 
     /** Otherwise the page would show no buttons, and would not ask again. */
     @Test
-    void a_question_about_rights_without_an_answer_is_not_taken_for_a_missing_right()
-            throws Exception {
+    void a_failed_access_review_is_not_treated_as_a_denial() throws Exception {
         String cookie = logIn("ada", url).replaceFirst(";.*", "");
         assertThat(get("/api/deployments/prod", cookie).body()).contains("\"order\":false");
         for (int fault : List.of(401, 503)) {

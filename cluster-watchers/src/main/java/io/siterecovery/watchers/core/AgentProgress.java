@@ -17,7 +17,7 @@ public final class AgentProgress {
 
     private String incarnation = "";
     private long highest;
-    private @Nullable RoutedBeat lastBeat;
+    private @Nullable RoutedBeat lastHeartbeat;
     private boolean changed;
 
     /** Counts a state or a tombstone. */
@@ -31,41 +31,42 @@ public final class AgentProgress {
      *
      * @param live whether the topic had been read to its end before this heartbeat
      */
-    public RoutedBeat beat(AgentBeat beat, long offset, Instant appendedAt, boolean live) {
-        enter(beat.incarnation());
-        boolean everythingRead = beat.sequence() <= highest || !live;
+    public RoutedBeat heartbeat(
+            AgentBeat heartbeat, long offset, Instant appendedAt, boolean live) {
+        enter(heartbeat.incarnation());
+        boolean everythingRead = heartbeat.sequence() <= highest || !live;
         if (!live) {
-            highest = Math.max(highest, beat.sequence());
+            highest = Math.max(highest, heartbeat.sequence());
         }
         // An offset that is not below the heartbeat's own is from before Kafka lost the topic.
-        Long acknowledged = beat.acknowledgedOffset();
+        Long acknowledged = heartbeat.acknowledgedOffset();
         RoutedBeat routed =
                 new RoutedBeat(
                         offset,
                         appendedAt,
-                        beat.incarnation(),
-                        beat.sequence(),
-                        beat.streamComplete() && everythingRead,
+                        heartbeat.incarnation(),
+                        heartbeat.sequence(),
+                        heartbeat.streamComplete() && everythingRead,
                         acknowledged != null && acknowledged < offset ? acknowledged : null,
-                        beat.stream(),
-                        beat.actions());
+                        heartbeat.stream(),
+                        heartbeat.actions());
         changed =
-                lastBeat == null
-                        || lastBeat.complete() != routed.complete()
-                        || !lastBeat.incarnation().equals(routed.incarnation());
-        lastBeat = routed;
+                lastHeartbeat == null
+                        || lastHeartbeat.complete() != routed.complete()
+                        || !lastHeartbeat.incarnation().equals(routed.incarnation());
+        lastHeartbeat = routed;
         return routed;
     }
 
-    public @Nullable RoutedBeat lastBeat() {
-        return lastBeat;
+    public @Nullable RoutedBeat lastHeartbeat() {
+        return lastHeartbeat;
     }
 
     /**
      * Whether the agent was restarted, or its stream became complete or incomplete, with the last
      * heartbeat.
      */
-    public boolean lastBeatChanged() {
+    public boolean lastHeartbeatChanged() {
         return changed;
     }
 

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which objects of a cluster belong to the tenant. Namespaced objects belong to the owner
- * of their namespace, PersistentVolumes to that of their claim, VolumeAttachments to that of their
- * volume. Nodes and StorageClasses belong to all tenants.
+ * of their namespace, PersistentVolumes to the owner of their PVC, and VolumeAttachments to the
+ * owner of their volume. Nodes and StorageClasses belong to all tenants.
  *
  * <p>An attachment may be seen before its volume, so attachments without a known owner are
  * remembered.

@@ -12,22 +12,22 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells which DRBD resource is behind a PersistentVolume of the DRBD Operator on one cluster. Its
- * handle may be anything; the DRBDVolume names the claim and the resource. All readers of facts get
- * the resource as the volume's handle, as LINSTOR has it.
+ * Maps the DRBD Operator's PersistentVolumes on one cluster to their DRBD resources. The volume
+ * handle is arbitrary, but the DRBDVolume names both the PVC and the resource. Consumers of facts
+ * get the resource name as the volume handle, as with LINSTOR.
  */
 public final class FrontendVolumes {
 
-    private record Claim(String namespace, String name) {}
+    private record PvcRef(String namespace, String name) {}
 
-    private record Frontend(Claim claim, String resource) {}
+    private record Frontend(PvcRef claim, String resource) {}
 
-    private final Map<Claim, Frontend> byVolume = new HashMap<>();
-    private final Map<Claim, String> resources = new HashMap<>();
+    private final Map<PvcRef, Frontend> byVolume = new HashMap<>();
+    private final Map<PvcRef, String> resources = new HashMap<>();
     private final Map<String, PersistentVolumeFact> volumes = new HashMap<>();
 
-    /** The fact of a volume as readers get it. */
-    public PersistentVolumeFact seen(String name, PersistentVolumeFact volume) {
+    /** The volume's fact as it is published. */
+    public PersistentVolumeFact observe(String name, PersistentVolumeFact volume) {
         if (ResourceOwners.LINSTOR.equals(volume.driver())
                 || volume.claimNamespace() == null
                 || volume.claimName() == null) {
@@ -46,17 +46,17 @@ public final class FrontendVolumes {
      * A DRBDVolume has changed.
      *
      * @param fact null: it is gone
-     * @return volumes that lead to another resource now, by name
+     * @return volumes that now map to a different resource, by name
      */
     public Map<String, PersistentVolumeFact> changed(
             String namespace, String name, @Nullable CustomResourceFact fact) {
-        Claim key = new Claim(namespace, name);
+        PvcRef key = new PvcRef(namespace, name);
         Frontend now = fact == null ? null : frontend(namespace, fact.status()).orElse(null);
         Frontend before = now == null ? byVolume.remove(key) : byVolume.put(key, now);
         if (Objects.equals(before, now)) {
             return Map.of();
         }
-        Set<Claim> concerned = new HashSet<>();
+        Set<PvcRef> concerned = new HashSet<>();
         if (before != null) {
             resources.remove(before.claim(), before.resource());
             concerned.add(before.claim());
@@ -68,7 +68,7 @@ public final class FrontendVolumes {
         Map<String, PersistentVolumeFact> changed = new HashMap<>();
         volumes.forEach(
                 (volume, seen) -> {
-                    if (concerned.contains(claim(seen))) {
+                    if (concerned.contains(pvcOf(seen))) {
                         changed.put(volume, resolved(seen));
                     }
                 });
@@ -76,7 +76,7 @@ public final class FrontendVolumes {
     }
 
     private PersistentVolumeFact resolved(PersistentVolumeFact volume) {
-        String resource = resources.get(claim(volume));
+        String resource = resources.get(pvcOf(volume));
         return resource == null
                 ? volume
                 : new PersistentVolumeFact(
@@ -89,8 +89,8 @@ public final class FrontendVolumes {
                         volume.digest());
     }
 
-    private static Claim claim(PersistentVolumeFact volume) {
-        return new Claim(
+    private static PvcRef pvcOf(PersistentVolumeFact volume) {
+        return new PvcRef(
                 Objects.requireNonNullElse(volume.claimNamespace(), ""),
                 Objects.requireNonNullElse(volume.claimName(), ""));
     }
@@ -100,6 +100,6 @@ public final class FrontendVolumes {
         String resource = status.path("drbdResource").asText();
         return claim.isEmpty() || resource.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Frontend(new Claim(namespace, claim), resource));
+                : Optional.of(new Frontend(new PvcRef(namespace, claim), resource));
     }
 }

@@ -13,14 +13,14 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the resources that nodes offer and those that VMs need. KubeVirt turns the fields of a VM
- * into demands of its launcher pod (pkg/virt-controller/services: template.go,
+ * Reads the resources that nodes offer and those that VMs need. KubeVirt turns a VM's fields into
+ * requirements of its launcher pod (pkg/virt-controller/services: template.go,
  * nodeselectorrenderer.go).
  */
 final class HostProjection {
 
-    /** Labels in which KubeVirt lists what a node can do, and how their names begin in facts. */
-    private static final Map<String, String> ABILITIES =
+    /** Prefixes of KubeVirt's node capability labels, mapped to the prefixes used in facts. */
+    private static final Map<String, String> CAPABILITIES =
             Map.of(
                     "cpu-model.node.kubevirt.io/",
                     "",
@@ -44,10 +44,10 @@ final class HostProjection {
                     "tlbflush",
                     "ipi");
 
-    /** Processor models that each host has. */
+    /** CPU models that every host supports. */
     private static final Set<String> ANY_MODEL = Set.of("host-model", "host-passthrough");
 
-    private static final BigDecimal LARGEST = BigDecimal.valueOf(Long.MAX_VALUE);
+    private static final BigDecimal MAX = BigDecimal.valueOf(Long.MAX_VALUE);
 
     /**
      * @param instance {@code spec.template.spec} of a VM
@@ -55,7 +55,7 @@ final class HostProjection {
     static @Nullable HostNeeds needs(Tree instance, PodAffinity affinity) {
         HostNeeds needs =
                 new HostNeeds(
-                        processor(instance),
+                        cpuCapabilities(instance),
                         instance.at("tolerations").items().stream()
                                 .map(HostProjection::toleration)
                                 .toList(),
@@ -65,9 +65,9 @@ final class HostProjection {
         return needs.equals(HostNeeds.NONE) ? null : needs;
     }
 
-    private static List<String> processor(Tree instance) {
-        // Some people name the labels in which KubeVirt says what a processor can do.
-        String chosen = processor(instance.at("nodeSelector").texts());
+    private static List<String> cpuCapabilities(Tree instance) {
+        // Some users select nodes directly by KubeVirt's CPU capability labels.
+        String chosen = cpuCapabilities(instance.at("nodeSelector").texts());
         List<String> names = new ArrayList<>();
         if (chosen != null) {
             names.addAll(List.of(chosen.split(",")));
@@ -104,8 +104,8 @@ final class HostProjection {
     }
 
     /**
-     * Processors are shared ten to one by default, so they are counted only where they are asked
-     * for, or given to one VM alone.
+     * CPUs are overcommitted ten to one by default, so they count only if they are explicitly
+     * requested or dedicated.
      */
     static Map<String, Long> amounts(Tree instance) {
         Map<String, Long> amounts = new TreeMap<>();
@@ -143,13 +143,13 @@ final class HostProjection {
         return cpu.at(part).value() instanceof Number number ? Math.max(1, number.intValue()) : 1;
     }
 
-    /** The names of what KubeVirt found, in the order of the alphabet. */
-    static @Nullable String processor(@Nullable Map<String, String> labels) {
+    /** The CPU capabilities that KubeVirt detected, sorted by name. */
+    static @Nullable String cpuCapabilities(@Nullable Map<String, String> labels) {
         Set<String> names = new TreeSet<>();
         if (labels != null) {
             labels.forEach(
                     (name, value) -> {
-                        ABILITIES.forEach(
+                        CAPABILITIES.forEach(
                                 (prefix, known) -> {
                                     if (name.startsWith(prefix) && "true".equals(value)) {
                                         names.add(known + name.substring(prefix.length()));
@@ -183,9 +183,9 @@ final class HostProjection {
             BigDecimal amount =
                     Quantity.getAmountInBytes(Quantity.parse(quantity))
                             .multiply(BigDecimal.valueOf(factor));
-            amounts.put(name, amount.min(LARGEST).longValue());
+            amounts.put(name, amount.min(MAX).longValue());
         } catch (ArithmeticException | IllegalArgumentException e) {
-            // The API server takes no other quantities; without one nothing is compared.
+            // The API server validates quantities. Without a value, nothing is compared.
         }
     }
 

@@ -1,13 +1,15 @@
 package io.siterecovery.watchers.core;
 
 import java.util.Collection;
-import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Which kinds of objects of a cluster are listed, and whether its facts are complete by that. */
+/**
+ * Tracks which kinds of a cluster have been listed, and therefore whether its facts are complete.
+ */
 public final class ListingProgress {
 
     public enum State {
@@ -18,7 +20,7 @@ public final class ListingProgress {
         LOST
     }
 
-    private final Map<WatchedKind, State> states = new EnumMap<>(WatchedKind.class);
+    private final Map<WatchedKind, State> states = new LinkedHashMap<>();
 
     public ListingProgress(Collection<WatchedKind> kinds) {
         kinds.forEach(kind -> states.put(kind, State.LISTING));
@@ -48,7 +50,7 @@ public final class ListingProgress {
                 .forEach(kind -> states.put(kind, State.LISTING));
     }
 
-    /** Whether all kinds are listed whose absence a proof needs. */
+    /** Whether every kind that the safety checks depend on has been listed. */
     public boolean isComplete() {
         return states.entrySet().stream()
                 .allMatch(

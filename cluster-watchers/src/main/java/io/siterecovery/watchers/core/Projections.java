@@ -59,9 +59,9 @@ public final class Projections {
                     "serviceAccount",
                     "downwardAPI",
                     "downwardMetrics",
-                    // A folder of the launcher's container.
+                    // A directory in the launcher's container.
                     "containerPath",
-                    // Each start begins with its base claim, which is copied.
+                    // Every start begins from the base PVC, which is synced.
                     "ephemeral");
 
     /**
@@ -70,18 +70,18 @@ public final class Projections {
      */
     private static final String STATE_OF = "persistent-state-for";
 
-    /** Conditions of a VM that tell why it does not start, each with the status that says so. */
+    /** VM conditions that explain a failure to start, each with the status that indicates it. */
     private static final Map<String, String> STOPS_A_START =
             Map.of("Failure", "True", "PodScheduled", "False", "Synchronized", "False");
 
-    private static final int LONGEST_PROBLEM = 300;
+    private static final int MAX_PROBLEM = 300;
 
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
     public static ClusterFact project(WatchedKind kind, GenericKubernetesResource object) {
         ObjectMeta meta = meta(kind, object);
         Tree tree = new Tree(object.getAdditionalProperties());
-        return switch (kind) {
+        return switch (kind.shape()) {
             case VIRTUAL_MACHINE -> virtualMachine(meta, tree, definitionOfVm(object));
             case VIRTUAL_MACHINE_INSTANCE ->
                     new VirtualMachineInstanceFact(
@@ -91,7 +91,7 @@ public final class Projections {
                             hasCondition(tree, "Ready"),
                             macs(tree),
                             tree.at("spec", "domain", "firmware", "uuid").text(),
-                            addedClaims(tree),
+                            addedPvcs(tree),
                             hasCondition(tree, "AgentConnected") ? true : null,
                             sizedByType(object) ? HostProjection.amounts(tree.at("spec")) : null,
                             tree.at("spec", "domain", "firmware", "serial").text());
@@ -115,7 +115,7 @@ public final class Projections {
                             meta,
                             tree.at("spec", "csi", "driver").text(),
                             tree.at("spec", "csi", "volumeHandle").text(),
-                            claimNamespace(object),
+                            pvcNamespace(object),
                             tree.at("spec", "claimRef", "name").text(),
                             tree.at("status", "phase").textOr(""),
                             digest(kind, object));
@@ -131,7 +131,7 @@ public final class Projections {
                                     .map(Projections::taint)
                                     .toList(),
                             labels(object),
-                            HostProjection.processor(object.getMetadata().getLabels()),
+                            HostProjection.cpuCapabilities(object.getMetadata().getLabels()),
                             HostProjection.allocatable(tree));
             case VOLUME_ATTACHMENT ->
                     new VolumeAttachmentFact(
@@ -139,30 +139,9 @@ public final class Projections {
                             attachedVolume(object),
                             tree.at("spec", "nodeName").textOr(""),
                             tree.at("status", "attached").isTrue());
-            case SECRET,
-                    CONFIG_MAP,
-                    SERVICE_ACCOUNT,
-                    NETWORK_ATTACHMENT,
-                    INSTANCETYPE,
-                    CLUSTER_INSTANCETYPE,
-                    PREFERENCE,
-                    CLUSTER_PREFERENCE,
-                    CONTROLLER_REVISION,
-                    PRIORITY_CLASS ->
-                    new ConfigurationFact(meta);
+            case CONFIGURATION -> new ConfigurationFact(meta);
             case FENCE -> new FenceFact(meta, tree.at("data").texts());
-            case PROTECTION_GROUP,
-                    FAILOVER,
-                    ALIAS_PROTECTION_GROUP,
-                    ALIAS_FAILOVER,
-                    TEST_FAILOVER,
-                    PROTECTION_REQUEST,
-                    DRBD_REPLICATION_POLICY,
-                    DRBD_VOLUME,
-                    ALIAS_PROTECTION_REQUEST,
-                    ALIAS_DRBD_REPLICATION_POLICY,
-                    GROUP_OWNERSHIP,
-                    PROTECTION_ZONE ->
+            case CUSTOM_RESOURCE ->
                     new CustomResourceFact(
                             meta,
                             orEmpty(object.getMetadata().getFinalizers()),
@@ -178,7 +157,7 @@ public final class Projections {
                 : orEmpty(claim.getMetadata().getAnnotations()).get(DefinitionCopy.OLD_CLASS);
     }
 
-    /** Up to version 1.3 KubeVirt says it by the claim's name only. */
+    /** Up to version 1.3, KubeVirt indicates this only through the PVC's name. */
     private static @Nullable String stateOf(GenericKubernetesResource claim) {
         String labelled = orEmpty(claim.getMetadata().getLabels()).get(STATE_OF);
         String name = textOr(claim.getMetadata().getName());
@@ -187,8 +166,8 @@ public final class Projections {
                 : name.substring(STATE_OF.length() + 1);
     }
 
-    /** The namespace of a PersistentVolume's claim, which decides to which tenant it belongs. */
-    public static @Nullable String claimNamespace(GenericKubernetesResource volume) {
+    /** The namespace of a PersistentVolume's PVC, which determines the tenant that owns it. */
+    public static @Nullable String pvcNamespace(GenericKubernetesResource volume) {
         return new Tree(volume.getAdditionalProperties())
                 .at("spec", "claimRef", "namespace")
                 .text();
@@ -254,9 +233,9 @@ public final class Projections {
             String stops = STOPS_A_START.get(condition.at("type").textOr(""));
             String message = condition.at("message").textOr("");
             if (condition.at("status").textOr("").equals(stops) && !message.isEmpty()) {
-                return message.length() <= LONGEST_PROBLEM
+                return message.length() <= MAX_PROBLEM
                         ? message
-                        : message.substring(0, LONGEST_PROBLEM - 1) + "…";
+                        : message.substring(0, MAX_PROBLEM - 1) + "…";
             }
         }
         return null;
@@ -308,7 +287,7 @@ public final class Projections {
                 || firmware.path("serial").asText().isEmpty();
     }
 
-    /** Claims that a guest can do without: CDs and memory dumps. */
+    /** PVCs that a guest can run without: CD-ROMs and memory dumps. */
     private static List<String> discs(JsonNode instance) {
         Set<String> drives = new HashSet<>();
         for (JsonNode disk : instance.at("/domain/devices/disks")) {
@@ -365,7 +344,7 @@ public final class Projections {
                 && !"Block".equals(claim.at("spec", "volumeMode").text());
     }
 
-    private static @Nullable List<String> addedClaims(Tree instance) {
+    private static @Nullable List<String> addedPvcs(Tree instance) {
         List<String> added = new ArrayList<>();
         for (Tree volume : instance.at("spec", "volumes").items()) {
             Tree claim = volume.at("persistentVolumeClaim");
@@ -416,7 +395,7 @@ public final class Projections {
                 .forEach(
                         (name, value) -> {
                             boolean device = name.equals(ConfigurationFact.NETWORK_DEVICE);
-                            // On a Node, agents name disks of all deployments.
+                            // A Node's annotations list the disks of all deployments.
                             boolean ours =
                                     kind != WatchedKind.NODE && name.startsWith(ApiGroups.PREFIX);
                             // The digest of a Secret would let readers of the topic guess its data.

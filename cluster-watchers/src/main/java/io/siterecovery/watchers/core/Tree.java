@@ -30,7 +30,7 @@ record Tree(@Nullable Object value) {
         return value instanceof String text ? text : null;
     }
 
-    /** Kubernetes takes a quantity without a unit as a number, too. */
+    /** Kubernetes also accepts a unitless quantity as a JSON number. */
     @Nullable String quantity() {
         return value instanceof Number number ? number.toString() : text();
     }

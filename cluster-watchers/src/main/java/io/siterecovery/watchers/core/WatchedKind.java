@@ -1,145 +1,171 @@
 package io.siterecovery.watchers.core;
 
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.CustomKind;
+import io.siterecovery.model.CustomKind.Trait;
 import io.siterecovery.model.ResourceKind;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The kinds that are published as facts. A fact carries the object's resourceVersion only if we
  * write the object under that version. The status of the other kinds changes all the time, and a
  * fact without a version is published only when one of its fields changes.
  */
-@SuppressWarnings(
-        "ImmutableEnumChecker") // ResourceKind is immutable, but its module lacks the annotation
-public enum WatchedKind {
-    VIRTUAL_MACHINE(ResourceKind.VIRTUAL_MACHINE, Where.WORKLOAD, true),
-    VIRTUAL_MACHINE_INSTANCE(ResourceKind.VIRTUAL_MACHINE_INSTANCE, Where.WORKLOAD, false),
-    LAUNCHER_POD(ResourceKind.POD, Where.WORKLOAD, false),
-    PERSISTENT_VOLUME_CLAIM(ResourceKind.PERSISTENT_VOLUME_CLAIM, Where.WORKLOAD, true),
-    PERSISTENT_VOLUME(ResourceKind.PERSISTENT_VOLUME, Where.WORKLOAD, true),
-    STORAGE_CLASS(ResourceKind.STORAGE_CLASS, Where.WORKLOAD, true),
-    NODE(ResourceKind.NODE, Where.WORKLOAD, false),
-    VOLUME_ATTACHMENT(ResourceKind.VOLUME_ATTACHMENT, Where.WORKLOAD, false),
-    FENCE(ResourceKind.CONFIG_MAP, Where.WORKLOAD, true),
-    SECRET(ResourceKind.SECRET),
-    CONFIG_MAP(ResourceKind.CONFIG_MAP),
-    SERVICE_ACCOUNT(ResourceKind.SERVICE_ACCOUNT),
-    NETWORK_ATTACHMENT(ResourceKind.NETWORK_ATTACHMENT),
-    INSTANCETYPE(ResourceKind.INSTANCETYPE),
-    CLUSTER_INSTANCETYPE(ResourceKind.CLUSTER_INSTANCETYPE),
-    PREFERENCE(ResourceKind.PREFERENCE),
-    CLUSTER_PREFERENCE(ResourceKind.CLUSTER_PREFERENCE),
-    CONTROLLER_REVISION(ResourceKind.CONTROLLER_REVISION),
-    PRIORITY_CLASS(ResourceKind.PRIORITY_CLASS),
-    PROTECTION_GROUP(ResourceKind.PROTECTION_GROUP, Where.BOTH, true),
-    FAILOVER(ResourceKind.FAILOVER, Where.BOTH, true),
-    ALIAS_PROTECTION_GROUP(ResourceKind.ALIAS_PROTECTION_GROUP, Where.BOTH, true),
-    ALIAS_FAILOVER(ResourceKind.ALIAS_FAILOVER, Where.BOTH, true),
-    TEST_FAILOVER(ResourceKind.TEST_FAILOVER, Where.BOTH, true),
-    PROTECTION_REQUEST(ResourceKind.PROTECTION_REQUEST, Where.QUORUM, true),
-    DRBD_REPLICATION_POLICY(ResourceKind.DRBD_REPLICATION_POLICY, Where.QUORUM, true),
-    DRBD_VOLUME(ResourceKind.DRBD_VOLUME, Where.BOTH, true),
-    ALIAS_PROTECTION_REQUEST(ResourceKind.ALIAS_PROTECTION_REQUEST, Where.QUORUM, true),
-    ALIAS_DRBD_REPLICATION_POLICY(ResourceKind.ALIAS_DRBD_REPLICATION_POLICY, Where.QUORUM, true),
-    GROUP_OWNERSHIP(ResourceKind.GROUP_OWNERSHIP, Where.QUORUM, true),
-    PROTECTION_ZONE(ResourceKind.PROTECTION_ZONE, Where.QUORUM, true);
+public final class WatchedKind {
 
-    private enum Where {
-        WORKLOAD,
-        QUORUM,
-        BOTH
+    /** The type of fact that an object becomes. */
+    enum Shape {
+        VIRTUAL_MACHINE,
+        VIRTUAL_MACHINE_INSTANCE,
+        LAUNCHER_POD,
+        PERSISTENT_VOLUME_CLAIM,
+        PERSISTENT_VOLUME,
+        STORAGE_CLASS,
+        NODE,
+        VOLUME_ATTACHMENT,
+        FENCE,
+        CONFIGURATION,
+        CUSTOM_RESOURCE
     }
+
+    public static final WatchedKind VIRTUAL_MACHINE =
+            new WatchedKind(ResourceKind.VIRTUAL_MACHINE, Shape.VIRTUAL_MACHINE);
+    public static final WatchedKind VIRTUAL_MACHINE_INSTANCE =
+            new WatchedKind(ResourceKind.VIRTUAL_MACHINE_INSTANCE, Shape.VIRTUAL_MACHINE_INSTANCE);
+    public static final WatchedKind LAUNCHER_POD =
+            new WatchedKind(ResourceKind.POD, Shape.LAUNCHER_POD);
+    public static final WatchedKind PERSISTENT_VOLUME_CLAIM =
+            new WatchedKind(ResourceKind.PERSISTENT_VOLUME_CLAIM, Shape.PERSISTENT_VOLUME_CLAIM);
+    public static final WatchedKind PERSISTENT_VOLUME =
+            new WatchedKind(ResourceKind.PERSISTENT_VOLUME, Shape.PERSISTENT_VOLUME);
+    public static final WatchedKind STORAGE_CLASS =
+            new WatchedKind(ResourceKind.STORAGE_CLASS, Shape.STORAGE_CLASS);
+    public static final WatchedKind NODE = new WatchedKind(ResourceKind.NODE, Shape.NODE);
+    public static final WatchedKind VOLUME_ATTACHMENT =
+            new WatchedKind(ResourceKind.VOLUME_ATTACHMENT, Shape.VOLUME_ATTACHMENT);
+    public static final WatchedKind FENCE = new WatchedKind(ResourceKind.CONFIG_MAP, Shape.FENCE);
+
+    private static final List<WatchedKind> ALL =
+            Stream.of(
+                            Stream.of(
+                                    VIRTUAL_MACHINE,
+                                    VIRTUAL_MACHINE_INSTANCE,
+                                    LAUNCHER_POD,
+                                    PERSISTENT_VOLUME_CLAIM,
+                                    PERSISTENT_VOLUME,
+                                    STORAGE_CLASS,
+                                    NODE,
+                                    VOLUME_ATTACHMENT,
+                                    FENCE),
+                            ResourceKind.CONFIGURATION.stream()
+                                    .map(kind -> new WatchedKind(kind, Shape.CONFIGURATION)),
+                            CustomKind.ALL.stream()
+                                    .map(
+                                            kind ->
+                                                    new WatchedKind(
+                                                            kind.resource(),
+                                                            Shape.CUSTOM_RESOURCE,
+                                                            kind.traits())))
+                    .flatMap(kinds -> kinds)
+                    .toList();
+
+    public static final WatchedKind DRBD_VOLUME = of(ResourceKind.DRBD_VOLUME);
+    public static final WatchedKind PROTECTION_REQUEST = of(ResourceKind.PROTECTION_REQUEST);
 
     private final ResourceKind resource;
-    private final Where where;
-    private final boolean versioned;
-    private final boolean configuration;
+    private final Shape shape;
+    private final Set<Trait> traits;
 
-    /** Configuration that VMs refer to: only its existence and its changes matter. */
-    WatchedKind(ResourceKind resource) {
-        this(resource, Where.WORKLOAD, true, true);
+    private WatchedKind(ResourceKind resource, Shape shape) {
+        this(resource, shape, Set.of(Trait.AT_SITES));
     }
 
-    WatchedKind(ResourceKind resource, Where where, boolean versioned) {
-        this(resource, where, versioned, false);
-    }
-
-    WatchedKind(ResourceKind resource, Where where, boolean versioned, boolean configuration) {
+    private WatchedKind(ResourceKind resource, Shape shape, Set<Trait> traits) {
         this.resource = resource;
-        this.where = where;
-        this.versioned = versioned;
-        this.configuration = configuration;
+        this.shape = shape;
+        this.traits = traits;
+    }
+
+    public static List<WatchedKind> all() {
+        return ALL;
+    }
+
+    /** The watched kind of a resource. For ConfigMaps, that is the fence. */
+    public static WatchedKind of(ResourceKind resource) {
+        return ALL.stream()
+                .filter(kind -> kind.resource.equals(resource))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    public static List<WatchedKind> ofWorkloadCluster() {
+        return ALL.stream().filter(kind -> kind.traits.contains(Trait.AT_SITES)).toList();
+    }
+
+    public static List<WatchedKind> ofQuorumCluster() {
+        return ALL.stream().filter(kind -> kind.shape == Shape.CUSTOM_RESOURCE).toList();
     }
 
     public ResourceKind resource() {
         return resource;
     }
 
-    /** Whether facts of this kind carry the object's resourceVersion. */
-    public boolean versioned() {
-        return versioned;
+    Shape shape() {
+        return shape;
     }
 
-    /** Whether only the metadata is read, and no proof needs the absence of its objects. */
+    /** Whether facts of this kind carry the object's resourceVersion. */
+    public boolean versioned() {
+        return switch (shape) {
+            case VIRTUAL_MACHINE_INSTANCE, LAUNCHER_POD, NODE, VOLUME_ATTACHMENT -> false;
+            case VIRTUAL_MACHINE,
+                    PERSISTENT_VOLUME_CLAIM,
+                    PERSISTENT_VOLUME,
+                    STORAGE_CLASS,
+                    FENCE,
+                    CONFIGURATION,
+                    CUSTOM_RESOURCE ->
+                    true;
+        };
+    }
+
+    /** Whether only metadata is read, and no safety check depends on the absence of its objects. */
     public boolean isConfiguration() {
-        return configuration;
+        return shape == Shape.CONFIGURATION;
     }
 
     /**
-     * Whether a proof may rest on the absence of its objects, so that all of them must be known. A
-     * cluster with an unknown object of such a kind counts as silent, and no VM starts there. So
-     * the other kinds do not count: a tenant may lack the right to list them, and no proof needs
-     * the definitions of aliases.
+     * Whether a safety check may rely on the absence of its objects, so that all of them must be
+     * known. A cluster with an incomplete list of such a kind counts as unreachable, and no VM
+     * starts there. Other kinds are therefore excluded: a tenant may lack permission to list them,
+     * and no check needs the alias CRDs.
      */
     public boolean isNeeded() {
-        return !configuration && this != TEST_FAILOVER && this != PROTECTION_REQUEST && !isAlias();
-    }
-
-    private boolean isAlias() {
-        return switch (this) {
-            case ALIAS_PROTECTION_GROUP,
-                    ALIAS_FAILOVER,
-                    ALIAS_PROTECTION_REQUEST,
-                    ALIAS_DRBD_REPLICATION_POLICY ->
-                    true;
-            default -> false;
-        };
+        return !isConfiguration()
+                && !traits.contains(Trait.OPTIONAL)
+                && !traits.contains(Trait.ALIAS);
     }
 
     /** Whether only deployments with the DRBD Operator have objects of this kind. */
     public boolean isOfDrbdOperator() {
-        return resource.group().equals(ApiGroups.DRBD)
-                || this == PROTECTION_REQUEST
-                || this == DRBD_REPLICATION_POLICY;
+        return traits.contains(Trait.DRBD_OPERATOR);
     }
 
     /** Whether the kind is cluster-scoped and read by {@code CommonObjects}. */
     public boolean isCommon() {
-        return !resource.namespaced() && !configuration;
+        return !resource.namespaced() && !isConfiguration();
     }
 
     /** Whether an object of this name belongs to this kind. Two kinds share ConfigMaps. */
     public boolean covers(String name) {
-        return switch (this) {
-            case FENCE -> name.equals(ApiGroups.FENCE);
-            case CONFIG_MAP -> !name.equals(ApiGroups.FENCE);
-            default -> true;
-        };
+        return !resource.equals(ResourceKind.CONFIG_MAP)
+                || name.equals(ApiGroups.FENCE) == (shape == Shape.FENCE);
     }
 
-    public static List<WatchedKind> ofWorkloadCluster() {
-        return except(Where.QUORUM);
-    }
-
-    public static List<WatchedKind> ofQuorumCluster() {
-        return except(Where.WORKLOAD);
-    }
-
-    private static List<WatchedKind> except(Where other) {
-        List<WatchedKind> kinds = new ArrayList<>(Arrays.asList(values()));
-        kinds.removeIf(kind -> kind.where == other);
-        return List.copyOf(kinds);
+    @Override
+    public String toString() {
+        return shape == Shape.FENCE ? "fence" : resource.qualified();
     }
 }

@@ -57,17 +57,18 @@ class AgentProgressTest {
 
     @Test
     void an_offset_from_before_kafka_lost_the_topic_acknowledges_nothing() {
-        AgentBeat beat =
+        AgentBeat heartbeat =
                 new AgentBeat("n", "i", 0, true, Instant.EPOCH, Map.of(), 5_000L, null, null);
 
-        assertThat(agent.beat(beat, 3, Instant.EPOCH, true).acknowledgedOffset()).isNull();
-        assertThat(agent.beat(beat, 5_001, Instant.EPOCH, true).acknowledgedOffset())
+        assertThat(agent.heartbeat(heartbeat, 3, Instant.EPOCH, true).acknowledgedOffset())
+                .isNull();
+        assertThat(agent.heartbeat(heartbeat, 5_001, Instant.EPOCH, true).acknowledgedOffset())
                 .isEqualTo(5_000L);
     }
 
     private boolean beat(String incarnation, long sequence, boolean streamComplete, boolean live) {
-        AgentBeat beat =
+        AgentBeat heartbeat =
                 new AgentBeat("n", incarnation, sequence, streamComplete, Instant.EPOCH, Map.of());
-        return agent.beat(beat, 1, Instant.EPOCH, live).complete();
+        return agent.heartbeat(heartbeat, 1, Instant.EPOCH, live).complete();
     }
 }

@@ -24,14 +24,14 @@ class FrontendVolumesTest {
     @Test
     void a_volume_leads_to_the_resource_that_its_drbd_volume_names() {
         assertThat(frontends.changed("ns", "data", named("data-drbd", "drbdvol-1"))).isEmpty();
-        PersistentVolumeFact seen = frontends.seen("pv", VOLUME);
+        PersistentVolumeFact seen = frontends.observe("pv", VOLUME);
         assertThat(seen.volumeHandle()).isEqualTo("drbdvol-1");
         assertThat(owners.put("c1/PersistentVolume//pv", seen)).containsExactly("drbdvol-1");
     }
 
     @Test
     void a_volume_that_was_seen_first_is_told_again() {
-        assertThat(frontends.seen("pv", VOLUME)).isEqualTo(VOLUME);
+        assertThat(frontends.observe("pv", VOLUME)).isEqualTo(VOLUME);
         assertThat(frontends.changed("ns", "data", named("data-drbd", "drbdvol-1")).get("pv"))
                 .matches(PersistentVolumeFact::replicatedByOperator);
         assertThat(frontends.changed("ns", "data", named("data-drbd", "drbdvol-1"))).isEmpty();
@@ -41,7 +41,7 @@ class FrontendVolumesTest {
     /** An account with rights in one namespace must not get disks of another one. */
     @Test
     void a_drbd_volume_speaks_for_claims_of_its_own_namespace() {
-        frontends.seen("pv", VOLUME);
+        frontends.observe("pv", VOLUME);
         assertThat(frontends.changed("other", "data", named("data-drbd", "drbdvol-1"))).isEmpty();
         assertThat(frontends.changed("ns", "data", named("data-drbd", "drbdvol-1")))
                 .containsOnlyKeys("pv");

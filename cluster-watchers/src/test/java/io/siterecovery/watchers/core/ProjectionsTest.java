@@ -17,12 +17,13 @@ import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.events.cluster.VirtualMachineDefinition;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
+import io.siterecovery.model.ResourceKind;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares short objects of the API (YAML) with their published facts (JSON). */
 class ProjectionsTest {
@@ -176,12 +177,12 @@ class ProjectionsTest {
                             "data: {web: prod/g/3/1}",
                             "claims: {web: prod/g/3/1}"),
                     new Row(
-                            WatchedKind.PROTECTION_GROUP,
+                            WatchedKind.of(ResourceKind.PROTECTION_GROUP),
                             "{spec: {virtualMachines: [{name: a, bootGroup: 2}]}, status: {vmCount: 1}}",
                             "{finalizers: [f], spec: {virtualMachines: [{name: a, bootGroup: 2}]},"
                                     + " status: {vmCount: 1}}"),
                     new Row(
-                            WatchedKind.GROUP_OWNERSHIP,
+                            WatchedKind.of(ResourceKind.GROUP_OWNERSHIP),
                             "{}",
                             "{finalizers: [f], spec: {}, status: {}}"));
 
@@ -239,7 +240,11 @@ class ProjectionsTest {
                 (PersistentVolumeFact)
                         project(WatchedKind.PERSISTENT_VOLUME, "{spec: {nfs: {server: s}}}");
         assertThat(unclaimed.digest()).isNotEmpty();
-        Record secret = (Record) project(WatchedKind.SECRET, "{data: {password: aGVsbG8=}}");
+        Record secret =
+                (Record)
+                        project(
+                                WatchedKind.of(ResourceKind.SECRET),
+                                "{data: {password: aGVsbG8=}}");
         assertThat(new String(EventCodec.encode(secret), UTF_8)).doesNotContain("aGVsbG8");
     }
 
@@ -249,7 +254,7 @@ class ProjectionsTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("io.siterecovery.watchers.core.WatchedKind#all")
     void an_object_with_nothing_in_it_is_still_a_fact_that_can_be_read_back(WatchedKind kind)
             throws Exception {
         Record fact = (Record) project(kind, "{}");
@@ -277,7 +282,7 @@ class ProjectionsTest {
     void a_change_of_version_alone_shows_only_where_we_write_with_it() throws Exception {
         assertThat(meta(WatchedKind.VIRTUAL_MACHINE)).isEqualTo("7");
         assertThat(meta(WatchedKind.FENCE)).isEqualTo("7");
-        assertThat(meta(WatchedKind.FAILOVER)).isEqualTo("7");
+        assertThat(meta(WatchedKind.of(ResourceKind.FAILOVER))).isEqualTo("7");
         assertThat(meta(WatchedKind.NODE)).isEmpty();
         assertThat(meta(WatchedKind.LAUNCHER_POD)).isEmpty();
     }
@@ -378,7 +383,10 @@ class ProjectionsTest {
         GenericKubernetesResource network = object("{}");
         network.getMetadata()
                 .setAnnotations(Map.of(ConfigurationFact.NETWORK_DEVICE, "intel.com/vf", "b", "x"));
-        var fact = (ConfigurationFact) Projections.project(WatchedKind.NETWORK_ATTACHMENT, network);
+        var fact =
+                (ConfigurationFact)
+                        Projections.project(
+                                WatchedKind.of(ResourceKind.NETWORK_ATTACHMENT), network);
         assertThat(fact.meta().annotations())
                 .isEqualTo(Map.of(ConfigurationFact.NETWORK_DEVICE, "intel.com/vf"));
     }

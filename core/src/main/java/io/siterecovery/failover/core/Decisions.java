@@ -3,8 +3,8 @@ package io.siterecovery.failover.core;
 import io.siterecovery.failover.core.diagnosis.AutomaticResponse;
 import io.siterecovery.failover.core.failover.Decision;
 import io.siterecovery.failover.core.failover.Effect;
-import io.siterecovery.failover.core.failover.FailoverOrder;
 import io.siterecovery.failover.core.failover.FailoverPolicy;
+import io.siterecovery.failover.core.failover.FailoverRequest;
 import io.siterecovery.failover.core.failover.FailoverState;
 import io.siterecovery.failover.core.failover.FailoverState.Active;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
@@ -13,12 +13,12 @@ import io.siterecovery.failover.core.failover.Observation;
 import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.failover.Preflight;
 import io.siterecovery.failover.core.group.GroupDecision;
-import io.siterecovery.failover.core.group.GroupObservation;
 import io.siterecovery.failover.core.group.GroupPolicy;
-import io.siterecovery.failover.core.group.NodeRelease;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.power.NodeRelease;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,44 +26,45 @@ import java.util.Set;
 /** The decisions that the simulator can replace one by one, to plant a bug in each. */
 public interface Decisions {
 
-    FailoverState judge(Pending pending, FailoverOrder order, Preflight.Seen seen);
+    FailoverState preflight(Pending pending, FailoverRequest request, Preflight.Observed observed);
 
-    Decision step(Active state, Observation seen, String deployment);
+    Decision step(Active state, Observation observed, String deployment);
 
     List<Effect> releaseLock(
             Ownership ownership,
-            OwnershipSeen current,
+            ObservedOwnership current,
             String uid,
             boolean sourceAnswers,
             boolean desiredStateShown);
 
-    List<Effect> giveBack(OwnershipSeen current, Side source, Side target);
+    List<Effect> rollBack(ObservedOwnership current, Side source, Side target);
 
-    GroupDecision group(GroupObservation seen);
+    GroupDecision group(GroupObservation observed);
 
     /** See {@link NodeRelease#of}. */
     Map<String, Set<String>> release(
-            GroupObservation seen, ClusterId cluster, Set<String> unreleased);
+            GroupObservation observed, ClusterId cluster, Set<String> unreleased);
 
-    AutomaticResponse.Answer respond(AutomaticResponse.Seen seen);
+    AutomaticResponse.Result respond(AutomaticResponse.Observed observed);
 
     /** The decisions of the product. */
     record Core() implements Decisions {
 
         @Override
-        public FailoverState judge(Pending pending, FailoverOrder order, Preflight.Seen seen) {
-            return Preflight.judge(pending, order, seen);
+        public FailoverState preflight(
+                Pending pending, FailoverRequest request, Preflight.Observed observed) {
+            return Preflight.evaluate(pending, request, observed);
         }
 
         @Override
-        public Decision step(Active state, Observation seen, String deployment) {
-            return FailoverPolicy.decide(state, seen, deployment);
+        public Decision step(Active state, Observation observed, String deployment) {
+            return FailoverPolicy.decide(state, observed, deployment);
         }
 
         @Override
         public List<Effect> releaseLock(
                 Ownership ownership,
-                OwnershipSeen current,
+                ObservedOwnership current,
                 String uid,
                 boolean sourceAnswers,
                 boolean desiredStateShown) {
@@ -72,24 +73,24 @@ public interface Decisions {
         }
 
         @Override
-        public List<Effect> giveBack(OwnershipSeen current, Side source, Side target) {
-            return LockRelease.giveBack(current, source, target);
+        public List<Effect> rollBack(ObservedOwnership current, Side source, Side target) {
+            return LockRelease.rollBack(current, source, target);
         }
 
         @Override
-        public GroupDecision group(GroupObservation seen) {
-            return GroupPolicy.decide(seen);
+        public GroupDecision group(GroupObservation observed) {
+            return GroupPolicy.decide(observed);
         }
 
         @Override
         public Map<String, Set<String>> release(
-                GroupObservation seen, ClusterId cluster, Set<String> unreleased) {
-            return NodeRelease.of(seen, cluster, unreleased);
+                GroupObservation observed, ClusterId cluster, Set<String> unreleased) {
+            return NodeRelease.of(observed, cluster, unreleased);
         }
 
         @Override
-        public AutomaticResponse.Answer respond(AutomaticResponse.Seen seen) {
-            return AutomaticResponse.judge(seen);
+        public AutomaticResponse.Result respond(AutomaticResponse.Observed observed) {
+            return AutomaticResponse.evaluate(observed);
         }
     }
 }

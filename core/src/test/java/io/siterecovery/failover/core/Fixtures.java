@@ -15,8 +15,8 @@ import io.siterecovery.failover.core.failover.Limits;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.proof.Replication;
-import io.siterecovery.failover.core.proof.Replication.Beat;
 import io.siterecovery.failover.core.proof.Replication.GroupVolume;
+import io.siterecovery.failover.core.proof.Replication.Heartbeat;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import java.time.Instant;
 import java.util.List;
@@ -85,12 +85,22 @@ public final class Fixtures {
 
     public static NodeReport sourceReport() {
         return new NodeReport(
-                SOURCE, "site1", "n1", state("n1", "n2"), new Beat.Heard("run-1", NOW, true), 100);
+                SOURCE,
+                "site1",
+                "n1",
+                state("n1", "n2"),
+                new Heartbeat.Received("run-1", NOW, true),
+                100);
     }
 
     public static NodeReport targetReport() {
         return new NodeReport(
-                TARGET, "site2", "n2", state("n2", "n1"), new Beat.Heard("run-1", NOW, true), 200);
+                TARGET,
+                "site2",
+                "n2",
+                state("n2", "n1"),
+                new Heartbeat.Received("run-1", NOW, true),
+                200);
     }
 
     public static Replication replication(NodeReport... reports) {
@@ -105,8 +115,8 @@ public final class Fixtures {
                 r.siteId(),
                 r.node(),
                 change.apply(r.state()),
-                r.beat(),
-                r.seenThrough());
+                r.heartbeat(),
+                r.acknowledgedOffset());
     }
 
     public static DrbdResourceState role(DrbdResourceState s, Role role) {

@@ -20,7 +20,7 @@ import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.proof.AgentActions;
-import io.siterecovery.failover.core.proof.Replication.Beat;
+import io.siterecovery.failover.core.proof.Replication.Heartbeat;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -116,7 +116,7 @@ public final class SampleReplica {
                 cluster.equals(SOURCE) ? "site1" : "site2",
                 node,
                 lastAction == null ? state : state.withLastAction(lastAction),
-                new Beat.Heard(incarnation, heardAt, true),
+                new Heartbeat.Received(incarnation, heardAt, true),
                 200,
                 reportedAt,
                 actions);

@@ -109,21 +109,21 @@ public final class ActionGuard {
         require(
                 Check.THIS_INCARNATION,
                 request.incarnation().equals(local.incarnation()),
-                "the agent has restarted since the request was made");
+                "the agent has restarted since the request was created");
         require(
                 Check.NOT_EXPIRED,
                 local.now().isBefore(request.expiresAt()),
-                "the request expired at %s, and the node's clock shows %s"
+                "the request expired at %s (node time: %s)"
                         .formatted(request.expiresAt(), local.now()));
         require(
                 Check.NOT_REPLAYED,
                 !local.history().contains(request.id()),
-                "the request was already answered");
+                "the request was already processed");
         long highest = local.history().highestEpoch(request, local.now()).orElse(request.epoch());
         require(
                 Check.CURRENT_EPOCH,
                 request.epoch() >= highest,
-                "the request is from epoch %d, and the group has reached epoch %d"
+                "the request is for epoch %d, but the group is at epoch %d"
                         .formatted(request.epoch(), highest));
         require(
                 Check.OWNED,
@@ -133,7 +133,7 @@ public final class ActionGuard {
         require(
                 Check.RESOURCE_EXISTS,
                 local.state().isPresent(),
-                "the node has no such DRBD resource");
+                "the DRBD resource does not exist on the node");
     }
 
     private void checkState(DrbdAction action, DrbdResourceState state) {
@@ -196,7 +196,7 @@ public final class ActionGuard {
                                                 .toList())));
     }
 
-    /** That the VM was told to stop is not visible in DRBD; the control plane checks it. */
+    /** DRBD cannot show whether the VM was asked to stop, so the control plane checks that. */
     private void release(DrbdResourceState state) {
         requireRole(Check.IS_PRIMARY, state, Role.PRIMARY);
         require(

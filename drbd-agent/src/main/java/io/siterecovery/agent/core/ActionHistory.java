@@ -8,8 +8,8 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
- * The latest requests that an agent has answered for one resource, newest first. It is not stored:
- * a restarted agent has a new incarnation, and refuses all earlier requests for that reason.
+ * The most recent requests that an agent has processed for one resource, newest first. It is not
+ * persisted: a restarted agent has a new incarnation and therefore rejects all earlier requests.
  */
 public record ActionHistory(List<Entry> entries) {
 

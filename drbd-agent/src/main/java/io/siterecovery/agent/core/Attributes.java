@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
 public final class Attributes {
 
     /** More unknown keys than any object has. Further ones are dropped. */
-    private static final int MOST_UNKNOWN = 32;
+    private static final int MAX_UNKNOWN = 32;
 
-    private static final List<String> NOT_SAID = List.of("");
+    private static final List<String> NOT_REPORTED = List.of("");
 
     private final EnumMap<Key, Value> values = new EnumMap<>(Key.class);
     private @Nullable Map<String, String> unknown;
-    private boolean unknownWord;
+    private boolean unknownValue;
 
     /**
      * Adds a value.
@@ -32,7 +32,7 @@ public final class Attributes {
      * @return whether the key is new
      */
     boolean add(Key key, Value value) {
-        unknownWord |= value instanceof Unknown;
+        unknownValue |= value instanceof Unknown;
         return values.put(key, value) == null;
     }
 
@@ -45,7 +45,7 @@ public final class Attributes {
         if (unknown == null) {
             unknown = new TreeMap<>();
         }
-        return unknown.size() >= MOST_UNKNOWN || unknown.put(key, raw) == null;
+        return unknown.size() >= MAX_UNKNOWN || unknown.put(key, raw) == null;
     }
 
     /** Adds all values of the other object. Values that it lacks stay. */
@@ -54,10 +54,10 @@ public final class Attributes {
         other.unknown().forEach(this::addUnknown);
     }
 
-    void mergeFigures(Attributes other) {
+    void mergeStatistics(Attributes other) {
         other.values.forEach(
                 (key, value) -> {
-                    if (key.isFigure()) {
+                    if (key.isStatistic()) {
                         values.put(key, value);
                     }
                 });
@@ -67,7 +67,7 @@ public final class Attributes {
         values.remove(key);
     }
 
-    boolean says(Key key) {
+    boolean contains(Key key) {
         return values.containsKey(key);
     }
 
@@ -84,9 +84,9 @@ public final class Attributes {
         return unknown == null ? Map.of() : unknown;
     }
 
-    /** Whether an unknown key or word was added. */
-    boolean hasStrange() {
-        return unknown != null || unknownWord;
+    /** Whether an unknown key or value was added. */
+    boolean hasUnknown() {
+        return unknown != null || unknownValue;
     }
 
     <E extends Enum<E> & DrbdWord> Word<E> word(Class<E> vocabulary, Key key) {
@@ -139,7 +139,7 @@ public final class Attributes {
         return switch (values.get(key)) {
             case Reasons(List<String> reasons) -> reasons;
             case Unknown(String raw) -> List.of(raw.split(",", -1));
-            case null, default -> NOT_SAID;
+            case null, default -> NOT_REPORTED;
         };
     }
 

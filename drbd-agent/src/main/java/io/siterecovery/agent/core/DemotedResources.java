@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Tracks resources of this node that were last Primary at this site and are Secondary now. A site
- * that is shut down in order demotes all resources, and its API server still intends to run their
- * VMs.
+ * Tracks this node's resources that were last Primary at this site and are now Secondary. A
+ * graceful site shutdown demotes all resources, while the site's API server still has their VMs set
+ * to run.
  */
 final class DemotedResources {
 
@@ -22,7 +22,7 @@ final class DemotedResources {
         this.sites = sites;
     }
 
-    /** Adds the notes of an earlier run. */
+    /** Restores the state that a previous run stored. */
     void remember(Set<String> before) {
         Set<String> all = new TreeSet<>(names);
         all.addAll(before);
@@ -43,10 +43,10 @@ final class DemotedResources {
      * Updates the resources.
      *
      * @param states of all resources of this node
-     * @param open whether the node accepts pods; a resource that the other site takes over then has
-     *     moved in order
+     * @param open whether the node is untainted; a resource that the other site takes over in that
+     *     state was failed over cleanly
      */
-    void look(Collection<DrbdResourceState> states, boolean open) {
+    void observe(Collection<DrbdResourceState> states, boolean open) {
         Set<String> now = new TreeSet<>();
         for (DrbdResourceState state : states) {
             boolean here = state.role().is(Role.PRIMARY);

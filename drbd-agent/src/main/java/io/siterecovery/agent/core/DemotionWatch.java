@@ -30,7 +30,9 @@ public final class DemotionWatch {
         return until.keySet().stream()
                 .anyMatch(
                         resource ->
-                                view.given(resource).filter(state -> !isQuiet(state)).isPresent());
+                                view.published(resource)
+                                        .filter(state -> !isQuiet(state))
+                                        .isPresent());
     }
 
     public void clear() {

@@ -20,9 +20,9 @@ public sealed interface EventLine {
     /**
      * An object and its values.
      *
-     * @param said all keys except those of the identity, including unknown ones; may be empty
+     * @param attributes all keys except the identifying ones, including unknown keys; may be empty
      */
-    record ObjectLine(@Nullable String at, Action action, ObjectId id, Attributes said)
+    record ObjectLine(@Nullable String at, Action action, ObjectId id, Attributes attributes)
             implements EventLine {}
 
     /** A resource was renamed. */

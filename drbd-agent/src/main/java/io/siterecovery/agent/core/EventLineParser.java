@@ -13,15 +13,15 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses one line of {@code drbdsetup events2}. A damaged line is refused as a whole, because a
- * part of it could mean the opposite.
+ * Parses one line of {@code drbdsetup events2}. A damaged line is rejected entirely, because part
+ * of a line could mean the opposite of the whole.
  */
 public final class EventLineParser {
 
     private static final Pattern COLOUR = Pattern.compile("\u001b\\[[0-9;]*m");
     private static final String UNLOADED = ": module unloaded";
     private static final int TIMESTAMP_LENGTH = "2026-11-20T22:49:22.586791+00:00".length();
-    private static final int LONGEST_SHAPE = 60;
+    private static final int MAX_SHAPE = 60;
 
     public static EventLine parse(String line) {
         String text = line.endsWith("\r") ? line.substring(0, line.length() - 1) : line;
@@ -31,10 +31,10 @@ public final class EventLineParser {
         if (text.isEmpty()) {
             return damaged("empty line");
         }
-        return text.endsWith(UNLOADED) ? new ModuleUnloaded() : parse(new Words(text));
+        return text.endsWith(UNLOADED) ? new ModuleUnloaded() : parse(new Tokens(text));
     }
 
-    private static EventLine parse(Words words) {
+    private static EventLine parse(Tokens words) {
         String first = words.next();
         String at = null;
         if (!first.isEmpty() && first.charAt(0) >= '0' && first.charAt(0) <= '9') {
@@ -57,7 +57,7 @@ public final class EventLineParser {
         };
     }
 
-    private static EventLine object(@Nullable String at, Action action, Words words) {
+    private static EventLine object(@Nullable String at, Action action, Tokens words) {
         String object = words.next();
         if (object.equals("-")) {
             return action == Action.EXISTS && words.atEnd()
@@ -91,7 +91,7 @@ public final class EventLineParser {
                 : new ObjectLine(at, action, id, said);
     }
 
-    private static EventLine renamed(@Nullable String at, Words words) {
+    private static EventLine renamed(@Nullable String at, Tokens words) {
         Identity identity = new Identity();
         String newName = "";
         boolean whole = words.next().equals("resource");
@@ -109,7 +109,7 @@ public final class EventLineParser {
                 : damaged("damaged rename");
     }
 
-    private static EventLine helper(@Nullable String at, Words words, boolean response) {
+    private static EventLine helper(@Nullable String at, Tokens words, boolean response) {
         Identity identity = new Identity();
         String handler = "";
         long status = -1;
@@ -147,7 +147,7 @@ public final class EventLineParser {
                 response ? (int) status : null);
     }
 
-    private static EventLine skipped(@Nullable String at, Words words) {
+    private static EventLine skipped(@Nullable String at, Tokens words) {
         boolean named = words.next().equals("skipped");
         long count = Value.whole(words.next());
         return named && count >= 0 && words.atEnd()
@@ -161,7 +161,7 @@ public final class EventLineParser {
 
     private static String shape(String what, String word) {
         String shape = what + " " + word;
-        return shape.substring(0, Math.min(shape.length(), LONGEST_SHAPE));
+        return shape.substring(0, Math.min(shape.length(), MAX_SHAPE));
     }
 
     /** The keys that identify the object of a line. */
@@ -247,13 +247,13 @@ public final class EventLineParser {
     }
 
     /** Splits a line at single blanks. After the end, it returns an empty word. */
-    private static final class Words {
+    private static final class Tokens {
         private final String text;
         private int position;
         private String key = "";
         private String value = "";
 
-        Words(String text) {
+        Tokens(String text) {
             this.text = text;
         }
 

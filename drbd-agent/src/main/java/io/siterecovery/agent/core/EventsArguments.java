@@ -5,13 +5,13 @@ import java.util.List;
 /** The arguments of {@code drbdsetup events2} that the installed version supports. */
 public enum EventsArguments {
     /**
-     * drbd-utils 9.17 and later. A change line has all keys, and figures are requested on stdin.
+     * drbd-utils 9.17 and later. A change line has all keys, and statistics are requested on stdin.
      */
     FULL("events2 --timestamps --full --poll", true),
 
     /**
-     * Earlier versions, and drbdsetup-84. A change line has only the changed keys, and figures come
-     * from a separate dump.
+     * Earlier versions, and drbdsetup-84. A change line has only the changed keys, and statistics
+     * come from a separate dump.
      */
     DELTAS("events2 --timestamps --statistics", false);
 
@@ -44,7 +44,7 @@ public enum EventsArguments {
         return List.of(arguments.split(" ", -1));
     }
 
-    /** Arguments that print the complete present state once. */
+    /** Arguments that print the complete current state once. */
     public List<String> dumpArguments() {
         return List.of("events2", "--timestamps", "--statistics", "--now");
     }

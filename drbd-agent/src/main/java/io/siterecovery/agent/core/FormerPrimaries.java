@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks resources that were last Primary at this site, and where their VMs run now.
  *
- * <p>If a node of the other site has become Primary, the VM has moved. The API server of this site
- * may still start the VM, on any node, and DRBD accepts a second Primary of a volume that may be
- * attached twice. So the node stays closed for the resource until the control plane or a user
- * releases it. The passing of time never proves that the VM is halted here.
+ * <p>If a node at the other site has become Primary, the VM has failed over. This site's API server
+ * may still start the VM on any node, and DRBD accepts a second Primary for a volume that can be
+ * attached twice. The node therefore stays tainted until the control plane or a user releases the
+ * resource. Elapsed time never proves that the VM is stopped here.
  */
 final class FormerPrimaries {
 
-    /** The reason why a resource keeps the node closed. */
+    /** Why a resource keeps the node tainted. */
     enum Hold {
         /** It has not connected to any peer since the agent started. */
         UNSEEN,
@@ -44,11 +44,11 @@ final class FormerPrimaries {
     }
 
     /** The observations of a resource since the agent started. */
-    private static final class Seen {
+    private static final class Observations {
         private final Set<String> met = new TreeSet<>();
 
         /**
-         * Connected peers without a disk. A tie-breaker does not know the VMs of the other site.
+         * Connected diskless peers. A tie-breaker knows nothing about the VMs at the other site.
          */
         private final Set<String> diskless = new TreeSet<>();
 
@@ -63,7 +63,7 @@ final class FormerPrimaries {
 
     private final String node;
     private final PeerSites sites;
-    private final Map<String, Seen> resources = new HashMap<>();
+    private final Map<String, Observations> resources = new HashMap<>();
     private final Set<String> released = new TreeSet<>();
     private @Nullable Memory before;
 
@@ -75,7 +75,7 @@ final class FormerPrimaries {
         this.sites = sites;
     }
 
-    /** Adds the notes of an earlier run. Only the first call has an effect. */
+    /** Restores the state that a previous run stored. Only the first call has an effect. */
     void remember(Memory memory) {
         if (before == null) {
             before = memory;
@@ -95,9 +95,10 @@ final class FormerPrimaries {
         released.addAll(names);
     }
 
-    void look(Collection<DrbdResourceState> states) {
+    void observe(Collection<DrbdResourceState> states) {
         for (DrbdResourceState state : states) {
-            Seen seen = resources.computeIfAbsent(state.resource(), _ -> new Seen());
+            Observations seen =
+                    resources.computeIfAbsent(state.resource(), _ -> new Observations());
             Set<String> primaries = new TreeSet<>();
             if (state.role().is(Role.PRIMARY)) {
                 primaries.add(node);
@@ -139,7 +140,7 @@ final class FormerPrimaries {
     }
 
     /**
-     * The resources that keep the node closed.
+     * The resources that keep the node tainted.
      *
      * @param settled whether all connections that will come up soon have done so
      */
@@ -161,7 +162,7 @@ final class FormerPrimaries {
     }
 
     private Optional<Hold> hold(String name, boolean settled) {
-        Seen seen = resources.get(name);
+        Observations seen = resources.get(name);
         if (seen == null) {
             return wasHere(name) ? Optional.of(Hold.UNSEEN) : Optional.empty();
         }
@@ -211,13 +212,13 @@ final class FormerPrimaries {
 
     /** Whether every other replica is at the other site, so no node of this site has newer data. */
     boolean isOnlyReplicaHere(String name) {
-        Seen seen = resources.get(name);
+        Observations seen = resources.get(name);
         return seen != null
                 && seen.peers.stream()
                         .allMatch(peer -> sites.isElsewhere(peer) || seen.clients.contains(peer));
     }
 
-    /** Whether a noted resource was taken over by the other site and has not appeared yet. */
+    /** Whether a recorded resource was taken over by the other site and has not appeared yet. */
     boolean anyMovedUnseen() {
         return names().stream()
                 .anyMatch(
@@ -229,8 +230,8 @@ final class FormerPrimaries {
     }
 
     /** Describes where a resource is in use. */
-    String whereabouts(String name) {
-        Seen seen = resources.get(name);
+    String describeLocation(String name) {
+        Observations seen = resources.get(name);
         String others =
                 seen == null
                         ? ""

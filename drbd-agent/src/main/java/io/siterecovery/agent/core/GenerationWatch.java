@@ -27,7 +27,7 @@ public final class GenerationWatch {
     /**
      * A read of UUIDs that is due.
      *
-     * @param round tells the answer from one that was overtaken by a change
+     * @param round identifies results that a later change has made stale
      */
     public record Query(String resource, int peer, int volume, long round) {
 
@@ -54,8 +54,8 @@ public final class GenerationWatch {
     private Map<Link, Tracked> links = Map.of();
     private long rounds;
 
-    /** Must be called after each complete kernel event, and after new figures. */
-    void look(ResourceTable.Resource resource) {
+    /** Must be called after each complete kernel event, and after new statistics. */
+    void observe(ResourceTable.Resource resource) {
         List<Integer> connected = new ArrayList<>();
         resource.peers.forEach(
                 (id, peer) -> {

@@ -6,14 +6,14 @@ import java.time.InstantSource;
 import java.util.function.BooleanSupplier;
 
 /**
- * Sends the regular heartbeats. The agents of all nodes send theirs at the same times of the clock:
- * an emergency failover waits for the next heartbeat of several nodes, and so it waits once and not
- * for the last of them. Readers also get them in one batch.
+ * Sends the periodic heartbeats, aligned to the wall clock on all nodes. An emergency failover
+ * waits for the next heartbeat from several nodes, so alignment keeps that wait to a single
+ * interval. Consumers also receive them in one batch.
  */
 public final class HeartbeatSchedule {
 
-    /** Heartbeats are sent this many times as often while a failover may wait for them. */
-    private static final int HASTE = 10;
+    /** Factor by which the heartbeat rate increases while a failover may be waiting. */
+    private static final int SPEEDUP = 10;
 
     /** Runs a task once after a delay. */
     public interface Timer {
@@ -74,7 +74,7 @@ public final class HeartbeatSchedule {
     }
 
     static Duration untilNext(Instant now, Duration interval, boolean awaited) {
-        long step = Math.max(1, interval.toMillis() / (awaited ? HASTE : 1));
+        long step = Math.max(1, interval.toMillis() / (awaited ? SPEEDUP : 1));
         return Duration.ofMillis(step - Math.floorMod(now.toEpochMilli(), step));
     }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class KernelEvent {
 
     /** More lines than any event has. The limit matters if the clock stands still. */
-    private static final int MOST_LINES = 10_000;
+    private static final int MAX_LINES = 10_000;
 
     private List<EventLine> lines = new ArrayList<>();
     private final Set<ObjectId> named = new HashSet<>();
@@ -29,7 +29,7 @@ final class KernelEvent {
         if (lines.isEmpty()) {
             return true;
         }
-        if (lines.size() >= MOST_LINES) {
+        if (lines.size() >= MAX_LINES) {
             return false;
         }
         if (stamp != null || line.at() != null) {

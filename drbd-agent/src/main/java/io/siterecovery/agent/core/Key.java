@@ -88,8 +88,8 @@ public enum Key {
         return form;
     }
 
-    /** Whether DRBD reports changes of this key only on request. */
-    boolean isFigure() {
+    /** Whether this is a statistic, whose changes DRBD reports only on request. */
+    boolean isStatistic() {
         return switch (form) {
             case KIB, SECTORS, MEASURE -> true;
             case COUNT -> this != MINOR && this != PROMOTION_SCORE;

@@ -18,7 +18,7 @@ public final class LineSplitter {
     }
 
     /** Maximum length of a line; longer ones are dropped as a whole. */
-    public static final int LONGEST_LINE_BYTES = 64 << 10;
+    public static final int MAX_LINE_BYTES = 64 << 10;
 
     private byte[] rest = new byte[0];
     private boolean dropping;
@@ -31,7 +31,7 @@ public final class LineSplitter {
                 start = i + 1;
             }
         }
-        keep(bytes, start, length);
+        appendPartial(bytes, start, length);
     }
 
     /** Whether the last line has no newline yet. */
@@ -40,9 +40,9 @@ public final class LineSplitter {
     }
 
     private void line(byte[] bytes, int start, int end, Lines lines) {
-        boolean whole = rest.length == 0 && end - start <= LONGEST_LINE_BYTES;
+        boolean whole = rest.length == 0 && end - start <= MAX_LINE_BYTES;
         if (!whole) {
-            keep(bytes, start, end);
+            appendPartial(bytes, start, end);
         }
         if (dropping) {
             lines.tooLong();
@@ -56,12 +56,12 @@ public final class LineSplitter {
         rest = new byte[0];
     }
 
-    private void keep(byte[] bytes, int start, int end) {
+    private void appendPartial(byte[] bytes, int start, int end) {
         if (dropping || start == end) {
             return;
         }
         int length = rest.length + end - start;
-        if (length > LONGEST_LINE_BYTES) {
+        if (length > MAX_LINE_BYTES) {
             dropping = true;
             rest = new byte[0];
             return;

@@ -27,7 +27,7 @@ final class NearbyPrimaries {
     /**
      * @param states of all resources of this node
      */
-    void look(Collection<DrbdResourceState> states) {
+    void observe(Collection<DrbdResourceState> states) {
         Map<String, Set<String>> now = new HashMap<>();
         for (DrbdResourceState state : states) {
             Set<String> before = nodes.getOrDefault(state.resource(), Set.of());

@@ -19,19 +19,19 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how long a node stays closed to new pods after its start.
+ * Decides how long a node stays tainted against new pods after it starts.
  *
- * <p>It opens when every resource is Connected, or after a time limit with a warning. It stays
- * closed, without a limit, while a resource that was Primary at this site may be in use at the
- * other one: see {@link FormerPrimaries}, and after a reboot {@link UnconfirmedVms}.
+ * <p>The taint is removed when every resource is Connected, or with a warning after a timeout. It
+ * stays indefinitely while a resource that was Primary at this site may be in use at the other one:
+ * see {@link FormerPrimaries} and, after a reboot, {@link UnconfirmedVms}.
  */
 public final class NodeReadiness {
 
-    /** Without new resources for this time, the known ones count as all. */
+    /** If no new resource appears for this long, the list of resources is considered complete. */
     static final Duration SETTLED = Duration.ofSeconds(10);
 
     /**
-     * The notes of an earlier run of the agent.
+     * The state that a previous run of the agent stored on the Node.
      *
      * @param own resources that were Primary on this node
      * @param nearby resources that were Primary on other nodes of this cluster
@@ -49,18 +49,18 @@ public final class NodeReadiness {
     }
 
     /**
-     * The wanted state of the node. If names are absent, they are unknown, and the node's
-     * annotation stays.
+     * The desired state of the node. An absent set of names is unknown, and leaves its annotation
+     * unchanged.
      *
-     * @param closed whether the taint is set
-     * @param primaries resources that are Primary on this node, or were and keep it closed
+     * @param tainted whether the taint is set
+     * @param primaries resources that are Primary on this node, or were and keep it tainted
      * @param nearby the same for the other nodes of this cluster
      * @param demoted other resources that were last Primary at this site
      * @param unreleased resources among these that the control plane can release
      * @param warning to publish now
      */
-    public record Wish(
-            boolean closed,
+    public record DesiredState(
+            boolean tainted,
             Optional<Set<String>> primaries,
             Optional<Set<String>> nearby,
             Optional<Set<String>> demoted,
@@ -68,17 +68,16 @@ public final class NodeReadiness {
             Optional<Warning> warning) {}
 
     /** The subject of a warning. */
-    public enum Matter {
-        /** The node opens although not everything is connected. */
+    public enum WarningReason {
+        /** The taint is removed although some resources are not connected. */
         OPENED,
         /**
-         * The node stays closed, because former Primaries may be in use at peers that were not
-         * seen.
+         * The taint stays because former Primaries may be in use on peers that have not connected.
          */
         PEERS_UNSEEN,
-        /** The node stays closed, because former Primaries are in use at the other site. */
+        /** The taint stays because former Primaries are in use at the other site. */
         IN_USE_ELSEWHERE,
-        /** The node stays closed, because VMs that are set to run here may have failed over. */
+        /** The taint stays because VMs that are set to run here may have failed over. */
         UNCONFIRMED
     }
 
@@ -87,7 +86,7 @@ public final class NodeReadiness {
      *
      * @param reasons by resource
      */
-    public record Warning(Matter matter, Map<String, String> reasons) {
+    public record Warning(WarningReason kind, Map<String, String> reasons) {
         public Warning {
             reasons = new TreeMap<>(reasons);
         }
@@ -123,9 +122,9 @@ public final class NodeReadiness {
     }
 
     /**
-     * Reads the notes on the Node.
+     * Takes in the Node's annotations.
      *
-     * @param before notes of an earlier run; only the first call has an effect
+     * @param before the state from a previous run; only the first call has an effect
      * @param released resources that the control plane or a user has released since the agent
      *     started
      */
@@ -143,7 +142,7 @@ public final class NodeReadiness {
         lastHere.forget(forgotten);
     }
 
-    /** The node has rebooted since it was last open, so it needs a survey of its cluster. */
+    /** The node has rebooted since the taint was last removed, so its cluster must be surveyed. */
     public void nodeRebooted() {
         unconfirmed.nodeRebooted();
     }
@@ -156,7 +155,7 @@ public final class NodeReadiness {
         unconfirmed.surveyed(survey, now);
     }
 
-    /** Peers of which it is unknown whether they are nodes of this cluster. */
+    /** Peers whose cluster is not known yet. */
     public Set<String> unknownPeers() {
         return sites.unknown(peers);
     }
@@ -166,7 +165,7 @@ public final class NodeReadiness {
      */
     public void located(Map<String, Optional<Boolean>> answers) {
         sites.located(answers);
-        lookNearby();
+        observeNearby();
     }
 
     /** Sets the resources that an earlier run of the agent has published. */
@@ -184,7 +183,7 @@ public final class NodeReadiness {
      *
      * @param told whether the stream has reported everything that exists
      */
-    public void look(boolean told, Collection<DrbdResourceState> states, Instant now) {
+    public void observe(boolean told, Collection<DrbdResourceState> states, Instant now) {
         complete = told;
         Set<String> primary = new TreeSet<>();
         Map<String, String> missing = new TreeMap<>();
@@ -194,7 +193,7 @@ public final class NodeReadiness {
             String name = state.resource();
             names.add(name);
             if (state.role().is(Role.PRIMARY)
-                    || (!saysRole(state.role()) && primaries.contains(name))) {
+                    || (!reportsRole(state.role()) && primaries.contains(name))) {
                 primary.add(name);
             }
             for (Peer peer : state.peers()) {
@@ -216,24 +215,24 @@ public final class NodeReadiness {
         latest = List.copyOf(states);
         unconnected = missing;
         if (!open) {
-            former.look(states);
+            former.observe(states);
             unconfirmed.replicated(names);
         }
-        lookNearby();
+        observeNearby();
     }
 
-    private void lookNearby() {
+    private void observeNearby() {
         if (!open) {
             unconfirmed.confirm(former.inUseHere());
         }
         if (complete) {
-            nearby.look(latest);
-            lastHere.look(latest, open);
+            nearby.observe(latest);
+            lastHere.observe(latest, open);
         }
     }
 
     /** Decides about the taint. Must be called after each change and after some time. */
-    public Wish decide(Instant now) {
+    public DesiredState decide(Instant now) {
         boolean overdue = !now.isBefore(started.plus(limit));
         Map<String, Hold> held = holds(overdue && complete);
         Optional<Warning> warning = Optional.empty();
@@ -242,16 +241,16 @@ public final class NodeReadiness {
             boolean ready = waiting.isEmpty() && (hasNoDrbd() || everythingIsThere(now));
             open = ready || overdue;
             if (open && !waiting.isEmpty()) {
-                warning = Optional.of(new Warning(Matter.OPENED, waiting));
+                warning = Optional.of(new Warning(WarningReason.OPENED, waiting));
             }
         }
         if (overdue && !warnedOf.containsAll(held.keySet())) {
             warnedOf.addAll(held.keySet());
-            warning = Optional.of(new Warning(matter(held), reasons(held)));
+            warning = Optional.of(new Warning(warningReason(held), reasons(held)));
         }
         Optional<Set<String>> own = memory(primaries, held, true);
         Optional<Set<String>> others = memory(nearby.names(), held, false);
-        return new Wish(
+        return new DesiredState(
                 !open,
                 own,
                 others,
@@ -278,13 +277,13 @@ public final class NodeReadiness {
         return held;
     }
 
-    private static Matter matter(Map<String, Hold> held) {
+    private static WarningReason warningReason(Map<String, Hold> held) {
         if (held.containsValue(Hold.MOVED)) {
-            return Matter.IN_USE_ELSEWHERE;
+            return WarningReason.IN_USE_ELSEWHERE;
         }
         return held.values().stream().allMatch(Hold.UNCONFIRMED::equals)
-                ? Matter.UNCONFIRMED
-                : Matter.PEERS_UNSEEN;
+                ? WarningReason.UNCONFIRMED
+                : WarningReason.PEERS_UNSEEN;
     }
 
     /**
@@ -324,7 +323,7 @@ public final class NodeReadiness {
                         reasons.put(
                                 name,
                                 switch (hold) {
-                                    case MOVED -> former.whereabouts(name);
+                                    case MOVED -> former.describeLocation(name);
                                     case UNCONFIRMED ->
                                             "its VM is set to run, but is not running at this site";
                                     case UNSEEN, CUT_OFF ->
@@ -352,10 +351,10 @@ public final class NodeReadiness {
     }
 
     /**
-     * Resources that the control plane may release. If a resource has met no peer, another node of
-     * this site may have newer data, so only a user may release it. The control plane knows whether
-     * the other site has. A resource that is only cut off from the other site may connect at any
-     * moment.
+     * Resources that the control plane may release. If a resource has never connected to a peer,
+     * another node at this site may have newer data, so only a user may release it. The control
+     * plane knows whether the other site has newer data. A resource that is merely disconnected
+     * from the other site may reconnect at any moment.
      */
     private Optional<Set<String>> unreleased(Map<String, Hold> held, boolean overdue) {
         if (!former.areKnown()
@@ -377,7 +376,7 @@ public final class NodeReadiness {
                         .collect(Collectors.toCollection(TreeSet::new)));
     }
 
-    private static boolean saysRole(Word<Role> role) {
+    private static boolean reportsRole(Word<Role> role) {
         return role.known().isPresent();
     }
 }

@@ -64,7 +64,7 @@ public final class NodeView {
     private final ResourceTable table = new ResourceTable();
     private final KernelEvent open = new KernelEvent();
     private final Map<String, ResourceMemory> memories = new HashMap<>();
-    private final Map<String, DrbdResourceState> given = new HashMap<>();
+    private final Map<String, DrbdResourceState> published = new HashMap<>();
     private final SequencedSet<String> generationsDue = new LinkedHashSet<>();
     private Map<String, ResourceOptions> options = Map.of();
 
@@ -97,7 +97,7 @@ public final class NodeView {
             case DumpEnd end -> {
                 settle();
                 table.apply(end);
-                table.names().forEach(name -> look(name, time(end, received)));
+                table.names().forEach(name -> observe(name, time(end, received)));
                 return Reading.MERGED;
             }
             case ObjectLine object -> take(object, received);
@@ -128,7 +128,7 @@ public final class NodeView {
             }
             table.apply(line);
         }
-        touched.forEach(name -> look(name, at));
+        touched.forEach(name -> observe(name, at));
     }
 
     /** Whether a kernel event is open that may have further lines. */
@@ -136,8 +136,8 @@ public final class NodeView {
         return !open.isEmpty();
     }
 
-    /** Applies the figures of a separate dump. */
-    public void figures(String dump, @Nullable Instant at) {
+    /** Applies the statistics from a separate dump. */
+    public void applyStatistics(String dump, @Nullable Instant at) {
         settle();
         Set<String> touched = new LinkedHashSet<>();
         dump.lines()
@@ -146,13 +146,13 @@ public final class NodeView {
                 .map(ObjectLine.class::cast)
                 .forEach(
                         line -> {
-                            table.applyFigures(line);
+                            table.applyStatistics(line);
                             touched.add(line.id().resource());
                         });
-        touched.forEach(name -> look(name, at));
+        touched.forEach(name -> observe(name, at));
     }
 
-    /** All figures were requested at that time, and the answers have been read. */
+    /** Records that all statistics were requested at that time and have been read. */
     public void sampled(Instant at) {
         memories.values().forEach(memory -> memory.sampled(at));
     }
@@ -165,7 +165,7 @@ public final class NodeView {
             ResourceOptions now = options.get(name);
             if (now == null ? before.containsKey(name) : !now.equals(before.get(name))) {
                 table.touch(name);
-                look(name, null);
+                observe(name, null);
             }
         }
     }
@@ -207,25 +207,25 @@ public final class NodeView {
      * Whether a change may have been lost since the last call. The kernel's state must then be
      * compared.
      */
-    public boolean takeDoubt() {
-        return table.takeDoubt();
+    public boolean takeNeedsRecheck() {
+        return table.takeNeedsRecheck();
     }
 
-    public UnknownWords unknown() {
+    public UnknownTokens unknown() {
         return table.unknown();
     }
 
     /** The latest published state of a resource. */
-    public Optional<DrbdResourceState> given(String resource) {
-        return Optional.ofNullable(given.get(resource));
+    public Optional<DrbdResourceState> published(String resource) {
+        return Optional.ofNullable(published.get(resource));
     }
 
     /** The latest published states. */
     public Collection<DrbdResourceState> states() {
-        return List.copyOf(given.values());
+        return List.copyOf(published.values());
     }
 
-    /** The present state of a resource, even if the stream is not complete. */
+    /** The current state of a resource, even if the stream is not complete. */
     public Optional<DrbdResourceState> state(String name) {
         ResourceTable.Resource resource = table.resource(name);
         return resource == null
@@ -240,7 +240,7 @@ public final class NodeView {
                                 memory(name)));
     }
 
-    /** The resources whose state differs in another view of the same node. Figures are ignored. */
+    /** The resources whose state differs in another view of the same node, ignoring statistics. */
     public Set<String> differences(NodeView other) {
         Set<String> different = new TreeSet<>(names());
         different.addAll(other.names());
@@ -263,7 +263,7 @@ public final class NodeView {
         for (String name : table.takeChanged()) {
             Optional<DrbdResourceState> now = state(name);
             DrbdResourceState before =
-                    now.isPresent() ? given.put(name, now.get()) : given.remove(name);
+                    now.isPresent() ? published.put(name, now.get()) : published.remove(name);
             if (now.isEmpty() ? before != null : !now.get().equals(before)) {
                 states.put(name, now);
             }
@@ -295,12 +295,12 @@ public final class NodeView {
         }
     }
 
-    private void look(String name, @Nullable Instant at) {
+    private void observe(String name, @Nullable Instant at) {
         ResourceTable.Resource resource = table.resource(name);
         if (resource == null) {
             memories.remove(name);
         } else {
-            memory(name).look(resource, options.get(name), at);
+            memory(name).observe(resource, options.get(name), at);
             if (memory(name).generations().due(name).isPresent()) {
                 generationsDue.add(name);
             }

@@ -34,7 +34,7 @@ public final class Outbox {
     private record Waiting(@Nullable DrbdResourceState state, Instant since) {}
 
     private final Map<String, Waiting> waiting = new LinkedHashMap<>();
-    private final Map<String, Sending> onTheWay = new HashMap<>();
+    private final Map<String, Sending> inFlight = new HashMap<>();
 
     /**
      * Resource by sequence number, for records of this incarnation that are not acknowledged or
@@ -73,7 +73,7 @@ public final class Outbox {
         List<Sending> taken = new ArrayList<>();
         for (var entry : waiting.entrySet()) {
             String resource = entry.getKey();
-            if (onTheWay.containsKey(resource)) {
+            if (inFlight.containsKey(resource)) {
                 continue;
             }
             long sequence = ++lastSequence;
@@ -85,7 +85,7 @@ public final class Outbox {
                             sequence,
                             state == null ? null : StateProjection.stamped(state, sequence, now),
                             entry.getValue().since());
-            onTheWay.put(resource, sending);
+            inFlight.put(resource, sending);
             unsettled.put(sequence, resource);
             taken.add(sending);
         }
@@ -94,7 +94,7 @@ public final class Outbox {
     }
 
     public void acknowledged(Sending sending) {
-        onTheWay.remove(sending.resource(), sending);
+        inFlight.remove(sending.resource(), sending);
         if (sending.incarnation().equals(incarnation)) {
             unsettled
                     .headMap(sending.sequence(), true)
@@ -105,7 +105,7 @@ public final class Outbox {
 
     /** A record failed. Its state waits again, unless there is a newer one. */
     public void failed(Sending sending) {
-        onTheWay.remove(sending.resource(), sending);
+        inFlight.remove(sending.resource(), sending);
         if (sending.incarnation().equals(incarnation)) {
             Waiting newer = waiting.get(sending.resource());
             waiting.put(
@@ -116,7 +116,7 @@ public final class Outbox {
 
     /** Whether a state of this resource is waiting or in flight. */
     public boolean hasUnsent(String resource) {
-        return waiting.containsKey(resource) || onTheWay.containsKey(resource);
+        return waiting.containsKey(resource) || inFlight.containsKey(resource);
     }
 
     /** Kafka has acknowledged all records of this incarnation up to this sequence number. */
@@ -130,7 +130,7 @@ public final class Outbox {
         for (Waiting state : waiting.values()) {
             oldest = earlier(oldest, state.since());
         }
-        for (Sending sending : onTheWay.values()) {
+        for (Sending sending : inFlight.values()) {
             if (sending.incarnation().equals(incarnation)) {
                 oldest = earlier(oldest, sending.since());
             }

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Knows which peers are nodes of this cluster, by the answers of its API server. */
+/** Tracks which peers are nodes of this cluster, according to its API server. */
 final class PeerSites {
 
     private final Map<String, Optional<Boolean>> ours = new HashMap<>();

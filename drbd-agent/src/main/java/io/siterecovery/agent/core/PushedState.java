@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The part of a resource's state that DRBD pushes, for a comparison of two views. Figures are left
- * out, because they are as old as their last request.
+ * The part of a resource's state that DRBD pushes, for comparing two views. Statistics are omitted
+ * because they are only as fresh as the last poll.
  *
  * @param parts by name of the part
  */

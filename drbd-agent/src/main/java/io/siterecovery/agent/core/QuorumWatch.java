@@ -18,7 +18,7 @@ final class QuorumWatch {
     private @Nullable Boolean regainedAlone;
 
     /** Updates the result. Must be called after each complete kernel event. */
-    void look(ResourceTable.Resource resource) {
+    void observe(ResourceTable.Resource resource) {
         Boolean has = quorum(resource);
         if (has == null) {
             return;

@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Notices that a resource has lost its Primary, on this node or at a peer. A failover may have
- * stopped its VM. If the guest was gone before that failover had read the end of the topic, no
- * change follows, and only further heartbeats complete its proof.
+ * Detects that a resource has lost its Primary, on this node or a peer, which may mean that a
+ * failover stopped its VM. If the guest stopped before that failover read the end of the topic, no
+ * further change follows, and only heartbeats can complete its replication check.
  */
 public final class RecentDemotions {
 

@@ -12,7 +12,7 @@ public final class Replay implements LineSplitter.Lines {
 
     private final UnparsedLines unparsed = new UnparsedLines();
     private NodeView view = new NodeView("", "", unparsed);
-    private final UnknownWords unknown = new UnknownWords();
+    private final UnknownTokens unknown = new UnknownTokens();
     private LineSplitter splitter = new LineSplitter();
     private long lines;
 
@@ -32,7 +32,7 @@ public final class Replay implements LineSplitter.Lines {
     }
 
     /** Starts the next recording. */
-    public void startAnew() {
+    public void startNext() {
         view = new NodeView("", "", unparsed);
     }
 
@@ -43,7 +43,7 @@ public final class Replay implements LineSplitter.Lines {
         }
         lines++;
         if (view.read(line, null) == NodeView.Reading.MODULE_UNLOADED) {
-            startAnew();
+            startNext();
         }
     }
 
@@ -54,7 +54,7 @@ public final class Replay implements LineSplitter.Lines {
     }
 
     /** Unknown keys and words of all recordings so far. */
-    public UnknownWords unknown() {
+    public UnknownTokens unknown() {
         return unknown;
     }
 

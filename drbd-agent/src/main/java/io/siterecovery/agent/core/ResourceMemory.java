@@ -12,17 +12,17 @@ final class ResourceMemory {
     private final GenerationWatch generations = new GenerationWatch();
     private final Map<Integer, SyncWatch> peers = new HashMap<>();
 
-    void look(
+    void observe(
             ResourceTable.Resource resource,
             @Nullable ResourceOptions options,
             @Nullable Instant at) {
-        quorum.look(resource);
-        generations.look(resource);
+        quorum.observe(resource);
+        generations.observe(resource);
         peers.keySet().retainAll(resource.peers.keySet());
         resource.peers.forEach(
                 (nodeId, peer) ->
                         sync(nodeId)
-                                .look(
+                                .observe(
                                         resource,
                                         peer,
                                         options == null ? null : options.peer(nodeId).protocol(),

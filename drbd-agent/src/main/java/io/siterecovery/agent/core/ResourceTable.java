@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges the lines of one stream into the present state of each resource. It is empty when a stream
+ * Merges the lines of one stream into the current state of each resource. It is empty when a stream
  * starts. Until {@link #complete}, missing objects may exist.
  */
 public final class ResourceTable {
@@ -27,9 +27,9 @@ public final class ResourceTable {
      * A node has some hundreds. Above this limit the data is damaged, and further resources are
      * ignored.
      */
-    private static final int MOST_RESOURCES = 10_000;
+    private static final int MAX_RESOURCES = 10_000;
 
-    private static final int MOST_PARTS = 1_000;
+    private static final int MAX_PARTS = 1_000;
     private static final List<Key> RESYNC_KEYS = List.of(Key.DONE, Key.DBDT1, Key.ETA);
 
     /** The reported values of one resource. */
@@ -55,13 +55,13 @@ public final class ResourceTable {
 
     private final Map<String, Resource> resources = new TreeMap<>();
     private final Set<String> changed = new LinkedHashSet<>();
-    private final UnknownWords unknown = new UnknownWords();
+    private final UnknownTokens unknown = new UnknownTokens();
 
-    /** Resources in the present dump. */
+    /** Resources in the current dump. */
     private final Set<String> dumped = new HashSet<>();
 
     private boolean complete;
-    private boolean doubted;
+    private boolean needsRecheck;
 
     void apply(EventLine line) {
         switch (line) {
@@ -69,8 +69,8 @@ public final class ResourceTable {
             case Renamed renamed -> rename(renamed);
             case DumpEnd _ -> endDump();
             case Helper helper -> unknown.note(helper);
-            case Skipped _, ModuleUnloaded _ -> doubted = true;
-            case Unparsed unparsed -> doubted |= unparsed.damaged();
+            case Skipped _, ModuleUnloaded _ -> needsRecheck = true;
+            case Unparsed unparsed -> needsRecheck |= unparsed.damaged();
         }
     }
 
@@ -80,9 +80,9 @@ public final class ResourceTable {
     }
 
     /** Whether a change may have been lost since the last call. */
-    boolean takeDoubt() {
-        boolean was = doubted;
-        doubted = false;
+    boolean takeNeedsRecheck() {
+        boolean was = needsRecheck;
+        needsRecheck = false;
         return was;
     }
 
@@ -101,7 +101,7 @@ public final class ResourceTable {
         changed.add(resource);
     }
 
-    UnknownWords unknown() {
+    UnknownTokens unknown() {
         return unknown;
     }
 
@@ -109,12 +109,12 @@ public final class ResourceTable {
         return resources.get(name);
     }
 
-    /** Applies the figures of an existing object. Its other values are ignored. */
-    void applyFigures(ObjectLine line) {
+    /** Applies the statistics of an existing object and ignores its other values. */
+    void applyStatistics(ObjectLine line) {
         Attributes known = known(line.id());
         if (known != null) {
             changed.add(line.id().resource());
-            known.mergeFigures(line.said());
+            known.mergeStatistics(line.attributes());
         }
     }
 
@@ -138,23 +138,23 @@ public final class ResourceTable {
         }
         if (line.action() == Action.CHANGE) {
             // The object was never created, so either that line or this one is damaged.
-            doubted |= known(line.id()) == null;
+            needsRecheck |= known(line.id()) == null;
         } else {
             forget(line.id());
         }
-        Attributes known = place(line.id());
+        Attributes known = attributesOf(line.id());
         if (known == null) {
-            doubted = true;
+            needsRecheck = true;
             return;
         }
         changed.add(line.id().resource());
         if (line.action() == Action.EXISTS) {
             dumped.add(line.id().resource());
         }
-        if (line.said().says(Key.REPLICATION) && !line.said().says(Key.DONE)) {
+        if (line.attributes().contains(Key.REPLICATION) && !line.attributes().contains(Key.DONE)) {
             RESYNC_KEYS.forEach(known::remove);
         }
-        known.merge(line.said());
+        known.merge(line.attributes());
     }
 
     private void forget(ObjectId id) {
@@ -193,15 +193,15 @@ public final class ResourceTable {
     }
 
     /** The values of an object; null if the limit is reached. */
-    private @Nullable Attributes place(ObjectId id) {
-        Resource resource = place(resources, id.resource(), MOST_RESOURCES, Resource::new);
+    private @Nullable Attributes attributesOf(ObjectId id) {
+        Resource resource = attributesOf(resources, id.resource(), MAX_RESOURCES, Resource::new);
         if (resource == null) {
             return null;
         }
         return switch (id) {
             case ObjectId.Resource _ -> resource.said;
             case ObjectId.Device device ->
-                    place(resource.volumes, device.volume(), MOST_PARTS, Attributes::new);
+                    attributesOf(resource.volumes, device.volume(), MAX_PARTS, Attributes::new);
             case ObjectId.Connection connection -> {
                 Peer peer = peer(resource, connection.peerNodeId(), connection.connectionName());
                 yield peer == null ? null : peer.said;
@@ -210,18 +210,19 @@ public final class ResourceTable {
                 Peer peer = peer(resource, device.peerNodeId(), device.connectionName());
                 yield peer == null
                         ? null
-                        : place(peer.volumes, device.volume(), MOST_PARTS, Attributes::new);
+                        : attributesOf(peer.volumes, device.volume(), MAX_PARTS, Attributes::new);
             }
             case ObjectId.Path path -> {
                 Peer peer = peer(resource, path.peerNodeId(), path.connectionName());
                 yield peer == null
                         ? null
-                        : place(peer.paths, path.addresses(), MOST_PARTS, Attributes::new);
+                        : attributesOf(peer.paths, path.addresses(), MAX_PARTS, Attributes::new);
             }
         };
     }
 
-    private static <K, V> @Nullable V place(Map<K, V> map, K key, int most, Supplier<V> fresh) {
+    private static <K, V> @Nullable V attributesOf(
+            Map<K, V> map, K key, int most, Supplier<V> fresh) {
         V known = map.get(key);
         if (known == null && map.size() < most) {
             known = fresh.get();
@@ -235,7 +236,7 @@ public final class ResourceTable {
         if (known != null && !known.name.equals(name)) {
             resource.peers.remove(nodeId);
         }
-        return place(resource.peers, nodeId, MOST_PARTS, () -> new Peer(name));
+        return attributesOf(resource.peers, nodeId, MAX_PARTS, () -> new Peer(name));
     }
 
     private void destroy(ObjectId id) {
@@ -272,7 +273,7 @@ public final class ResourceTable {
     private void rename(Renamed line) {
         Resource resource = resources.remove(line.resource());
         if (resource == null) {
-            doubted = true;
+            needsRecheck = true;
             return;
         }
         resources.put(line.newName(), resource);

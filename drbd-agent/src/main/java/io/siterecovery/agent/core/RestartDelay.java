@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class RestartDelay {
 
     static final Duration FIRST = Duration.ofMillis(200);
-    public static final Duration LONGEST = Duration.ofSeconds(5);
+    public static final Duration MAX = Duration.ofSeconds(5);
     static final Duration STABLE = Duration.ofSeconds(10);
 
     private final Duration longest;

@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What the cluster of a rebooted node says about its protected VMs.
+ * What a rebooted node's cluster reports about its protected VMs.
  *
  * @param vms the volumes of each protected VM that is set to run in this cluster
- * @param inUse resources that are Primary on nodes of this cluster that are running and open
- * @param noted resources that the agent of any node has noted as Primary, at any time
+ * @param inUse resources that are Primary on running, untainted nodes of this cluster
+ * @param noted resources that any node's agent has recorded as Primary at any time
  */
 public record SiteSurvey(List<Set<String>> vms, Set<String> inUse, Set<String> noted) {
 

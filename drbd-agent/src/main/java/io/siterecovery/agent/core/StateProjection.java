@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts the reported values of a resource to its published state. Missing and unreadable values
- * are absent. A missing word is the empty string, which no DRBD word equals.
+ * are absent. A missing DRBD state is the empty string, which matches no real one.
  */
 public final class StateProjection {
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Formats the state of a node's resources as a table, with a line for each volume and peer. */
 public final class StatusTable {
 
-    private static final String NOT_SAID = "-";
+    private static final String NOT_REPORTED = "-";
     private static final List<String> HEADER =
             List.of(
                     "RESOURCE",
@@ -99,15 +99,15 @@ public final class StatusTable {
     }
 
     private static List<String> nothing(int times) {
-        return Collections.nCopies(times, NOT_SAID);
+        return Collections.nCopies(times, NOT_REPORTED);
     }
 
     private static String yesNo(@Nullable Boolean value) {
-        return value == null ? NOT_SAID : value ? "yes" : "no";
+        return value == null ? NOT_REPORTED : value ? "yes" : "no";
     }
 
     private static String bytes(@Nullable Long bytes) {
-        return bytes == null ? NOT_SAID : (bytes / 1024) + " KiB";
+        return bytes == null ? NOT_REPORTED : (bytes / 1024) + " KiB";
     }
 
     private StatusTable() {}

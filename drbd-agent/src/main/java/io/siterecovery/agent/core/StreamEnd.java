@@ -8,26 +8,26 @@ import java.util.Optional;
 public sealed interface StreamEnd {
 
     /** The kernel has no DRBD module. It may be loaded later. */
-    record NoKernelModule(String complaint) implements StreamEnd {}
+    record NoKernelModule(String stderr) implements StreamEnd {}
 
     /**
-     * The kernel has the module, but refuses this process DRBD's netlink family. SELinux does so,
-     * and a module that serves the host's network namespace alone.
+     * The module is loaded, but this process cannot use DRBD's netlink family. The cause is
+     * SELinux, or a module that serves only the host's network namespace.
      */
-    record NoAccess(String complaint) implements StreamEnd {}
+    record NoAccess(String stderr) implements StreamEnd {}
 
     /** The DRBD module was unloaded while the stream was running. */
     record ModuleUnloaded() implements StreamEnd {}
 
     /** This version of drbdsetup does not support the arguments. */
-    record NotUnderstood(String complaint) implements StreamEnd {}
+    record NotUnderstood(String stderr) implements StreamEnd {}
 
     record Killed(int signal) implements StreamEnd {}
 
     /** The child process still runs, but has closed its output. */
     record OutputClosed() implements StreamEnd {}
 
-    record Exited(int code, String complaint) implements StreamEnd {}
+    record Exited(int code, String stderr) implements StreamEnd {}
 
     int MODULE_UNLOADED = 121;
     int KILLED = 128;
@@ -68,18 +68,19 @@ public sealed interface StreamEnd {
     default String text() {
         return switch (this) {
             case NoKernelModule(String complaint) ->
-                    "no DRBD module in the kernel (" + complaint + ")";
+                    "the DRBD kernel module is not loaded (" + complaint + ")";
             case NoAccess(String complaint) ->
-                    "DRBD's state cannot be read from this container ("
+                    "cannot read DRBD state from this container ("
                             + complaint
-                            + "): if the node enforces SELinux, set seLinuxType=spc_t in the chart"
-                            + " drbd-agent; with DRBD 9.0 or 9.1, set hostNetwork=true";
+                            + "). If the node enforces SELinux, set seLinuxType=spc_t in the drbd-agent"
+                            + " chart. With DRBD 9.0 or 9.1, set hostNetwork=true";
             case ModuleUnloaded() -> "the DRBD module was unloaded";
-            case NotUnderstood(String complaint) -> "drbdsetup does not understand: " + complaint;
+            case NotUnderstood(String complaint) ->
+                    "drbdsetup rejected its arguments: " + complaint;
             case Killed(int signal) -> "drbdsetup was killed by signal " + signal;
             case OutputClosed() -> "drbdsetup closed its output";
             case Exited(int code, String complaint) ->
-                    "drbdsetup ended with exit code "
+                    "drbdsetup exited with code "
                             + code
                             + (complaint.isEmpty() ? "" : ": " + complaint);
         };

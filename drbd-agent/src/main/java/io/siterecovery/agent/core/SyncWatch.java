@@ -8,11 +8,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records when a peer last had every byte that was acknowledged here. The other side cannot know
- * this, and it later tells how much data was lost.
+ * Records when a peer last had every byte that was acknowledged here. The peer cannot know this,
+ * and it later determines the data loss.
  *
- * <p>With protocol C, this state ends with a kernel event. With other protocols, the data in flight
- * is known only after a request, so the last moment is that of the last figures.
+ * <p>With protocol C, a kernel event marks the end of that state. With other protocols, data in
+ * flight is known only by polling, so the time is that of the last statistics.
  */
 final class SyncWatch {
 
@@ -24,7 +24,7 @@ final class SyncWatch {
      *
      * @param at time of the event; absent if unknown
      */
-    void look(
+    void observe(
             ResourceTable.Resource resource,
             ResourceTable.Peer peer,
             @Nullable String protocol,
@@ -38,7 +38,7 @@ final class SyncWatch {
         inSync = now;
     }
 
-    /** All figures were requested at that time, and the answers have been read. */
+    /** Records that all statistics were requested at that time and have been read. */
     void sampled(Instant at) {
         if (Boolean.TRUE.equals(inSync) && (last == null || last.isBefore(at))) {
             last = at;
@@ -65,13 +65,13 @@ final class SyncWatch {
                 || !allUpToDate(resource, peer)) {
             return false;
         }
-        if (!synchronous && !peer.said.says(Key.AP_IN_FLIGHT)) {
+        if (!synchronous && !peer.said.contains(Key.AP_IN_FLIGHT)) {
             return null;
         }
         boolean known = true;
         boolean clean = synchronous || peer.said.isZero(Key.AP_IN_FLIGHT);
         for (Attributes volume : peer.volumes.values()) {
-            known &= volume.says(Key.OUT_OF_SYNC);
+            known &= volume.contains(Key.OUT_OF_SYNC);
             clean &= volume.isZero(Key.OUT_OF_SYNC);
         }
         return known ? clean : null;

@@ -3,8 +3,8 @@ package io.siterecovery.agent.core;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far the site's topic has acknowledged records. Offsets only grow, so a lower one shows that
- * the topic was created again, and has none of the records before.
+ * Tracks the offsets that the site's topic has acknowledged. Offsets only grow, so a lower one
+ * means that the topic was recreated and has lost all earlier records.
  */
 public final class TopicProgress {
 

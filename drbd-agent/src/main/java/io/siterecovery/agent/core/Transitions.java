@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 final class Transitions {
 
     /**
-     * Whether a role became Secondary, here or at a peer. A planned failover then waits for the
-     * figures.
+     * Whether a role became Secondary, here or on a peer. A planned failover then waits for the
+     * statistics.
      */
     static boolean demoted(DrbdResourceState before, DrbdResourceState now) {
         return becameSecondary(before.role(), now.role())

@@ -68,7 +68,7 @@ final class UnconfirmedVms {
         confirmed.addAll(resources);
     }
 
-    /** The resources that keep the node closed. */
+    /** The resources that keep the node tainted. */
     Set<String> disks() {
         Set<String> disks = new TreeSet<>();
         if (vms != null && !confirmed.contains("*")) {

@@ -13,7 +13,7 @@ import java.util.Set;
 /** The value of a key. */
 public sealed interface Value {
 
-    /** A word that DRBD defines, such as a role. */
+    /** One of DRBD's enumerated values, such as a role. */
     record OneOf(DrbdWord word) implements Value {}
 
     record Truth(boolean yes) implements Value {}
@@ -125,7 +125,7 @@ public sealed interface Value {
         return plain ? new Measure(Double.parseDouble(raw)) : new Unknown(raw);
     }
 
-    /** The words of each kind. Each word is always read as the same object. */
+    /** The enumerated values of each kind. The same text always yields the same object. */
     final class Vocabulary {
         static final long KIB = 1024;
         static final long SECTOR = 512;

@@ -138,7 +138,7 @@ class DamagedOutputTest {
         for (int i = 0; i < count; i++) {
             String line = mutations.next();
             if (i % 5000 == 0) {
-                replay.startAnew();
+                replay.startNext();
                 replay.line("exists -");
             }
             byte[] bytes = (line + "\n").getBytes(StandardCharsets.UTF_8);
@@ -157,11 +157,11 @@ class DamagedOutputTest {
     }
 
     private static void assertSaid(EventLine.ObjectLine object, String line) {
-        object.said()
+        object.attributes()
                 .unknown()
                 .forEach((key, raw) -> assertThat(line.contains(key + ":")).as(line).isTrue());
         for (Key key : Key.values()) {
-            Value value = object.said().get(key);
+            Value value = object.attributes().get(key);
             if (value != null) {
                 assertThat(line.contains(key.word() + ":" + start(value))).as(line).isTrue();
             }

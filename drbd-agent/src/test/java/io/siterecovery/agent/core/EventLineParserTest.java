@@ -131,13 +131,13 @@ class EventLineParserTest {
             })
     void a_word_that_is_none_of_its_key_is_unknown(String pair) {
         ObjectLine line = (ObjectLine) parse("change device name:r0 volume:0 " + pair);
-        assertThat(line.said().values().values())
+        assertThat(line.attributes().values().values())
                 .containsExactly(new Value.Unknown(pair.substring(pair.indexOf(':') + 1)));
     }
 
     @Test
     void an_unknown_key_is_kept() {
-        assertThat(((ObjectLine) parse("change resource name:r0 mood:good")).said().unknown())
+        assertThat(((ObjectLine) parse("change resource name:r0 mood:good")).attributes().unknown())
                 .containsEntry("mood", "good");
     }
 

@@ -107,7 +107,7 @@ class GenerationWatchTest {
     private Optional<Generation> published() {
         NodeView.Changes _ = view.takeChanges();
         return Optional.ofNullable(
-                view.given("r0")
+                view.published("r0")
                         .orElseThrow()
                         .peers()
                         .getFirst()

@@ -13,7 +13,7 @@ class HeartbeatLimiterTest {
 
     @Test
     void a_few_changes_in_a_row_are_confirmed_at_once_and_many_every_10_ms() {
-        for (int beat = 0; beat < 4; beat++) {
+        for (int heartbeat = 0; heartbeat < 4; heartbeat++) {
             assertThat(pace.delay(NOW).isPositive()).isFalse();
             pace.sent(NOW);
         }

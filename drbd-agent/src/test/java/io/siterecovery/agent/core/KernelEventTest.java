@@ -28,7 +28,7 @@ class KernelEventTest {
         view.read(LATER + "change device name:r0 volume:0 disk:Outdated", null);
 
         assertThat(view.takeChanges().states()).containsOnlyKeys("r0");
-        DrbdResourceState state = view.given("r0").orElseThrow();
+        DrbdResourceState state = view.published("r0").orElseThrow();
         assertThat(state.mayPromote()).isTrue();
         assertThat(state.volumes().getFirst().quorum()).isFalse();
         assertThat(state.volumes().getFirst().disk().raw()).isEqualTo("UpToDate");

@@ -2,10 +2,10 @@ package io.siterecovery.agent.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.siterecovery.agent.core.NodeReadiness.Matter;
+import io.siterecovery.agent.core.NodeReadiness.DesiredState;
 import io.siterecovery.agent.core.NodeReadiness.Memory;
 import io.siterecovery.agent.core.NodeReadiness.Warning;
-import io.siterecovery.agent.core.NodeReadiness.Wish;
+import io.siterecovery.agent.core.NodeReadiness.WarningReason;
 import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.DrbdResourceState;
@@ -38,7 +38,7 @@ class NodeReadinessTest {
 
     @Test
     void it_is_closed_from_the_first_moment() {
-        assertThat(node.decide(T).closed()).isTrue();
+        assertThat(node.decide(T).tainted()).isTrue();
         assertThat(node.decide(T).primaries()).as("nothing is known yet").isEmpty();
     }
 
@@ -46,50 +46,50 @@ class NodeReadinessTest {
     void it_opens_when_every_resource_is_connected() {
         begin(Set.of(), "r0", "r1");
         look(T, state("r0", SECONDARY, CONNECTED), state("r1", SECONDARY, CONNECTING));
-        assertThat(node.decide(T).closed()).isTrue();
+        assertThat(node.decide(T).tainted()).isTrue();
         look(T, state("r0", SECONDARY, CONNECTED), state("r1", SECONDARY, CONNECTED));
         assertThat(node.decide(T))
-                .isEqualTo(new Wish(false, some(), some(), some(), some(), none()));
+                .isEqualTo(new DesiredState(false, some(), some(), some(), some(), none()));
     }
 
     @Test
     void it_stays_closed_until_the_stream_has_told_everything() {
         begin(Set.of(), "r0");
-        node.look(false, List.of(), T);
-        assertThat(node.decide(T).closed()).isTrue();
+        node.observe(false, List.of(), T);
+        assertThat(node.decide(T).tainted()).isTrue();
     }
 
     @Test
     void a_resource_that_is_still_to_come_up_is_waited_for() {
         begin(Set.of(), "r0", "r1");
         look(T, state("r0", SECONDARY, CONNECTED));
-        assertThat(node.decide(T.plusSeconds(60)).closed()).isTrue();
+        assertThat(node.decide(T.plusSeconds(60)).tainted()).isTrue();
     }
 
     @Test
     void without_a_memory_of_what_was_there_it_waits_until_nothing_appears_any_more() {
         node.nodeRead(new Memory(Set.of(), Set.of(), Set.of(), Set.of()), Set.of());
         look(T, state("r0", SECONDARY, CONNECTED));
-        assertThat(node.decide(T).closed()).isTrue();
+        assertThat(node.decide(T).tainted()).isTrue();
         look(
                 T.plusSeconds(9),
                 state("r0", SECONDARY, CONNECTED),
                 state("r1", SECONDARY, CONNECTED));
-        assertThat(node.decide(T.plusSeconds(10)).closed()).isTrue();
-        assertThat(node.decide(T.plusSeconds(19)).closed()).isFalse();
+        assertThat(node.decide(T.plusSeconds(10)).tainted()).isTrue();
+        assertThat(node.decide(T.plusSeconds(19)).tainted()).isFalse();
     }
 
     @Test
     void at_the_limit_it_opens_with_a_warning_that_names_what_is_missing() {
         begin(Set.of(), "r0", "r9");
         look(T, state("r0", SECONDARY, CONNECTING));
-        assertThat(node.decide(LIMIT.minusMillis(1)).closed()).isTrue();
-        Wish wish = node.decide(LIMIT);
-        assertThat(wish.closed()).isFalse();
+        assertThat(node.decide(LIMIT.minusMillis(1)).tainted()).isTrue();
+        DesiredState wish = node.decide(LIMIT);
+        assertThat(wish.tainted()).isFalse();
         assertThat(wish.warning())
                 .contains(
                         new Warning(
-                                Matter.OPENED,
+                                WarningReason.OPENED,
                                 Map.of(
                                         "r0", "bravo is Connecting",
                                         "r9", "is not configured")));
@@ -101,10 +101,10 @@ class NodeReadinessTest {
     void a_node_that_never_had_drbd_opens_at_once() {
         node.nodeRead(new Memory(Set.of(), Set.of(), Set.of(), Set.of()), Set.of());
         node.moduleIsMissing(true);
-        node.look(false, List.of(), T);
-        assertThat(node.decide(T).closed()).as("its past is not known yet").isTrue();
+        node.observe(false, List.of(), T);
+        assertThat(node.decide(T).tainted()).as("its past is not known yet").isTrue();
         node.expect(Set.of());
-        assertThat(node.decide(T).closed()).isFalse();
+        assertThat(node.decide(T).tainted()).isFalse();
         assertThat(node.decide(LIMIT).warning()).isEmpty();
     }
 
@@ -112,16 +112,16 @@ class NodeReadinessTest {
     void a_node_that_had_drbd_waits_until_its_module_is_loaded() {
         begin(Set.of(), "r0");
         node.moduleIsMissing(true);
-        node.look(false, List.of(), T);
-        assertThat(node.decide(T.plusSeconds(60)).closed()).isTrue();
+        node.observe(false, List.of(), T);
+        assertThat(node.decide(T.plusSeconds(60)).tainted()).isTrue();
     }
 
     @Test
     void without_word_from_drbd_it_opens_at_the_limit() {
         begin(Set.of());
-        node.look(false, List.of(), T);
-        Wish wish = node.decide(LIMIT);
-        assertThat(wish.closed()).isFalse();
+        node.observe(false, List.of(), T);
+        DesiredState wish = node.decide(LIMIT);
+        assertThat(wish.tainted()).isFalse();
         assertThat(wish.warning().orElseThrow().reasons()).containsKey("");
     }
 
@@ -129,13 +129,15 @@ class NodeReadinessTest {
     void it_never_opens_by_itself_while_a_former_primary_has_met_no_peer() {
         begin(Set.of("r0"), "r0");
         look(T, state("r0", SECONDARY, CONNECTING));
-        Wish wish = node.decide(LIMIT);
-        assertThat(wish.closed()).isTrue();
+        DesiredState wish = node.decide(LIMIT);
+        assertThat(wish.tainted()).isTrue();
         assertThat(wish.warning())
-                .contains(new Warning(Matter.PEERS_UNSEEN, Map.of("r0", "bravo is Connecting")));
+                .contains(
+                        new Warning(
+                                WarningReason.PEERS_UNSEEN, Map.of("r0", "bravo is Connecting")));
         assertThat(wish.primaries()).as("remembered further").contains(Set.of("r0"));
-        Wish later = node.decide(T.plus(Duration.ofDays(30)));
-        assertThat(later.closed()).isTrue();
+        DesiredState later = node.decide(T.plus(Duration.ofDays(30)));
+        assertThat(later.tainted()).isTrue();
         assertThat(later.warning()).isEmpty();
         assertThat(node.held()).containsExactly("r0");
     }
@@ -144,7 +146,7 @@ class NodeReadinessTest {
     void a_former_primary_that_is_not_configured_any_more_is_held_too() {
         begin(Set.of("r0"));
         look(T);
-        assertThat(node.decide(LIMIT).closed()).isTrue();
+        assertThat(node.decide(LIMIT).tainted()).isTrue();
     }
 
     @Test
@@ -152,9 +154,9 @@ class NodeReadinessTest {
         begin(Set.of("r0"), "r0");
         look(T, state("r0", SECONDARY, CONNECTED));
         look(T, state("r0", SECONDARY, CONNECTING));
-        assertThat(node.decide(T).closed()).isTrue();
+        assertThat(node.decide(T).tainted()).isTrue();
         assertThat(node.decide(T).primaries()).contains(Set.of());
-        assertThat(node.decide(LIMIT).closed()).isFalse();
+        assertThat(node.decide(LIMIT).tainted()).isFalse();
     }
 
     @Test
@@ -163,10 +165,10 @@ class NodeReadinessTest {
         look(T, state("r0", SECONDARY, CONNECTING), state("r1", SECONDARY, CONNECTING));
         node.decide(LIMIT);
         node.nodeRead(new Memory(Set.of("r0", "r1"), Set.of(), Set.of(), Set.of()), Set.of("r0"));
-        assertThat(node.decide(LIMIT).closed()).isTrue();
+        assertThat(node.decide(LIMIT).tainted()).isTrue();
         assertThat(node.decide(LIMIT).primaries()).contains(Set.of("r1"));
         node.nodeRead(new Memory(Set.of("r1"), Set.of(), Set.of(), Set.of()), Set.of("r1"));
-        assertThat(node.decide(LIMIT).closed()).isFalse();
+        assertThat(node.decide(LIMIT).tainted()).isFalse();
     }
 
     @Test
@@ -174,15 +176,15 @@ class NodeReadinessTest {
         begin(Set.of("r0", "r1"));
         look(T);
         node.nodeRead(new Memory(Set.of(), Set.of(), Set.of(), Set.of()), Set.of("*"));
-        assertThat(node.decide(LIMIT).closed()).isFalse();
+        assertThat(node.decide(LIMIT).tainted()).isFalse();
     }
 
     @Test
     void a_resource_without_any_peer_is_waited_for_only_until_the_limit() {
         begin(Set.of("r0"), "r0");
         look(T, state("r0", SECONDARY));
-        assertThat(node.decide(T).closed()).isTrue();
-        assertThat(node.decide(LIMIT).closed()).isFalse();
+        assertThat(node.decide(T).tainted()).isTrue();
+        assertThat(node.decide(LIMIT).tainted()).isFalse();
     }
 
     @Test
@@ -190,7 +192,7 @@ class NodeReadinessTest {
         begin(Set.of(), "r0");
         look(T, state("r0", PRIMARY, CONNECTED));
         assertThat(node.decide(T))
-                .isEqualTo(new Wish(false, some("r0"), some(), some(), some(), none()));
+                .isEqualTo(new DesiredState(false, some("r0"), some(), some(), some(), none()));
         look(T, state("r0", SECONDARY, CONNECTED));
         assertThat(node.decide(T).primaries()).contains(Set.of());
     }
@@ -222,7 +224,7 @@ class NodeReadinessTest {
     void nothing_is_decided_before_the_node_was_read() {
         look(T, state("r0", PRIMARY, CONNECTED));
         assertThat(node.decide(LIMIT))
-                .isEqualTo(new Wish(true, none(), none(), none(), none(), none()));
+                .isEqualTo(new DesiredState(true, none(), none(), none(), none(), none()));
     }
 
     @Test
@@ -232,17 +234,19 @@ class NodeReadinessTest {
         look(T, state("r0", SECONDARY, CONNECTED));
         assertThat(node.decide(T))
                 .as("an agent that starts again has to know it, too")
-                .isEqualTo(new Wish(true, some("r0"), some(), some(), some("r0"), none()));
+                .isEqualTo(new DesiredState(true, some("r0"), some(), some(), some("r0"), none()));
         peer = SECONDARY;
         look(T, state("r0", SECONDARY, CONNECTED));
-        Wish later = node.decide(T.plus(Duration.ofDays(30)));
-        assertThat(later.closed()).as("its VM is only off for a moment there").isTrue();
+        DesiredState later = node.decide(T.plus(Duration.ofDays(30)));
+        assertThat(later.tainted()).as("its VM is only off for a moment there").isTrue();
         assertThat(later.warning())
                 .contains(
-                        new Warning(Matter.IN_USE_ELSEWHERE, Map.of("r0", "is Primary on bravo")));
+                        new Warning(
+                                WarningReason.IN_USE_ELSEWHERE,
+                                Map.of("r0", "is Primary on bravo")));
         node.nodeRead(new Memory(Set.of(), Set.of(), Set.of(), Set.of()), Set.of("r0"));
         assertThat(node.decide(T))
-                .isEqualTo(new Wish(false, some(), some(), some(), some(), none()));
+                .isEqualTo(new DesiredState(false, some(), some(), some(), some(), none()));
     }
 
     @Test
@@ -253,7 +257,7 @@ class NodeReadinessTest {
         look(T, state("r0", SECONDARY, CONNECTING));
         assertThat(node.decide(T))
                 .as("the annotation stays")
-                .isEqualTo(new Wish(true, some("r0"), some(), some(), none(), none()));
+                .isEqualTo(new DesiredState(true, some("r0"), some(), some(), none(), none()));
         look(T, state("r0", SECONDARY, CONNECTED));
         assertThat(node.decide(LIMIT).unreleased()).isEqualTo(some("r0"));
     }
@@ -263,10 +267,10 @@ class NodeReadinessTest {
         begin(Set.of("r0"), "r0");
         peer = PRIMARY;
         look(T, state("r0", SECONDARY, CONNECTED));
-        assertThat(node.decide(T).closed()).isTrue();
+        assertThat(node.decide(T).tainted()).isTrue();
         node.located(Map.of("bravo", Optional.of(true)));
         assertThat(node.decide(T))
-                .isEqualTo(new Wish(false, some(), some("r0"), some(), some(), none()));
+                .isEqualTo(new DesiredState(false, some(), some("r0"), some(), some(), none()));
     }
 
     @Test
@@ -276,10 +280,10 @@ class NodeReadinessTest {
         peer = PRIMARY;
         look(T, state("r0", SECONDARY, CONNECTED));
         assertThat(node.unknownPeers()).containsExactly("bravo");
-        assertThat(node.decide(LIMIT).closed()).isTrue();
+        assertThat(node.decide(LIMIT).tainted()).isTrue();
         node.located(Map.of("bravo", Optional.empty()));
         assertThat(node.unknownPeers()).isEmpty();
-        assertThat(node.decide(LIMIT).closed()).isTrue();
+        assertThat(node.decide(LIMIT).tainted()).isTrue();
     }
 
     @Test
@@ -289,13 +293,15 @@ class NodeReadinessTest {
         Peer near = peer("alpha", CONNECTED, DiskState.UP_TO_DATE);
         look(T, withPeers("r0", SECONDARY, near, peer("bravo", CONNECTING, DiskState.DUNKNOWN)));
         assertThat(node.decide(T).unreleased()).as("it may connect any moment").isEqualTo(some());
-        Wish wish = node.decide(LIMIT);
-        assertThat(wish.closed()).isTrue();
+        DesiredState wish = node.decide(LIMIT);
+        assertThat(wish.tainted()).isTrue();
         assertThat(wish.unreleased()).isEqualTo(some("r0"));
         assertThat(wish.warning())
-                .contains(new Warning(Matter.PEERS_UNSEEN, Map.of("r0", "bravo is Connecting")));
+                .contains(
+                        new Warning(
+                                WarningReason.PEERS_UNSEEN, Map.of("r0", "bravo is Connecting")));
         look(T, withPeers("r0", SECONDARY, near, peer("bravo", CONNECTED, DiskState.UP_TO_DATE)));
-        assertThat(node.decide(T).closed()).isFalse();
+        assertThat(node.decide(T).tainted()).isFalse();
     }
 
     @Test
@@ -309,8 +315,8 @@ class NodeReadinessTest {
                         Role.SECONDARY,
                         peer("bravo", CONNECTED, DiskState.UP_TO_DATE),
                         peer("charlie", ConnectionState.STAND_ALONE, DiskState.DUNKNOWN)));
-        Wish late = node.decide(LIMIT);
-        assertThat(late.closed()).isTrue();
+        DesiredState late = node.decide(LIMIT);
+        assertThat(late.tainted()).isTrue();
         assertThat(late.unreleased()).isEqualTo(some("a"));
     }
 
@@ -328,9 +334,9 @@ class NodeReadinessTest {
                         near,
                         third,
                         peer("bravo", CONNECTING, DiskState.DUNKNOWN)));
-        assertThat(node.decide(LIMIT).closed()).isTrue();
+        assertThat(node.decide(LIMIT).tainted()).isTrue();
         look(T, withPeers("r0", SECONDARY, near, third));
-        assertThat(node.decide(T).closed()).isFalse();
+        assertThat(node.decide(T).tainted()).isFalse();
     }
 
     @Test
@@ -344,16 +350,16 @@ class NodeReadinessTest {
         look(T, withPeers("r0", SECONDARY, near, far));
         assertThat(node.decide(T))
                 .as("its VM can start on any node")
-                .isEqualTo(new Wish(true, some(), some("r0"), some(), some("r0"), none()));
+                .isEqualTo(new DesiredState(true, some(), some("r0"), some(), some("r0"), none()));
         node.nodeRead(new Memory(Set.of(), Set.of(), Set.of(), Set.of()), Set.of("r0"));
-        assertThat(node.decide(T).closed()).isFalse();
+        assertThat(node.decide(T).tainted()).isFalse();
     }
 
     @Test
     void a_site_that_was_shut_down_in_order_is_held_as_one_that_lost_power() {
         begin(Set.of(), "r0", "r1");
         look(T, state("r0", PRIMARY, CONNECTED), state("r1", SECONDARY, CONNECTED));
-        assertThat(node.decide(T).closed()).isFalse();
+        assertThat(node.decide(T).tainted()).isFalse();
         look(T, state("r0", SECONDARY, CONNECTED), state("r1", SECONDARY, CONNECTED));
         assertThat(node.decide(T).demoted()).isEqualTo(some("r0"));
 
@@ -361,14 +367,14 @@ class NodeReadinessTest {
         next.nodeRead(new Memory(Set.of(), Set.of(), Set.of("r0", "gone"), Set.of()), Set.of());
         next.expect(Set.of("r0"));
         next.located(Map.of("bravo", Optional.of(false)));
-        next.look(true, List.of(state("r0", SECONDARY, CONNECTING)), T);
+        next.observe(true, List.of(state("r0", SECONDARY, CONNECTING)), T);
         assertThat(next.decide(T).unreleased()).as("its VM may just be off").isEqualTo(some());
         peer = PRIMARY;
-        next.look(true, List.of(state("r0", SECONDARY, CONNECTED)), T);
-        assertThat(next.decide(LIMIT).closed()).isTrue();
+        next.observe(true, List.of(state("r0", SECONDARY, CONNECTED)), T);
+        assertThat(next.decide(LIMIT).tainted()).isTrue();
         next.nodeRead(new Memory(Set.of(), Set.of(), Set.of(), Set.of()), Set.of("r0"));
-        assertThat(next.decide(T).closed()).isFalse();
-        next.look(true, List.of(state("r0", SECONDARY, CONNECTED)), T);
+        assertThat(next.decide(T).tainted()).isFalse();
+        next.observe(true, List.of(state("r0", SECONDARY, CONNECTED)), T);
         assertThat(next.decide(T).demoted()).as("it is the other site's now").isEqualTo(some());
     }
 
@@ -396,7 +402,7 @@ class NodeReadinessTest {
     void a_resource_that_is_primary_on_this_node_keeps_no_taint() {
         begin(Set.of("r0"), "r0");
         look(T, state("r0", PRIMARY, CONNECTING));
-        assertThat(node.decide(LIMIT).closed()).isFalse();
+        assertThat(node.decide(LIMIT).tainted()).isFalse();
     }
 
     @Test
@@ -404,7 +410,7 @@ class NodeReadinessTest {
         begin(Set.of(), "r0");
         peer = PRIMARY;
         look(T, state("r0", SECONDARY, CONNECTED));
-        assertThat(node.decide(T).closed()).isFalse();
+        assertThat(node.decide(T).tainted()).isFalse();
     }
 
     @Test
@@ -412,16 +418,16 @@ class NodeReadinessTest {
         begin(Set.of("r0"), "r0");
         node.nodeRebooted();
         look(T, state("r0", SECONDARY, CONNECTED));
-        assertThat(node.decide(LIMIT).closed()).as("before the survey").isTrue();
+        assertThat(node.decide(LIMIT).tainted()).as("before the survey").isTrue();
 
         node.surveyed(survey(Set.of(), Set.of("r0", "installer-iso")), T);
-        Wish waiting = node.decide(LIMIT.plusSeconds(3600));
-        assertThat(waiting.closed()).isTrue();
+        DesiredState waiting = node.decide(LIMIT.plusSeconds(3600));
+        assertThat(waiting.tainted()).isTrue();
         assertThat(waiting.unreleased()).isEqualTo(some("r0"));
-        assertThat(waiting.warning().orElseThrow().matter()).isEqualTo(Matter.UNCONFIRMED);
+        assertThat(waiting.warning().orElseThrow().kind()).isEqualTo(WarningReason.UNCONFIRMED);
 
         node.nodeRead(new Memory(Set.of(), Set.of(), Set.of(), Set.of()), Set.of("r0"));
-        assertThat(node.decide(LIMIT).closed()).isFalse();
+        assertThat(node.decide(LIMIT).tainted()).isFalse();
     }
 
     @Test
@@ -429,7 +435,7 @@ class NodeReadinessTest {
         begin(Set.of());
         node.nodeRebooted();
         node.moduleIsMissing(true);
-        node.look(false, List.of(), T);
+        node.observe(false, List.of(), T);
         node.surveyed(survey(Set.of("r1"), Set.of("r0"), Set.of("r1")), T);
         assertThat(node.decide(T).unreleased()).isEqualTo(some("r0"));
         assertThat(node.needsSurvey(T)).isFalse();
@@ -437,7 +443,7 @@ class NodeReadinessTest {
 
         // The first VM was halted, and another one was started since the reboot.
         node.surveyed(survey(Set.of(), Set.of("r2")), LIMIT);
-        assertThat(node.decide(LIMIT).closed()).isFalse();
+        assertThat(node.decide(LIMIT).tainted()).isFalse();
     }
 
     @Test
@@ -446,7 +452,7 @@ class NodeReadinessTest {
         node.nodeRebooted();
         node.surveyed(survey(Set.of(), Set.of("r0")), T);
         look(T, state("r0", PRIMARY, CONNECTED));
-        assertThat(node.decide(T).closed()).isFalse();
+        assertThat(node.decide(T).tainted()).isFalse();
     }
 
     @Test
@@ -475,7 +481,7 @@ class NodeReadinessTest {
     }
 
     private void look(Instant now, DrbdResourceState... states) {
-        node.look(true, List.of(states), now);
+        node.observe(true, List.of(states), now);
     }
 
     private static Optional<Set<String>> some(String... names) {

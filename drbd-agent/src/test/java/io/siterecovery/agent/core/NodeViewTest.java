@@ -139,7 +139,7 @@ class NodeViewTest {
                 "exists -");
         read("destroy connection" + PEER, "destroy device name:r0 volume:0");
         assertThat(taken("r0").peers()).isEmpty();
-        assertThat(view.given("r0").orElseThrow().volumes()).isEmpty();
+        assertThat(view.published("r0").orElseThrow().volumes()).isEmpty();
         read("destroy resource name:r0");
         assertThat(view.takeChanges().states()).containsEntry("r0", Optional.empty());
     }
@@ -150,7 +150,7 @@ class NodeViewTest {
         taken("r0");
         read("create resource name:r0 suspended:no");
         assertThat(taken("r0").volumes()).isEmpty();
-        assertThat(view.given("r0").orElseThrow().role().known()).isEmpty();
+        assertThat(view.published("r0").orElseThrow().role().known()).isEmpty();
     }
 
     @Test
@@ -161,7 +161,7 @@ class NodeViewTest {
         NodeView.Changes changes = view.takeChanges();
         assertThat(changes.states().get("a")).isEqualTo(Optional.empty());
         assertThat(changes.states()).containsKey("b");
-        assertThat(view.given("b").orElseThrow().role().is(Role.SECONDARY)).isTrue();
+        assertThat(view.published("b").orElseThrow().role().is(Role.SECONDARY)).isTrue();
     }
 
     @Test
@@ -234,7 +234,7 @@ class NodeViewTest {
                 "exists device name:r0 volume:0 disk:UpToDate upper-pending:3",
                 "exists -");
         view.takeChanges();
-        view.figures(
+        view.applyStatistics(
                 """
                 exists resource name:r0 role:Secondary
                 exists device name:r0 volume:0 disk:Diskless upper-pending:0 size:8
@@ -253,12 +253,12 @@ class NodeViewTest {
     void hurt_lines_raise_doubt_and_lines_of_an_unknown_kind_do_not() {
         read("exists resource name:r0", "exists -");
         view.read("change widget name:r0 mood:good", null);
-        assertThat(view.takeDoubt()).isFalse();
+        assertThat(view.takeNeedsRecheck()).isFalse();
         view.read("change resource name:r0 rol", null);
-        assertThat(view.takeDoubt()).isTrue();
-        assertThat(view.takeDoubt()).isFalse();
+        assertThat(view.takeNeedsRecheck()).isTrue();
+        assertThat(view.takeNeedsRecheck()).isFalse();
         read("change device name:r0 volume:0 disk:UpToDate");
-        assertThat(view.takeDoubt()).as("nothing was said of its creation").isTrue();
+        assertThat(view.takeNeedsRecheck()).as("nothing was said of its creation").isTrue();
     }
 
     @Test
@@ -301,6 +301,6 @@ class NodeViewTest {
 
     private DrbdResourceState taken(String resource) {
         assertThat(view.takeChanges().states().keySet()).containsExactly(resource);
-        return view.given(resource).orElseThrow();
+        return view.published(resource).orElseThrow();
     }
 }

@@ -10,7 +10,7 @@ class RestartDelayTest {
 
     private static final Instant T = Instant.parse("2026-11-20T22:50:00Z");
 
-    private final RestartDelay delay = new RestartDelay(RestartDelay.LONGEST);
+    private final RestartDelay delay = new RestartDelay(RestartDelay.MAX);
 
     @Test
     void it_doubles_up_to_a_limit() {
@@ -21,7 +21,7 @@ class RestartDelayTest {
             assertThat(next).isGreaterThanOrEqualTo(before);
             before = next;
         }
-        assertThat(before).isEqualTo(RestartDelay.LONGEST);
+        assertThat(before).isEqualTo(RestartDelay.MAX);
     }
 
     @Test
@@ -40,7 +40,7 @@ class RestartDelayTest {
         delay.none();
         assertThat(delay.next(T)).isZero();
         delay.longest();
-        assertThat(delay.next(T)).isEqualTo(RestartDelay.LONGEST);
+        assertThat(delay.next(T)).isEqualTo(RestartDelay.MAX);
         assertThat(delay.next(T)).isEqualTo(RestartDelay.FIRST);
     }
 }

@@ -65,7 +65,7 @@ class TranscriptTest {
             assertThat(replay.unparsed().counts()).as(transcript.toString()).isEmpty();
             assertThat(replay.view().unknown().keys()).as(transcript.toString()).isEmpty();
             assertThat(replay.view().unknown().words()).as(transcript.toString()).isEmpty();
-            assertThat(replay.view().takeDoubt()).as(transcript.toString()).isFalse();
+            assertThat(replay.view().takeNeedsRecheck()).as(transcript.toString()).isFalse();
             assertThat(replay.view().complete()).as(transcript.toString()).isTrue();
             lines += replay.lines();
         }

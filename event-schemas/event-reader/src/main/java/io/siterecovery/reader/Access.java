@@ -31,9 +31,8 @@ final class Access {
                 names = "--kubeconfig",
                 paramLabel = "FILE",
                 description =
-                        "Kubeconfig of the quorum cluster. The Secret kafka-reader in its namespace"
-                                + " dr-<deployment> has the credential. Default: kubectl's"
-                                + " configuration.")
+                        "Kubeconfig of the quorum cluster, used to read the kafka-reader Secret in"
+                                + " namespace dr-<deployment>. Default: kubectl's configuration.")
         private @Nullable Path kubeconfig;
 
         boolean isGiven() {
@@ -80,7 +79,7 @@ final class Access {
             if (!kubectl.waitFor(KUBECTL_SECONDS, TimeUnit.SECONDS)) {
                 kubectl.destroyForcibly();
                 throw new IOException(
-                        "kubectl did not end within "
+                        "kubectl timed out after "
                                 + KUBECTL_SECONDS
                                 + " s; check that the quorum cluster is reachable");
             }
@@ -136,7 +135,7 @@ final class Access {
         @Option(
                 names = "--key-file",
                 paramLabel = "FILE",
-                description = "PEM file with the key of that certificate.")
+                description = "PEM file with the private key of the client certificate.")
         private @Nullable Path keyFile;
 
         @Option(
@@ -156,8 +155,7 @@ final class Access {
                 names = "--ca-file",
                 paramLabel = "FILE",
                 description =
-                        "PEM file with the certificate authority of the brokers; default: the JDK's"
-                                + " authorities.")
+                        "PEM file with the brokers' CA certificate. Default: the JDK trust store.")
         private @Nullable Path caFile;
 
         Map<String, Object> credential() throws IOException {

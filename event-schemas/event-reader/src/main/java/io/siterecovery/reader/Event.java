@@ -15,10 +15,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A Kafka record decoded as a CloudEvent. A record without a value means that the object of its key
- * is gone.
- */
+/** A Kafka record decoded as a CloudEvent. A record without a value is a tombstone. */
 final class Event {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -91,15 +88,15 @@ final class Event {
         String reason = attributes.get("poisonreason");
         if (reason != null) {
             return attributes.getOrDefault("poisonorigin", "a record")
-                    + " fits no schema: "
+                    + " failed schema validation: "
                     + reason;
         }
         if (data == null) {
-            return "gone";
+            return "deleted";
         }
         JsonNode value = parsed(data);
         return value == null
-                ? data.length + " bytes that are not JSON"
+                ? data.length + " bytes of non-JSON data"
                 : EventSummary.of(type(), value);
     }
 

@@ -54,11 +54,11 @@ final class EventSummary {
                     words(
                             data.path("attached").asBoolean() ? "attached" : "not attached",
                             at("to ", data, "node"));
-            case "fence.observed.v1" -> "claims " + data.path("claims");
+            case "fence.observed.v1" -> "fencing tokens " + data.path("claims");
             case "configuration.observed.v1" -> "exists";
             case "custom-resource.observed.v1" -> customResource(data);
             case "drbd-resource.routed.v1" -> replica(data.path("state"));
-            case "drbd-agents.alive.v1" -> data.path("beats").size() + " agents alive";
+            case "drbd-agents.alive.v1" -> data.path("beats").size() + " agents reporting";
             default -> data.toString();
         };
     }

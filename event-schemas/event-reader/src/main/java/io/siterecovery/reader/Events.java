@@ -48,8 +48,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "bin/events",
         description = {
-            "Prints the events of a deployment, one per line.",
-            "Ends after the events that exist now; with --follow it continues until Ctrl-C."
+            "Print the events of a deployment, one per line.",
+            "Exits after printing the existing events, unless --follow is set."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -70,40 +70,42 @@ public final class Events implements Callable<Integer> {
 
     @Parameters(
             paramLabel = "DEPLOYMENT",
-            description = "Name of the deployment, without the prefix dr-.")
+            description = "Name of the deployment, without the dr- prefix.")
     private String deployment = "";
 
-    @Option(names = "--follow", description = "Continue with new events until Ctrl-C.")
+    @Option(names = "--follow", description = "Stream new events until interrupted.")
     private boolean follow;
 
     @Option(
             names = "--from",
             paramLabel = "beginning|now",
-            description = "First event to print: the oldest or the next one; default: beginning.")
+            description = "Start at the oldest event or the next new one. Default: beginning.")
     private From from = From.BEGINNING;
 
     @Option(
             names = "--topic",
             paramLabel = "TOPIC",
             description =
-                    "operations (steps of failovers, verdicts of sites), clusters (state of the"
-                            + " clusters), drbd (state of the replication) or poison (unreadable"
-                            + " records). May be repeated; default: the first three.")
+                    "operations (failover steps, site status), clusters (cluster state), drbd"
+                            + " (replication state) or poison (unreadable records). Can be repeated."
+                            + " Default: all except poison.")
     private List<TenantTopic> topics =
             List.of(TenantTopic.OPERATIONS, TenantTopic.CLUSTERS, TenantTopic.DRBD);
 
     @Option(
             names = {"-o", "--output"},
             paramLabel = "text|json",
-            description = "json: one structured CloudEvent per line.")
+            description = "Output format. json prints one structured CloudEvent per line.")
     private Output output = Output.TEXT;
 
     @Option(
             names = "--beats",
-            description = "Also print the agents' heartbeats, one per second and cluster.")
-    private boolean beats;
+            description = "Include node agent heartbeats (one record per cluster per second).")
+    private boolean heartbeats;
 
-    @ArgGroup(exclusive = false, heading = "%nCredential of the reader, instead of the Secret:%n")
+    @ArgGroup(
+            exclusive = false,
+            heading = "%nKafka credentials, as an alternative to the Secret:%n")
     private Access.@Nullable Given given;
 
     @Mixin private final Access.Cluster cluster = new Access.Cluster();
@@ -128,7 +130,7 @@ public final class Events implements Callable<Integer> {
         } finally {
             ended.countDown();
         }
-        // After Ctrl-C the JVM exits by itself with code 130. A call of exit would then block
+        // After Ctrl-C the JVM is already exiting with code 130, and System.exit would block
         // forever.
         if (!events.stopping) {
             System.exit(code);
@@ -207,7 +209,7 @@ public final class Events implements Callable<Integer> {
                                         new TopicPartition(record.topic(), record.partition()), 0L);
                 Event event = Event.of(record);
                 if ((follow || !later)
-                        && (beats || !event.type().equals(EventType.ROUTED_BEATS.type()))) {
+                        && (heartbeats || !event.type().equals(EventType.ROUTED_BEATS.type()))) {
                     out.println(
                             switch (output) {
                                 case TEXT -> event.line();
@@ -226,7 +228,7 @@ public final class Events implements Callable<Integer> {
             var found = consumer.partitionsFor(name);
             if (found == null || found.isEmpty()) {
                 throw new IllegalStateException(
-                        "the topic " + name + " does not exist; check the name of the deployment");
+                        "topic " + name + " does not exist; check the deployment name");
             }
             found.forEach(one -> partitions.add(new TopicPartition(name, one.partition())));
         }
@@ -235,17 +237,17 @@ public final class Events implements Callable<Integer> {
 
     private void checkArguments() {
         if (!deployment.matches("[a-z0-9]([-a-z0-9]{0,58}[a-z0-9])?")) {
-            throw usage("not a valid name of a deployment: " + Event.harmless(deployment));
+            throw usage("invalid deployment name: " + Event.harmless(deployment));
         }
         if (from == From.NOW && !follow) {
             throw usage("--from now prints nothing without --follow");
         }
         if (given != null && cluster.isGiven()) {
-            throw usage("--kubeconfig and --bootstrap exclude each other");
+            throw usage("--kubeconfig and --bootstrap are mutually exclusive");
         }
         if (given != null && !given.isComplete()) {
             throw usage(
-                    "--bootstrap needs --user and --password-file, or --certificate-file and"
+                    "--bootstrap requires --user and --password-file, or --certificate-file and"
                             + " --key-file");
         }
     }
@@ -259,11 +261,12 @@ public final class Events implements Callable<Integer> {
         String message = String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
         return switch (failure) {
             case SslAuthenticationException e ->
-                    "no encrypted connection to the brokers: " + KafkaLogin.reason(e);
-            case AuthenticationException e -> "the brokers refused the login: " + message;
+                    "TLS handshake with the brokers failed: " + KafkaLogin.reason(e);
+            case AuthenticationException e -> "authentication with the brokers failed: " + message;
             case AuthorizationException e ->
-                    "the topic does not exist, or the user may not read it: " + message;
-            case TimeoutException e -> "no broker answers at " + brokers + ": " + message;
+                    "the topic does not exist, or the user is not authorized to read it: "
+                            + message;
+            case TimeoutException e -> "no broker is reachable at " + brokers + ": " + message;
             case KafkaException e ->
                     e.getCause() == null ? message : message + ": " + e.getCause().getMessage();
             default -> message.isEmpty() ? failure.getClass().getSimpleName() : message;

@@ -26,18 +26,17 @@ class ArgumentsTest {
             delimiter = '|',
             value = {
                 "'' | Missing required parameter: 'DEPLOYMENT'",
-                "Prod | not a valid name of a deployment: Prod",
-                "../prod | not a valid name of a deployment",
+                "Prod | invalid deployment name: Prod",
+                "../prod | invalid deployment name",
                 "prod --from now | --from now prints nothing without --follow",
                 "prod --from yesterday | Invalid value for option '--from'",
                 "prod --topic poisson | Invalid value for option '--topic'",
                 "prod -o yaml | Invalid value for option '--output'",
-                "prod --bootstrap b:1 | --bootstrap needs --user and --password-file, or",
+                "prod --bootstrap b:1 | --bootstrap requires --user and --password-file, or",
                 "prod --user u | Missing required argument",
-                "prod --bootstrap b:1 --certificate-file c | needs --user and",
+                "prod --bootstrap b:1 --certificate-file c | requires --user and",
                 "prod --bootstrap b:1 --user u --password p | Unknown option",
-                "prod --kubeconfig k --bootstrap b:1 --user u --password-file f | exclude each"
-                        + " other",
+                "prod --kubeconfig k --bootstrap b:1 --user u --password-file f | mutually exclusive",
             })
     void wrong_use_is_2(String arguments, String said) {
         Ended ended = run(arguments.isEmpty() ? new String[0] : arguments.split(" ", -1));

@@ -42,9 +42,9 @@ class EventTest {
                 "PERSISTENT_VOLUME_CLAIM | Bound, to pvc-0d6f",
                 "NODE | node.observed  ready, drbd.linbit.com/lost-quorum:NoSchedule",
                 "VOLUME_ATTACHMENT | attached, to worker-1",
-                "FENCE | claims {\"web-01\":\"prod/7\"}",
+                "FENCE | fencing tokens {\"web-01\":\"prod/7\"}",
                 "STORAGE_CLASS | storage-class.observed  linstor.csi.linbit.com",
-                "ROUTED_BEATS | agents alive",
+                "ROUTED_BEATS | agents reporting",
             })
     void line_says_when_what_and_what_happened(EventType type, String expected) throws IOException {
         assertThat(Event.of(record(type, golden(type))).line())
@@ -54,7 +54,7 @@ class EventTest {
 
     @ParameterizedTest
     @EnumSource(TenantTopic.class)
-    void every_type_of_a_tenant_is_told_in_words(TenantTopic topic) throws IOException {
+    void every_tenant_event_type_has_a_summary(TenantTopic topic) throws IOException {
         for (TenantTopic.Carried event : topic.carries()) {
             String told = EventSummary.of(event.type().type(), JSON.readTree(golden(event.type())));
             assertThat(told).as(event.type().type()).isNotBlank().doesNotStartWith("{");
@@ -77,9 +77,9 @@ class EventTest {
     }
 
     @Test
-    void a_key_without_a_value_is_gone() throws IOException {
+    void a_tombstone_is_shown_as_deleted() throws IOException {
         Event gone = Event.of(record(EventType.NODE, null));
-        assertThat(gone.line()).endsWith("gone");
+        assertThat(gone.line()).endsWith("deleted");
         assertThat(JSON.readTree(gone.json()).path("gone").asBoolean()).isTrue();
         assertThat(JSON.readTree(gone.json()).has("data")).isFalse();
     }
@@ -91,12 +91,13 @@ class EventTest {
     }
 
     @Test
-    void poison_is_told_with_its_reason_whatever_it_is() throws IOException {
+    void a_poison_record_is_shown_with_its_reason() throws IOException {
         var record = record(EventType.NODE, new byte[] {(byte) 0xff, 0, 1});
         record.headers().add("siterecovery-poison-reason", utf8("at /meta: missing"));
         record.headers().add("siterecovery-poison-origin", utf8("dr-prod.clusters@12"));
         Event poison = Event.of(record);
-        assertThat(poison.line()).endsWith("dr-prod.clusters@12 fits no schema: at /meta: missing");
+        assertThat(poison.line())
+                .endsWith("dr-prod.clusters@12 failed schema validation: at /meta: missing");
         assertThat(JSON.readTree(poison.json()).path("data_base64").binaryValue()).hasSize(3);
     }
 

@@ -7,7 +7,8 @@ package io.siterecovery.events.cluster;
 public record ConfigurationFact(ObjectMeta meta) implements ClusterFact {
 
     /**
-     * Annotation of a network: the device that each of its users takes of the node, as in SR-IOV.
+     * Network annotation that names the device each attachment consumes on the node, as with
+     * SR-IOV.
      */
     public static final String NETWORK_DEVICE = "k8s.v1.cni.cncf.io/resourceName";
 }

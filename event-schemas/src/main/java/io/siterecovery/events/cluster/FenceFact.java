@@ -5,7 +5,7 @@ import java.util.Map;
 /**
  * The ConfigMap {@code site-recovery-fence} of a namespace.
  *
- * @param claims VM name to the claim that fences it
+ * @param claims fencing token by VM name
  */
 public record FenceFact(ObjectMeta meta, Map<String, String> claims) implements ClusterFact {
 

@@ -7,14 +7,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The requirements of a VM for the node that runs it, besides labels.
  *
- * @param processor CPU model and features, the machine type with {@link #MACHINE_TYPE} before it,
- *     and features for Windows guests with {@link #HYPERV} before them
- * @param tolerations as {@code key=value:Effect}; a part that is missing matches all
- * @param amounts of {@code memory} in bytes, of {@code cpu} in thousandths, of devices in pieces
- * @param apart rules by which VMs keep apart, each with the label that groups nodes and the labels
- *     of the VMs: {@code kubernetes.io/hostname app=db}
- * @param beside pods beside which the VM has to run, each with namespace and labels: {@code shop
- *     app=cache}
+ * @param processor CPU model and features, the machine type prefixed with {@link #MACHINE_TYPE},
+ *     and features for Windows guests prefixed with {@link #HYPERV}
+ * @param tolerations as {@code key=value:Effect}; an omitted part matches anything
+ * @param amounts {@code memory} in bytes, {@code cpu} in millicores, devices as a count
+ * @param apart required anti-affinity rules, as topology key and VM labels: {@code
+ *     kubernetes.io/hostname app=db}
+ * @param beside required pod affinity rules, as namespace and labels: {@code shop app=cache}
  */
 public record HostNeeds(
         @Nullable List<String> processor,
@@ -26,7 +25,7 @@ public record HostNeeds(
     /** Older versions of KubeVirt do not list the machine types of a node. */
     public static final String MACHINE_TYPE = "machine-type/";
 
-    /** Nodes that list none of these features do not tell whether they have them. */
+    /** A node that lists none of these features may still have them. */
     public static final String HYPERV = "hyperv/";
 
     public static final HostNeeds NONE = new HostNeeds(null, null, null);

@@ -8,12 +8,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A Node: whether it is ready, and its taints as {@code key=value:Effect} or {@code key:Effect}.
  *
- * @param labels but for those in which KubeVirt lists processor features; absent in records of
- *     older versions
- * @param processor CPU models, features and machine types that KubeVirt found there, separated by
+ * @param labels except KubeVirt's CPU feature labels; absent in records of older versions
+ * @param processor CPU models, features and machine types that KubeVirt detected, separated by
  *     commas
- * @param allocatable what VMs can have of it: {@code memory} in bytes, {@code cpu} in thousandths,
- *     devices in pieces
+ * @param allocatable {@code memory} in bytes, {@code cpu} in millicores, devices as a count
  */
 public record NodeFact(
         ObjectMeta meta,
@@ -28,7 +26,7 @@ public record NodeFact(
     public NodeFact {
         taints = List.copyOf(taints);
         labels = labels == null ? null : Map.copyOf(labels);
-        // Some thousand characters, which are the same on all hosts of a kind.
+        // Several thousand characters, and identical on nodes with the same hardware.
         processor = processor == null ? null : processor.intern();
         allocatable = allocatable == null ? null : Map.copyOf(allocatable);
     }

@@ -5,11 +5,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A PersistentVolumeClaim.
  *
- * @param digest hash of the claim's definition without cluster-specific fields; absent in records
- *     of older versions
- * @param stateOf name of the VM whose TPM and firmware state the claim stores
- * @param sharedFiles many nodes may mount it as a file system ({@code ReadWriteMany} without {@code
- *     volumeMode: Block}); absent when not
+ * @param digest hash of the PVC's definition without cluster-specific fields; absent in records of
+ *     older versions
+ * @param stateOf name of the VM whose TPM and firmware state the PVC stores
+ * @param sharedFiles true if multiple nodes can mount it as a file system ({@code ReadWriteMany}
+ *     without {@code volumeMode: Block}); otherwise absent
  */
 public record PersistentVolumeClaimFact(
         ObjectMeta meta,

@@ -4,10 +4,10 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a cluster's API server answers, and whether the watchers have listed all its objects
- * since they last started. An object without a record is known to be absent only after that.
+ * Whether a cluster's API server is reachable, and whether the watchers have listed all its objects
+ * since they last started. Only then does a missing record mean that an object does not exist.
  *
- * @param since when {@code reachable} took its present value
+ * @param since when {@code reachable} last changed
  * @param detail the error of the last failed call; empty while reachable
  * @param credentialRejected true if the API server is not reachable only because it rejects the
  *     control plane's credential; otherwise absent

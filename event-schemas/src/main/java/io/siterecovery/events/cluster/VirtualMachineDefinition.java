@@ -11,12 +11,13 @@ import org.jspecify.annotations.Nullable;
  * @param needs objects that the VM refers to besides its disks
  * @param openInterfaces names of network interfaces without a MAC address, for which the cluster
  *     chooses one
- * @param keepsState the VM has a hidden disk for the state of its TPM or its firmware
+ * @param keepsState whether the VM has a backend volume for persistent TPM or firmware state
  * @param openFirmware true if the definition has no firmware UUID or serial number, so that the
  *     cluster chooses one
- * @param nodes label selectors, one of which a node has to match; absent: any node will do
- * @param host what else it needs of a node; absent: nothing
- * @param discs claims of CDs in its drives, which it only reads; absent: none
+ * @param nodes label selectors, at least one of which a node must match; absent if any node is
+ *     acceptable
+ * @param host other node requirements; absent if there are none
+ * @param discs PVCs attached as read-only CD-ROMs; absent if there are none
  */
 public record VirtualMachineDefinition(
         String digest,

@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
  * @param runStrategy {@code spec.runStrategy}, absent when the VM uses {@code running}
  * @param claims names of the PersistentVolumeClaims its disks use, DataVolumes included, in order
  * @param unprotectable disks that cannot be replicated, as {@code <volume> (<source>)}
- * @param printableStatus KubeVirt's status text for display; never used as a proof
+ * @param printableStatus KubeVirt's status text, for display only
  * @param definition absent in records of older versions
- * @param problem in KubeVirt's words, why the VM does not start; absent if it does
- * @param lockedBy a snapshot, restore or migration of volumes that runs: until it ends, KubeVirt
+ * @param problem KubeVirt's reason why the VM fails to start; absent if there is none
+ * @param lockedBy a snapshot, restore or volume migration in progress. Until it finishes, KubeVirt
  *     does not stop the VM, or would not start it again
  * @param startRequested true while {@code status.stateChangeRequests} has a start request
  * @param pins revisions of the instance type and the preference that the spec names; absent if it
@@ -93,8 +93,8 @@ public record VirtualMachineFact(
     }
 
     /**
-     * Whether KubeVirt has yet to carry out a start request. A pending request outranks the spec:
-     * KubeVirt rewrites {@code Halted} to {@code Always} to carry it out.
+     * Whether KubeVirt has a pending start request. It takes precedence over the spec: KubeVirt
+     * rewrites {@code Halted} to {@code Always} to fulfil it.
      */
     public boolean hasPendingStart() {
         return Boolean.TRUE.equals(startRequested);

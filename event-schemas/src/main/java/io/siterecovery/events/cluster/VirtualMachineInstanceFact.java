@@ -9,14 +9,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param phase KubeVirt's phase, {@code Running}, {@code Succeeded}, {@code Failed}, …; empty when
  *     new
- * @param macs name of a network interface to its MAC address, as the guest has it; absent in
- *     records of older versions
+ * @param macs the guest's MAC addresses by interface name; absent in records of older versions
  * @param firmwareUuid the firmware UUID that the guest sees
- * @param addedClaims claims of disks that were attached while the guest ran; absent if there are
- *     none
- * @param agentConnected true while the guest agent answers
- * @param amounts what it takes of its node, as in {@link HostNeeds}; only where the size comes from
- *     an instance type
+ * @param addedClaims PVCs of hot-plugged disks; absent if there are none
+ * @param agentConnected true while the guest agent is connected
+ * @param amounts resources required on the node, as in {@link HostNeeds}; present only if the size
+ *     comes from an instance type
  * @param firmwareSerial the serial number that the guest sees
  */
 public record VirtualMachineInstanceFact(

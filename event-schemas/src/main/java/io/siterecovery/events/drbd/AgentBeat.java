@@ -5,19 +5,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An agent's heartbeat, sent once a second. Without it, silence of an agent would look like a state
- * without changes.
+ * An agent's heartbeat, sent once per second. Without it, an agent that stopped reporting would be
+ * indistinguishable from an unchanged state.
  *
- * @param sequence the last record of this incarnation that Kafka acknowledged before this beat
+ * @param sequence the last record of this incarnation that Kafka acknowledged before this heartbeat
  * @param streamComplete whether the stream of this incarnation has passed {@code exists -} and
  *     Kafka has acknowledged every record sent until then
  * @param versions {@code drbd-utils} and {@code drbd-kernel}, as far as known
  * @param acknowledgedOffset the highest offset that Kafka had acknowledged to this agent when no
- *     record waited to be sent. The beat was therefore made after that record was appended, however
- *     late it arrives. Absent until there is one
+ *     records were pending. The heartbeat was therefore created after that record was appended,
+ *     even if it is delivered late. Absent until the first acknowledgement
  * @param stream state of the stream: {@code Starting}, {@code Following}, {@code NoKernelModule},
  *     {@code Failing}
- * @param unparsedLines number of unusable lines of drbdsetup since the agent started
+ * @param unparsedLines number of drbdsetup lines that could not be parsed since the agent started
  * @param actions whether the agent can run DRBD actions; absent for an older agent
  * @param startupTaint whether the agent taints its node at start; absent for an older agent
  */

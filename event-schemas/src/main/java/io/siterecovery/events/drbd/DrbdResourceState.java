@@ -5,8 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Full merged state of one DRBD resource as one node sees it. A key that the node's drbd-utils do
- * not print is absent and has no default. A word that DRBD did not print is the empty string.
+ * The full merged state of one DRBD resource as one node sees it. Fields that the node's drbd-utils
+ * do not report are absent and have no default. A state that DRBD did not report is the empty
+ * string.
  *
  * @param incarnation identifies one run of the agent's stream; a new run starts without any state
  * @param sequence grows by one with each record of the agent; never reused within an incarnation
@@ -177,7 +178,7 @@ public record DrbdResourceState(
      * A local volume.
      *
      * @param open whether a process holds the device open; absent before drbd-utils 9.29
-     * @param upperPending application requests that DRBD has not yet answered
+     * @param upperPending number of pending application requests
      * @param client whether it is intentionally diskless
      */
     public record Volume(

@@ -53,6 +53,6 @@ public sealed interface Word<E extends Enum<E> & DrbdWord> {
 
     /** The text for display. */
     default String text() {
-        return raw().isEmpty() ? "not said" : raw();
+        return raw().isEmpty() ? "not reported" : raw();
     }
 }

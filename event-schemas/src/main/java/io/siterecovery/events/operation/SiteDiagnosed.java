@@ -4,12 +4,12 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A change of a site's verdict.
+ * A change in a site's status.
  *
  * @param verdict as in the status of a ProtectionZone, e.g. {@code Healthy}, {@code SiteDown}
- * @param since when the condition began, as far as the witnesses know
- * @param witnesses the report of each witness, for display
- * @param at when the verdict was published
+ * @param since when the site entered this status
+ * @param witnesses the result of each health check, for display
+ * @param at when the status was published
  */
 public record SiteDiagnosed(
         String cluster, String verdict, Instant since, List<String> witnesses, Instant at) {

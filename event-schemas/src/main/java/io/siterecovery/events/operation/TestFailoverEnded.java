@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
  * @param test the TestFailover: cluster, namespace and name
  * @param uid the TestFailover's uid
  * @param result {@code Succeeded} or {@code Failed}
- * @param cluster with the copies; absent if the test failed before there were any
- * @param inconclusive whether the test ended before it could say anything of the group
- * @param writePauseMillis how long writes in production waited for the snapshot
- * @param recoverySeconds from the start of the first copy until all of them ran
- * @param estimateSeconds how long whole failovers of the group usually took before
- * @param orderedBy the user who ordered the test; absent if it is not known
+ * @param cluster that ran the test VMs; absent if the test failed before any were created
+ * @param inconclusive whether the test ended without showing if the group can be recovered
+ * @param writePauseMillis how long production writes were paused for the snapshot
+ * @param recoverySeconds time from starting the first test VM until all were running
+ * @param estimateSeconds typical duration of the group's previous failovers
+ * @param orderedBy the user who requested the test; absent if unknown
  */
 public record TestFailoverEnded(
         String groupNamespace,
@@ -73,7 +73,7 @@ public record TestFailoverEnded(
     }
 
     /**
-     * A VM's copy, or a probe.
+     * The result of a test VM or a probe.
      *
      * @param state as in the status of the TestFailover
      */

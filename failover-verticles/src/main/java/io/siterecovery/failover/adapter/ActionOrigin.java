@@ -3,13 +3,13 @@ package io.siterecovery.failover.adapter;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import java.util.Optional;
 
-/** What a DRBD action is requested for. */
+/** The operation on whose behalf a DRBD action is requested. */
 public sealed interface ActionOrigin {
 
     /** The correlation id of the action. */
     String uid();
 
-    /** The user who confirmed the action, if an API server guarantees the name. */
+    /** The user who confirmed the action, if an API server verified the name. */
     Optional<String> confirmedBy();
 
     /**

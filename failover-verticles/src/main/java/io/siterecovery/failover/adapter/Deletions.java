@@ -8,8 +8,8 @@ import io.siterecovery.platform.KubernetesEvent;
 import io.vertx.core.Future;
 
 /**
- * The only way in which the control plane deletes a Kubernetes object. Each deletion has a reason,
- * names the uid or version on which it was decided, and is recorded as an Event.
+ * The only path by which the control plane deletes Kubernetes objects. Every deletion has a reason
+ * and a UID or resourceVersion precondition, and is recorded as an Event.
  */
 public final class Deletions {
 
@@ -21,7 +21,7 @@ public final class Deletions {
         this.events = new Events(ports);
     }
 
-    /** Deletes the object with this uid. Another object of the same name stays. */
+    /** Deletes the object with this UID. A newer object with the same name is not affected. */
     public Future<Void> delete(
             KubernetesApi cluster,
             ResourceKind kind,
@@ -31,13 +31,17 @@ public final class Deletions {
             DeletionReason reason) {
         return cluster.delete(kind, namespace, name, uid)
                 .onSuccess(
-                        _ -> report(cluster, new Events.About(kind, namespace, name, uid), reason));
+                        _ ->
+                                report(
+                                        cluster,
+                                        new Events.InvolvedObject(kind, namespace, name, uid),
+                                        reason));
     }
 
     /** Deletes an object only if it still has the version that was observed. */
     public Future<Void> deleteUnchanged(
             KubernetesApi cluster,
-            Events.About object,
+            Events.InvolvedObject object,
             String resourceVersion,
             DeletionReason reason) {
         return cluster.deleteUnchanged(
@@ -45,9 +49,10 @@ public final class Deletions {
                 .onSuccess(_ -> report(cluster, object, reason));
     }
 
-    /** Deletes the pod with this uid, without time for a shutdown. */
+    /** Deletes the pod with this UID, without a grace period. */
     public Future<Void> endPod(KubernetesApi cluster, String namespace, String name, String uid) {
-        Events.About pod = new Events.About(ResourceKind.POD, namespace, name, uid);
+        Events.InvolvedObject pod =
+                new Events.InvolvedObject(ResourceKind.POD, namespace, name, uid);
         return cluster.endPod(namespace, name, uid)
                 .onSuccess(_ -> report(cluster, pod, DeletionReason.GUEST_FROZEN));
     }
@@ -61,22 +66,24 @@ public final class Deletions {
     public void reportLinstor(String test, String uid, String what) {
         write(
                 ports.quorum(),
-                new Events.About(ResourceKind.TEST_FAILOVER, ports.tenant().namespace(), test, uid),
+                new Events.InvolvedObject(
+                        ResourceKind.TEST_FAILOVER, ports.tenant().namespace(), test, uid),
                 "LINSTOR " + what,
                 DeletionReason.TEST_ENDED);
     }
 
     /**
-     * The Event is written beside the object. It goes to {@code dr-<d>} if the object has no
-     * namespace, or is in that of a test, which is deleted with its Events.
+     * The Event goes to the object's namespace. It goes to {@code dr-<d>} instead if the object is
+     * cluster-scoped or in a test namespace, which is deleted together with its Events.
      */
-    private void report(KubernetesApi cluster, Events.About object, DeletionReason reason) {
+    private void report(
+            KubernetesApi cluster, Events.InvolvedObject object, DeletionReason reason) {
         String namespace = object.namespace();
         boolean beside = !namespace.isEmpty() && reason != DeletionReason.TEST_ENDED;
         String path = namespace.isEmpty() ? object.name() : namespace + "/" + object.name();
         write(
                 beside ? cluster : ports.quorum(),
-                new Events.About(
+                new Events.InvolvedObject(
                         object.kind(),
                         beside ? namespace : ports.tenant().namespace(),
                         object.name(),
@@ -85,7 +92,8 @@ public final class Deletions {
                 reason);
     }
 
-    private void write(KubernetesApi to, Events.About about, String what, DeletionReason reason) {
+    private void write(
+            KubernetesApi to, Events.InvolvedObject about, String what, DeletionReason reason) {
         String message = "Deleted " + what + ": " + reason.explanation();
         events.write(to, about, KubernetesEvent.DELETED, message, false, ports.clock().instant());
     }

@@ -4,9 +4,9 @@ import io.siterecovery.events.drbd.ActionOutcome;
 import io.siterecovery.events.drbd.DrbdActionRequest;
 import io.siterecovery.events.drbd.DrbdActionResult;
 import io.siterecovery.events.operation.OperationStep;
-import io.siterecovery.failover.adapter.Events.About;
-import io.siterecovery.failover.core.group.GroupObservation;
-import io.siterecovery.failover.core.group.GroupObservation.Site;
+import io.siterecovery.failover.adapter.Events.InvolvedObject;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.runtime.DeferredWork;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.model.ResourceKind;
@@ -24,35 +24,35 @@ public final class DrbdActionLog {
     private static final Logger LOG = LoggerFactory.getLogger(DrbdActionLog.class);
 
     private final Ports ports;
-    private final DeferredWork afterwards;
+    private final DeferredWork deferred;
     private final OperationLog operations;
     private final Events events;
 
-    public DrbdActionLog(Ports ports, DeferredWork afterwards) {
+    public DrbdActionLog(Ports ports, DeferredWork deferred) {
         this.ports = ports;
-        this.afterwards = afterwards;
-        this.operations = new OperationLog(ports, afterwards);
+        this.deferred = deferred;
+        this.operations = new OperationLog(ports, deferred);
         this.events = new Events(ports);
     }
 
-    void requested(GroupObservation seen, ActionOrigin origin, DrbdActionRequest request) {
-        record(seen, origin, request, "DRBDActionRequested", "requested");
+    void requested(GroupObservation observed, ActionOrigin origin, DrbdActionRequest request) {
+        record(observed, origin, request, "DRBDActionRequested", "requested");
     }
 
     void ended(
-            GroupObservation seen,
+            GroupObservation observed,
             ActionOrigin origin,
             DrbdActionRequest request,
             DrbdActionResult result) {
         if (result.outcome().is(ActionOutcome.SUCCEEDED)) {
-            record(seen, origin, request, "DRBDActionSucceeded", "succeeded");
+            record(observed, origin, request, "DRBDActionSucceeded", "succeeded");
         } else {
-            record(seen, origin, request, "DRBDActionFailed", "failed: " + result.message());
+            record(observed, origin, request, "DRBDActionFailed", "failed: " + result.message());
         }
     }
 
     private void record(
-            GroupObservation seen,
+            GroupObservation observed,
             ActionOrigin origin,
             DrbdActionRequest request,
             String step,
@@ -76,25 +76,25 @@ public final class DrbdActionLog {
                         .formatted(
                                 request.action().raw(),
                                 by,
-                                seen.replication().disksOf(request.resource()),
+                                observed.replication().disksOf(request.resource()),
                                 request.node(),
                                 outcome);
         LOG.atInfo()
                 .addKeyValue("tenant", request.deployment())
-                .addKeyValue("group", seen.group())
+                .addKeyValue("group", observed.group())
                 .addKeyValue("correlationid", request.operation())
                 .addKeyValue("reason", message)
                 .log("DRBD action");
         switch (origin) {
             case ActionOrigin.Failover(var name, var fact) ->
                     operations.step(
-                            seen.group(),
+                            observed.group(),
                             name,
                             fact,
                             step,
                             message,
                             request.epoch(),
-                            seen.now(),
+                            observed.now(),
                             details);
             case ActionOrigin.Automatic(var uid) -> {
                 operations.publish(
@@ -106,27 +106,27 @@ public final class DrbdActionLog {
                                 step,
                                 message,
                                 request.epoch(),
-                                seen.now(),
+                                observed.now(),
                                 details));
-                afterwards.run(() -> writeOnGroup(seen, step, message));
+                deferred.run(() -> writeOnGroup(observed, step, message));
             }
         }
     }
 
-    private void writeOnGroup(GroupObservation seen, String step, String message) {
-        for (Site site : seen.sites()) {
+    private void writeOnGroup(GroupObservation observed, String step, String message) {
+        for (Site site : observed.sites()) {
             if (site.known() && site.copy().isPresent()) {
                 events.write(
                         ports.cluster(site.cluster().name()),
-                        new About(
+                        new InvolvedObject(
                                 ResourceKind.PROTECTION_GROUP,
-                                seen.group().namespace(),
-                                seen.group().name(),
+                                observed.group().namespace(),
+                                observed.group().name(),
                                 site.copy().get().meta().uid()),
                         step,
                         message,
                         step.endsWith("Failed"),
-                        seen.now());
+                        observed.now());
             }
         }
     }

@@ -8,7 +8,7 @@ import io.siterecovery.events.drbd.DrbdAction;
 import io.siterecovery.events.drbd.DrbdActionRequest;
 import io.siterecovery.events.drbd.DrbdActionResult;
 import io.siterecovery.events.drbd.Word;
-import io.siterecovery.failover.core.group.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.proof.DrbdCommand;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
@@ -25,10 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends DRBD actions to node agents. Callers ask for an action for as long as they observe the need
- * for it; this class repeats lost requests and retries failed ones with a backoff.
+ * Sends DRBD actions to node agents. Callers keep requesting an action for as long as it is needed;
+ * this class resends lost requests and retries failed ones with backoff.
  *
- * <p>A request is built from a routed report, so it can name only a resource of this deployment.
+ * <p>Requests are built from routed reports, so they can only name this deployment's resources.
  */
 public final class DrbdRequests {
 
@@ -41,12 +41,12 @@ public final class DrbdRequests {
     private static final Duration MIN_BACKOFF = Duration.ofSeconds(2);
     private static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
 
-    /** An attempt is forgotten when no caller has asked for it for this long. */
+    /** An attempt expires when no caller has requested it for this long. */
     private static final Duration FORGET_AFTER = Duration.ofMinutes(1);
 
     private record Target(String node, String resource) {}
 
-    /** The last request for one replica. An agent reports only one result for each. */
+    /** The latest request for one replica. An agent reports only one result per replica. */
     private static final class Attempt {
         final DrbdActionRequest request;
         final ActionOrigin origin;
@@ -74,8 +74,9 @@ public final class DrbdRequests {
         this.log = log;
     }
 
-    /** Requests those of the commands that a node agent can run. Nothing waits for Kafka. */
-    public void request(GroupObservation seen, ActionOrigin origin, List<DrbdCommand> commands) {
+    /** Requests the commands that a node agent can run. Does not wait for Kafka. */
+    public void request(
+            GroupObservation observed, ActionOrigin origin, List<DrbdCommand> commands) {
         Map<Target, DrbdCommand> first = new LinkedHashMap<>();
         commands.stream()
                 .filter(DrbdCommand::agentCanRun)
@@ -83,12 +84,13 @@ public final class DrbdRequests {
         if (first.isEmpty()) {
             return;
         }
-        collectResults(seen);
+        collectResults(observed);
         Map<Target, Attempt> ofGroup =
-                attempts.computeIfAbsent(seen.group(), _ -> new LinkedHashMap<>());
+                attempts.computeIfAbsent(observed.group(), _ -> new LinkedHashMap<>());
         first.forEach(
                 (target, command) ->
-                        ofGroup.put(target, attempt(ofGroup.get(target), command, origin, seen)));
+                        ofGroup.put(
+                                target, attempt(ofGroup.get(target), command, origin, observed)));
     }
 
     /** Whether {@link #collectResults} may have work for the group. */
@@ -99,41 +101,41 @@ public final class DrbdRequests {
     /**
      * Publishes the outcomes that agents have reported since the last call.
      *
-     * @return when to call again; empty if nothing is remembered about the group
+     * @return when to call again; empty if the group has no attempts
      */
-    public Optional<Instant> collectResults(GroupObservation seen) {
-        Map<Target, Attempt> ofGroup = attempts.get(seen.group());
+    public Optional<Instant> collectResults(GroupObservation observed) {
+        Map<Target, Attempt> ofGroup = attempts.get(observed.group());
         if (ofGroup == null) {
             return Optional.empty();
         }
-        for (NodeReport replica : seen.replication().reports()) {
+        for (NodeReport replica : observed.replication().reports()) {
             Attempt attempt = ofGroup.get(target(replica));
             if (attempt != null && attempt.endedAt == null) {
                 result(attempt, replica)
                         .filter(result -> !result.outcome().is(ActionOutcome.RUNNING))
                         .ifPresent(
                                 result -> {
-                                    attempt.endedAt = seen.now();
-                                    log.ended(seen, attempt.origin, attempt.request, result);
+                                    attempt.endedAt = observed.now();
+                                    log.ended(observed, attempt.origin, attempt.request, result);
                                 });
             }
         }
-        ofGroup.values().removeIf(a -> a.wantedAt.plus(FORGET_AFTER).isBefore(seen.now()));
+        ofGroup.values().removeIf(a -> a.wantedAt.plus(FORGET_AFTER).isBefore(observed.now()));
         if (ofGroup.isEmpty()) {
-            attempts.remove(seen.group());
+            attempts.remove(observed.group());
             return Optional.empty();
         }
-        return Optional.of(seen.now().plus(FORGET_AFTER));
+        return Optional.of(observed.now().plus(FORGET_AFTER));
     }
 
     private Attempt attempt(
             @Nullable Attempt last,
             DrbdCommand command,
             ActionOrigin origin,
-            GroupObservation seen) {
-        Instant now = seen.now();
+            GroupObservation observed) {
+        Instant now = observed.now();
         if (last == null) {
-            return begin(command, origin, seen, MIN_BACKOFF);
+            return startAttempt(command, origin, observed, MIN_BACKOFF);
         }
         last.wantedAt = now;
         boolean isSame = isSame(last, command, origin);
@@ -142,15 +144,15 @@ public final class DrbdRequests {
             return last;
         }
         if (!isSame) {
-            return begin(command, origin, seen, MIN_BACKOFF);
+            return startAttempt(command, origin, observed, MIN_BACKOFF);
         }
         Instant ended = last.endedAt == null ? last.request.expiresAt() : last.endedAt;
         if (now.isAfter(ended.plus(last.backoff))) {
             Duration doubled = last.backoff.multipliedBy(2);
-            return begin(
+            return startAttempt(
                     command,
                     origin,
-                    seen,
+                    observed,
                     doubled.compareTo(MAX_BACKOFF) < 0 ? doubled : MAX_BACKOFF);
         }
         if (now.isBefore(ended) && now.isAfter(last.sentAt.plus(RESEND_AFTER))) {
@@ -169,10 +171,10 @@ public final class DrbdRequests {
                 && request.incarnation().equals(command.replica().state().incarnation());
     }
 
-    private Attempt begin(
-            DrbdCommand command, ActionOrigin origin, GroupObservation seen, Duration backoff) {
+    private Attempt startAttempt(
+            DrbdCommand command, ActionOrigin origin, GroupObservation observed, Duration backoff) {
         NodeReport replica = command.replica();
-        Instant now = seen.now();
+        Instant now = observed.now();
         DrbdAction action = command.action().orElseThrow();
         DrbdActionRequest request =
                 new DrbdActionRequest(
@@ -183,16 +185,16 @@ public final class DrbdRequests {
                         command.peer().orElse(null),
                         replica.state().incarnation(),
                         ports.tenant().name(),
-                        seen.group().namespace(),
-                        seen.group().name(),
+                        observed.group().namespace(),
+                        observed.group().name(),
                         origin.uid(),
-                        seen.ownership().map(o -> o.ownership().epoch()).orElse(0L),
+                        observed.ownership().map(o -> o.ownership().epoch()).orElse(0L),
                         command.expected(),
                         now,
                         now.plus(VALID_FOR),
                         origin.confirmedBy().orElse(null));
         publish(replica.siteId(), request);
-        log.requested(seen, origin, request);
+        log.requested(observed, origin, request);
         return new Attempt(request, origin, backoff);
     }
 
@@ -216,7 +218,7 @@ public final class DrbdRequests {
                                         .addKeyValue("correlationid", request.operation())
                                         .addKeyValue("node", request.node())
                                         .addKeyValue("reason", String.valueOf(e.getMessage()))
-                                        .log("could not send a DRBD action"));
+                                        .log("failed to send DRBD action"));
     }
 
     private static Optional<DrbdActionResult> result(Attempt attempt, NodeReport replica) {

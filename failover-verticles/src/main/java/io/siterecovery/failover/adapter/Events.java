@@ -8,28 +8,26 @@ import java.time.Instant;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Writes Kubernetes Events, which {@code kubectl describe} shows. Nothing waits for these writes.
- */
+/** Creates Kubernetes Events, fire-and-forget. */
 public final class Events {
 
     private static final Logger LOG = LoggerFactory.getLogger(Events.class);
 
-    /** The object of an Event. */
-    public record About(ResourceKind kind, String namespace, String name, String uid) {}
+    /** The involved object of an Event. */
+    public record InvolvedObject(ResourceKind kind, String namespace, String name, String uid) {}
 
-    private final Ports tenant;
+    private final Ports ports;
     private long written;
 
-    public Events(Ports tenant) {
-        this.tenant = tenant;
+    public Events(Ports ports) {
+        this.ports = ports;
     }
 
     /**
-     * A second writer for the same objects. It numbers its Events apart, so that the names of two
-     * Events in the same millisecond differ.
+     * Creates a second writer for the same objects. Its sequence numbers are offset, so that Events
+     * created in the same millisecond get different names.
      */
-    static Events besideOthers(Ports tenant) {
+    static Events secondary(Ports tenant) {
         Events events = new Events(tenant);
         events.written = 0x8000;
         return events;
@@ -37,7 +35,7 @@ public final class Events {
 
     public void write(
             KubernetesApi cluster,
-            About about,
+            InvolvedObject about,
             String reason,
             String message,
             boolean warning,
@@ -50,14 +48,14 @@ public final class Events {
                         reason,
                         message,
                         warning)
-                .write(cluster, at, tenant.instanceId(), written++)
+                .write(cluster, at, ports.instanceId(), written++)
                 .onFailure(
                         e ->
                                 LOG.atWarn()
-                                        .addKeyValue("tenant", tenant.tenant().name())
+                                        .addKeyValue("tenant", ports.tenant().name())
                                         .addKeyValue("about", about.name())
                                         .addKeyValue("event", reason)
                                         .addKeyValue("reason", String.valueOf(e.getMessage()))
-                                        .log("could not write an Event"));
+                                        .log("failed to create Event"));
     }
 }

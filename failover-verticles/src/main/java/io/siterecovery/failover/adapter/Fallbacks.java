@@ -1,6 +1,6 @@
 package io.siterecovery.failover.adapter;
 
-import io.siterecovery.failover.core.group.Fallback;
+import io.siterecovery.failover.core.group.power.Fallback;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesFailure;
@@ -19,16 +19,16 @@ public final class Fallbacks {
 
     private static final Logger LOG = LoggerFactory.getLogger(Fallbacks.class);
 
-    /** A write that is retried is reported again only after this time. */
+    /** Minimum interval between reports for a write that is retried. */
     private static final Duration REPORT_INTERVAL = Duration.ofMinutes(10);
 
-    /** Beyond this number of reports the oldest is forgotten, and may be repeated early. */
+    /** Beyond this many reports, the oldest is evicted and may be repeated early. */
     private static final int MAX_REMEMBERED = 1_000;
 
     private static final int MAX_CAUSE_CHARS = 500;
 
     /**
-     * The VM of a fallback.
+     * The VM that a fallback applies to.
      *
      * @param occasion differs between operations, so that each of them is reported
      */
@@ -37,17 +37,17 @@ public final class Fallbacks {
 
     private record Report(Subject vm, Fallback.Kind kind) {}
 
-    private final Ports tenant;
+    private final Ports ports;
     private final Events events;
     private final SequencedMap<Report, Instant> reported = new LinkedHashMap<>();
 
-    public Fallbacks(Ports tenant) {
-        this.tenant = tenant;
-        this.events = Events.besideOthers(tenant);
+    public Fallbacks(Ports ports) {
+        this.ports = ports;
+        this.events = Events.secondary(ports);
     }
 
     /**
-     * The fallback after a failed call.
+     * Builds the fallback for a failed call.
      *
      * @param nextStep what to do unless the call was forbidden
      */
@@ -65,7 +65,7 @@ public final class Fallbacks {
     }
 
     public void report(Subject vm, Fallback fallback) {
-        Instant now = tenant.clock().instant();
+        Instant now = ports.clock().instant();
         Report report = new Report(vm, fallback.kind());
         Instant last = reported.get(report);
         if (last != null && now.isBefore(last.plus(REPORT_INTERVAL))) {
@@ -77,16 +77,17 @@ public final class Fallbacks {
         }
         String reason = fallback.kind().reason();
         LOG.atWarn()
-                .addKeyValue("tenant", tenant.tenant().name())
+                .addKeyValue("tenant", ports.tenant().name())
                 .addKeyValue("cluster", vm.cluster())
                 .addKeyValue("vm", vm.namespace() + "/" + vm.name())
                 .addKeyValue("event", reason)
                 .addKeyValue("reason", fallback.message())
-                .log("fallback for a VM");
-        tenant.counters().count(Metric.FALLBACKS, Map.of(Label.FALLBACK, reason));
+                .log("using a fallback for VM");
+        ports.counters().count(Metric.FALLBACKS, Map.of(Label.FALLBACK, reason));
         events.write(
-                tenant.cluster(vm.cluster()),
-                new Events.About(ResourceKind.VIRTUAL_MACHINE, vm.namespace(), vm.name(), vm.uid()),
+                ports.cluster(vm.cluster()),
+                new Events.InvolvedObject(
+                        ResourceKind.VIRTUAL_MACHINE, vm.namespace(), vm.name(), vm.uid()),
                 reason,
                 fallback.message(),
                 true,

@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Installs the admission policies of the fence, once per cluster and long before a failover needs
- * them. A new policy takes a moment to become effective; a change of its parameter does not.
+ * Installs the fencing admission policies on each cluster, well before a failover needs them: a new
+ * policy takes a moment to become effective, but a change to its parameter does not.
  */
 public final class FencePolicies {
 
@@ -41,7 +41,7 @@ public final class FencePolicies {
     private final Tenant tenant;
     private final String policyName;
     private final Map<ClusterId, String> served = new ConcurrentHashMap<>();
-    private final Map<ClusterId, Boolean> inForce = new ConcurrentHashMap<>();
+    private final Map<ClusterId, Boolean> isEnforced = new ConcurrentHashMap<>();
     private final Map<ClusterId, List<String>> installed = new ConcurrentHashMap<>();
 
     public FencePolicies(Tenant tenant) {
@@ -49,26 +49,26 @@ public final class FencePolicies {
         this.policyName = FencePolicy.fenceName(tenant.name());
     }
 
-    /** Whether the policy is in force on a cluster; empty if that is not known. */
-    public Optional<Boolean> inForce(ClusterId cluster) {
-        return Optional.ofNullable(inForce.get(cluster));
+    /** Whether the policy is enforced on a cluster; empty if unknown. */
+    public Optional<Boolean> isEnforced(ClusterId cluster) {
+        return Optional.ofNullable(isEnforced.get(cluster));
     }
 
     /**
-     * Installs the policies. If the API server does not know the kind, the fence is reactive.
+     * Installs the policies. If the API server does not serve the kind, fencing is reactive.
      *
      * @param namespaces of the deployment on this cluster; null: all
      */
     public Future<Void> install(KubernetesApi cluster, @Nullable List<String> namespaces) {
         List<String> places = Objects.requireNonNullElse(namespaces, List.of());
-        // Without our own user name, the guard would refuse our writes, too.
+        // Without our username, the guard policy would deny our own writes.
         return cluster.identify()
                 .compose(
                         identity ->
                                 identity.user()
                                         .map(user -> install(cluster, user, places))
-                                        .orElseGet(() -> Future.failedFuture(nameless())))
-                .onSuccess(_ -> inForce.put(new ClusterId(cluster.name()), true))
+                                        .orElseGet(() -> Future.failedFuture(unknownUser())))
+                .onSuccess(_ -> isEnforced.put(new ClusterId(cluster.name()), true))
                 .recover(e -> withoutPolicy(cluster, e))
                 .onSuccess(_ -> installed.put(new ClusterId(cluster.name()), places));
     }
@@ -81,7 +81,7 @@ public final class FencePolicies {
         return Optional.ofNullable(installed.get(cluster));
     }
 
-    /** Installs again whatever was deleted or changed since the last installation. */
+    /** Restores any policy or binding that was deleted or modified since it was installed. */
     public Future<Void> repair(KubernetesApi cluster) {
         return installedFor(new ClusterId(cluster.name()))
                 .map(places -> install(cluster, places))
@@ -89,8 +89,8 @@ public final class FencePolicies {
     }
 
     /**
-     * Checks that the policy and its binding exist. A policy without a binding refuses nothing, so
-     * a missing binding is created again, for the next failover.
+     * Checks that the policy and its binding exist. A policy without a binding denies nothing, so a
+     * missing binding is recreated for the next failover.
      */
     public Future<Boolean> check(KubernetesApi cluster) {
         String version = served.getOrDefault(new ClusterId(cluster.name()), VERSIONS.getFirst());
@@ -100,18 +100,18 @@ public final class FencePolicies {
         Future<Boolean> binding =
                 cluster.get(ResourceKind.ADMISSION_POLICY_BINDING.at(version), "", policyName)
                         .map(Optional::isPresent)
-                        .recover(FencePolicies::presumed);
+                        .recover(FencePolicies::assumePresentIfForbidden);
         return Future.all(policy, binding)
                 .map(_ -> policy.result() && binding.result())
                 .onSuccess(
                         there -> {
-                            Boolean before = inForce.put(new ClusterId(cluster.name()), there);
+                            Boolean before = isEnforced.put(new ClusterId(cluster.name()), there);
                             if (!there && Boolean.TRUE.equals(before)) {
                                 LOG.atWarn()
                                         .addKeyValue("tenant", tenant.name())
                                         .addKeyValue("cluster", cluster.name())
                                         .addKeyValue("policy", policyName)
-                                        .log("the fence's admission policy is gone");
+                                        .log("fencing admission policy or its binding was deleted");
                             }
                             if (policy.result() && !binding.result()) {
                                 repair(cluster);
@@ -119,11 +119,11 @@ public final class FencePolicies {
                         });
     }
 
-    private static KubernetesFailure nameless() {
+    private static KubernetesFailure unknownUser() {
         return new KubernetesFailure(
                 Reason.NOT_FOUND,
                 0,
-                "the cluster does not name the control plane's user (SelfSubjectReview)");
+                "the cluster does not report the control plane's username (SelfSubjectReview)");
     }
 
     private Future<Void> withoutPolicy(KubernetesApi cluster, Throwable e) {
@@ -131,12 +131,13 @@ public final class FencePolicies {
         if (!unsupported) {
             return Future.failedFuture(e);
         }
-        inForce.put(new ClusterId(cluster.name()), false);
+        isEnforced.put(new ClusterId(cluster.name()), false);
         LOG.atWarn()
                 .addKeyValue("tenant", tenant.name())
                 .addKeyValue("cluster", cluster.name())
                 .addKeyValue("reason", String.valueOf(e.getMessage()))
-                .log("no admission policy possible; VMs that start here are stopped again");
+                .log(
+                        "cannot install the fencing admission policy; fenced VMs that start on this cluster will be stopped instead");
         return Future.succeededFuture();
     }
 
@@ -172,9 +173,9 @@ public final class FencePolicies {
     }
 
     /**
-     * The policies and bindings that an earlier process has installed, with one request for each
-     * kind. An instance that takes over hundreds of deployments finds them unchanged. Those without
-     * the label, from earlier releases, are missing here and get it.
+     * Lists the installed policies or bindings in one request, which keeps a takeover of hundreds
+     * of deployments cheap. Objects from earlier releases lack the label, so they are not listed
+     * and get labelled.
      */
     private Future<List<JsonNode>> present(
             KubernetesApi cluster, ResourceKind kind, String version) {
@@ -207,7 +208,7 @@ public final class FencePolicies {
         String name = policy.object().path("metadata").path("name").asText();
         ObjectNode content = content(policy);
         return cluster.get(policy.kind(), "", name)
-                .recover(FencePolicies::unread)
+                .recover(FencePolicies::emptyIfForbidden)
                 .compose(
                         present -> {
                             if (present.isEmpty()) {
@@ -222,12 +223,12 @@ public final class FencePolicies {
                         });
     }
 
-    private static Future<Boolean> presumed(Throwable e) {
+    private static Future<Boolean> assumePresentIfForbidden(Throwable e) {
         return is(e, Reason.FORBIDDEN) ? Future.succeededFuture(true) : Future.failedFuture(e);
     }
 
-    /** Roles of earlier releases permit writes of these objects, but no reads. */
-    private static Future<Optional<GenericKubernetesResource>> unread(Throwable e) {
+    /** The RBAC roles of earlier releases allow writing these objects, but not reading them. */
+    private static Future<Optional<GenericKubernetesResource>> emptyIfForbidden(Throwable e) {
         return is(e, Reason.FORBIDDEN)
                 ? Future.succeededFuture(Optional.empty())
                 : Future.failedFuture(e);

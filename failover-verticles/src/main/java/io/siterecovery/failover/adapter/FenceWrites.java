@@ -22,78 +22,79 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Writes the fences. All groups of a namespace share one ConfigMap. Concurrent writes of groups
- * that move together would conflict, so each ConfigMap has one write at a time, and the next write
- * combines all changes that were requested meanwhile.
+ * Writes the fence ConfigMaps. All groups in a namespace share one ConfigMap, so groups that fail
+ * over together would conflict. Each ConfigMap therefore has at most one write in flight, and the
+ * next write batches all changes queued in the meantime.
  *
- * <p>A change is valid for the claims on which it was decided. If these have changed when its turn
- * comes, the change is dropped. The same event wakes the group, which decides again.
+ * <p>A change is only valid for the fencing tokens that it was decided on, and is dropped if they
+ * have changed. The same event enqueues the group, which then decides again.
  */
 public final class FenceWrites {
 
-    private record Place(ClusterId cluster, String namespace) {}
+    private record FenceRef(ClusterId cluster, String namespace) {}
 
     /**
-     * @param seen the claims under which the VMs were fenced
-     * @param wanted the new claims; a VM without one is removed from the fence
+     * @param observed the fencing tokens that were observed
+     * @param desired the desired fencing tokens; a VM without one is unfenced
      */
-    private record Wish(
+    private record PendingChange(
             Set<String> vms,
-            Map<String, String> seen,
-            Map<String, String> wanted,
+            Map<String, String> observed,
+            Map<String, String> desired,
             Promise<Void> done) {
 
-        boolean isStillAbout(Map<String, String> claims) {
-            return vms.stream().allMatch(vm -> Objects.equals(seen.get(vm), claims.get(vm)));
+        boolean isStillValid(Map<String, String> claims) {
+            return vms.stream().allMatch(vm -> Objects.equals(observed.get(vm), claims.get(vm)));
         }
     }
 
-    private final Ports tenant;
+    private final Ports ports;
     private final TenantView view;
-    private final Map<Place, List<Wish>> waiting = new HashMap<>();
+    private final Map<FenceRef, List<PendingChange>> waiting = new HashMap<>();
 
-    public FenceWrites(Ports tenant, TenantView view) {
-        this.tenant = tenant;
+    public FenceWrites(Ports ports, TenantView view) {
+        this.ports = ports;
         this.view = view;
     }
 
-    /** Adds VMs to the fence under a claim. */
+    /** Fences VMs with a fencing token. */
     public Future<?> fence(
             ClusterId cluster,
             String namespace,
-            Optional<FenceFact> seen,
+            Optional<FenceFact> observed,
             Set<String> vms,
             String claim) {
         Map<String, String> wanted = new TreeMap<>();
         vms.forEach(vm -> wanted.put(vm, claim));
         return write(
-                new Place(cluster, namespace),
-                new Wish(
+                new FenceRef(cluster, namespace),
+                new PendingChange(
                         vms,
-                        seen.map(FenceFact::claims).orElse(Map.of()),
+                        observed.map(FenceFact::claims).orElse(Map.of()),
                         wanted,
                         Promise.promise()));
     }
 
-    /** Removes VMs from the fence, if they are still fenced under the claims that were seen. */
-    public Future<?> unfence(ClusterId cluster, String namespace, FenceFact seen, Set<String> vms) {
+    /** Unfences VMs, provided that their fencing tokens are still the observed ones. */
+    public Future<?> unfence(
+            ClusterId cluster, String namespace, FenceFact observed, Set<String> vms) {
         return write(
-                new Place(cluster, namespace),
-                new Wish(vms, seen.claims(), Map.of(), Promise.promise()));
+                new FenceRef(cluster, namespace),
+                new PendingChange(vms, observed.claims(), Map.of(), Promise.promise()));
     }
 
-    private Future<?> write(Place place, Wish wish) {
-        List<Wish> others = waiting.get(place);
+    private Future<?> write(FenceRef place, PendingChange change) {
+        List<PendingChange> others = waiting.get(place);
         if (others != null) {
-            others.add(wish);
+            others.add(change);
         } else {
             waiting.put(place, new ArrayList<>());
-            write(place, List.of(wish));
+            write(place, List.of(change));
         }
-        return wish.done().future();
+        return change.done().future();
     }
 
-    private void write(Place place, List<Wish> wishes) {
+    private void write(FenceRef place, List<PendingChange> changes) {
         Optional<FenceFact> fence =
                 view.get(
                         FenceFact.class,
@@ -103,13 +104,13 @@ public final class FenceWrites {
                         ApiGroups.FENCE);
         Map<String, String> claims = fence.map(FenceFact::claims).orElse(Map.of());
         Set<String> taken = new HashSet<>();
-        List<Wish> now = new ArrayList<>();
-        for (Wish wish : wishes) {
-            if (wish.isStillAbout(claims) && wish.vms().stream().noneMatch(taken::contains)) {
-                taken.addAll(wish.vms());
-                now.add(wish);
+        List<PendingChange> now = new ArrayList<>();
+        for (PendingChange change : changes) {
+            if (change.isStillValid(claims) && change.vms().stream().noneMatch(taken::contains)) {
+                taken.addAll(change.vms());
+                now.add(change);
             } else {
-                wish.done().complete();
+                change.done().complete();
             }
         }
         Future<?> written =
@@ -118,29 +119,29 @@ public final class FenceWrites {
                         : fence.isPresent() ? patch(place, fence.get(), now) : create(place, now);
         written.onComplete(
                 result -> {
-                    for (Wish wish : now) {
+                    for (PendingChange change : now) {
                         if (result.succeeded()) {
-                            wish.done().complete();
+                            change.done().complete();
                         } else {
-                            wish.done().fail(result.cause());
+                            change.done().fail(result.cause());
                         }
                     }
                     next(place);
                 });
     }
 
-    private void next(Place place) {
-        List<Wish> wishes = Objects.requireNonNull(waiting.remove(place));
-        if (!wishes.isEmpty()) {
+    private void next(FenceRef place) {
+        List<PendingChange> changes = Objects.requireNonNull(waiting.remove(place));
+        if (!changes.isEmpty()) {
             waiting.put(place, new ArrayList<>());
-            write(place, wishes);
+            write(place, changes);
         }
     }
 
-    private Future<?> create(Place place, List<Wish> wishes) {
+    private Future<?> create(FenceRef place, List<PendingChange> changes) {
         Map<String, String> claims = new TreeMap<>();
-        wishes.forEach(wish -> claims.putAll(wish.wanted()));
-        return tenant.cluster(place.cluster().name())
+        changes.forEach(change -> claims.putAll(change.desired()));
+        return ports.cluster(place.cluster().name())
                 .create(
                         ResourceKind.CONFIG_MAP,
                         ResponseFacts.object(
@@ -149,21 +150,20 @@ public final class FenceWrites {
                                 ApiGroups.FENCE,
                                 Map.of(),
                                 Map.of("data", claims)))
-                .onSuccess(answer -> fenceIs(place, answer));
+                .onSuccess(response -> updateView(place, response));
     }
 
     /**
-     * Writes the combined changes. The value of each key is the claim of its fence, which is tested
-     * before the key is removed.
+     * Writes the batched changes. A key is removed only if it still has the observed fencing token.
      */
-    private Future<?> patch(Place place, FenceFact fence, List<Wish> wishes) {
+    private Future<?> patch(FenceRef place, FenceFact fence, List<PendingChange> changes) {
         JsonPatch patch = JsonPatch.create().testVersion(fence.meta().resourceVersion());
         Map<String, String> added = new TreeMap<>();
-        for (Wish wish : wishes) {
-            added.putAll(wish.wanted());
-            for (String vm : wish.vms()) {
+        for (PendingChange change : changes) {
+            added.putAll(change.desired());
+            for (String vm : change.vms()) {
                 String claim = fence.claims().get(vm);
-                if (!wish.wanted().containsKey(vm) && claim != null) {
+                if (!change.desired().containsKey(vm) && claim != null) {
                     String path = "/data/" + JsonPatch.escape(vm);
                     patch.test(path, claim).remove(path);
                 }
@@ -174,23 +174,23 @@ public final class FenceWrites {
         } else {
             added.forEach((vm, claim) -> patch.add("/data/" + JsonPatch.escape(vm), claim));
         }
-        return ResponseFacts.forgetMissing(
+        return ResponseFacts.evictIfNotFound(
                         view,
                         key(place),
-                        tenant.cluster(place.cluster().name())
+                        ports.cluster(place.cluster().name())
                                 .patch(
                                         ResourceKind.CONFIG_MAP,
                                         place.namespace(),
                                         ApiGroups.FENCE,
                                         patch))
-                .onSuccess(answer -> fenceIs(place, answer));
+                .onSuccess(response -> updateView(place, response));
     }
 
-    private void fenceIs(Place place, GenericKubernetesResource answer) {
-        view.answered(key(place), ResponseFacts.fence(answer));
+    private void updateView(FenceRef place, GenericKubernetesResource response) {
+        view.applyResponse(key(place), ResponseFacts.fence(response));
     }
 
-    private static FactKey key(Place place) {
+    private static FactKey key(FenceRef place) {
         return new FactKey(
                 place.cluster().name(),
                 ResourceKind.CONFIG_MAP.qualified(),

@@ -9,7 +9,7 @@ import io.siterecovery.platform.JsonPatch;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Adds and removes Site Recovery's finalizer, and keeps all others. */
+/** Adds and removes Site Recovery's finalizer, preserving all others. */
 public final class Finalizers {
 
     private static List<String> with(List<String> all) {
@@ -30,10 +30,10 @@ public final class Finalizers {
     }
 
     /**
-     * A merge patch that adds our finalizer to a Failover and marks it as accepted. The mark of a
-     * restored Failover stays, because it names the original.
+     * A merge patch that adds our finalizer to a Failover and marks it as accepted. A restored
+     * Failover keeps its annotation, which identifies the original.
      */
-    public static ObjectNode hold(CustomResourceFact failover) {
+    public static ObjectNode addPatch(CustomResourceFact failover) {
         ObjectNode patch = JsonNodeFactory.instance.objectNode();
         ObjectNode metadata = patch.putObject("metadata");
         metadata.put("resourceVersion", failover.meta().resourceVersion());

@@ -7,9 +7,9 @@ import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.core.deletion.Provenance;
-import io.siterecovery.failover.core.group.GroupEffect;
-import io.siterecovery.failover.core.group.GroupObservation.Copy;
-import io.siterecovery.failover.core.group.SpecReconciliation;
+import io.siterecovery.failover.core.group.membership.SpecReconciliation;
+import io.siterecovery.failover.core.group.model.GroupEffect;
+import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.runtime.Ports;
@@ -25,8 +25,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Writes the ProtectionGroup objects of both sites. Each write carries the version on which it was
- * decided, so it fails if the object has changed.
+ * Writes the ProtectionGroup objects at both sites. Each write carries the observed
+ * resourceVersion, so it fails if the object has changed.
  */
 public final class GroupObjects {
 
@@ -60,7 +60,7 @@ public final class GroupObjects {
                                         ApiGroups.COPIED_SPEC,
                                         SpecReconciliation.note(e.spec())),
                                 Map.of("spec", ResourceJson.write(e.spec()))))
-                .onSuccess(answer -> groupIs(e.cluster(), group, answer));
+                .onSuccess(response -> updateView(e.cluster(), group, response));
     }
 
     public Future<?> recordOrigin(GroupId group, GroupEffect.RecordOrigin e) {
@@ -80,28 +80,27 @@ public final class GroupObjects {
                                         ports.cluster(e.cluster().name()),
                                         about(group, kept.getMetadata().getUid()),
                                         "GroupKept",
-                                        "The original of this group no longer exists. This object is the"
-                                                + " original now, and the VMs stay protected. To end the"
-                                                + " protection, delete the group on "
+                                        "The original ProtectionGroup no longer exists, so this copy has replaced it and"
+                                                + " the VMs remain protected. To stop protecting them, delete the group on "
                                                 + e.cluster(),
                                         true,
                                         ports.clock().instant()));
     }
 
     public Future<?> seal(GroupId group, GroupEffect.SealCopy e) {
-        return ResponseFacts.learn(
+        return ResponseFacts.storeResponse(
                 view,
                 key(e.cluster(), group),
                 Seals.write(ports.cluster(e.cluster().name()), about(group, e.uid()), e.uid()));
     }
 
-    private static Events.About about(GroupId group, String uid) {
-        return new Events.About(
+    private static Events.InvolvedObject about(GroupId group, String uid) {
+        return new Events.InvolvedObject(
                 ResourceKind.PROTECTION_GROUP, group.namespace(), group.name(), uid);
     }
 
     public Future<?> deleteCopy(GroupId group, GroupEffect.DeleteCopy e) {
-        return ResponseFacts.forgetMissing(
+        return ResponseFacts.evictIfNotFound(
                 view,
                 key(e.cluster(), group),
                 deletions.deleteUnchanged(
@@ -111,17 +110,17 @@ public final class GroupObjects {
                         DeletionReason.GROUP_COPY_ORPHANED));
     }
 
-    /** Updates a copy. The same write notes what was copied. */
+    /** Updates a copy and, in the same write, records the spec that was synced. */
     public Future<?> updateCopy(GroupId group, GroupEffect.UpdateCopy e) {
         JsonPatch patch =
                 JsonPatch.create()
                         .testVersion(e.resourceVersion())
                         .replace("/spec", ResourceJson.write(e.spec()));
-        Map<String, String> notes = notes(e.cluster(), group);
+        Map<String, String> notes = annotations(e.cluster(), group);
         if (notes.containsKey(ApiGroups.COPY_OF)) {
-            patch.add(note(ApiGroups.COPIED_SPEC), SpecReconciliation.note(e.spec()));
+            patch.add(annotationPath(ApiGroups.COPIED_SPEC), SpecReconciliation.note(e.spec()));
             if (notes.containsKey(ApiGroups.ADOPT)) {
-                patch.remove(note(ApiGroups.ADOPT));
+                patch.remove(annotationPath(ApiGroups.ADOPT));
             }
         }
         Optional<CustomResourceFact> before = fact(e.cluster(), group);
@@ -130,7 +129,7 @@ public final class GroupObjects {
     }
 
     /**
-     * Only an original in {@code dr-<d>} sets this field, and that may undo an edit of the copy.
+     * Only an original in {@code dr-<d>} sets this field, and doing so may revert a user's edit.
      */
     private void reportPower(GroupId group, GroupEffect.UpdateCopy e, CustomResourceFact before) {
         String was = before.spec().path("desiredState").asText("running");
@@ -140,18 +139,18 @@ public final class GroupObjects {
                     ports.cluster(e.cluster().name()),
                     about(group, before.meta().uid()),
                     "DesiredStateSet",
-                    "spec.desiredState was changed from %s to %s, because the group is defined in %s on the quorum cluster. Change this field there"
+                    "spec.desiredState was reset from %s to %s to match the ProtectionGroup in %s on the quorum cluster. To change it, edit that ProtectionGroup"
                             .formatted(was, now, ports.tenant().namespace()),
                     false,
                     ports.clock().instant());
         }
     }
 
-    private static String note(String key) {
+    private static String annotationPath(String key) {
         return "/metadata/annotations/" + JsonPatch.escape(key);
     }
 
-    private Map<String, String> notes(ClusterId cluster, GroupId group) {
+    private Map<String, String> annotations(ClusterId cluster, GroupId group) {
         return fact(cluster, group).map(fact -> fact.meta().annotations()).orElse(Map.of());
     }
 
@@ -184,7 +183,7 @@ public final class GroupObjects {
     }
 
     private Future<GenericKubernetesResource> merge(FactKey at, ObjectNode patch) {
-        return ResponseFacts.learn(
+        return ResponseFacts.storeResponse(
                 view,
                 at,
                 ports.cluster(at.cluster())
@@ -193,25 +192,25 @@ public final class GroupObjects {
     }
 
     /**
-     * Writes the desiredState of a group, for users. No step of a failover depends on it. The patch
-     * carries the version that was seen, so that it does not overwrite a later change by a user.
+     * Writes a group's desiredState, for information only: no failover step depends on it. The
+     * patch carries the observed resourceVersion, so it cannot overwrite a later edit by a user.
      */
-    public Future<?> showDesiredState(
-            ClusterId cluster, GroupId group, Copy seen, boolean running) {
+    public Future<?> setDesiredState(
+            ClusterId cluster, GroupId group, Copy observed, boolean running) {
         String wanted = running ? "running" : "stopped";
-        if (wanted.equals(seen.spec().desiredState())) {
+        if (wanted.equals(observed.spec().desiredState())) {
             return Future.succeededFuture();
         }
         return patchGroup(
                 cluster,
                 group,
                 JsonPatch.create()
-                        .testVersion(seen.meta().resourceVersion())
+                        .testVersion(observed.meta().resourceVersion())
                         .add("/spec/desiredState", wanted));
     }
 
     private Future<?> patchGroup(ClusterId cluster, GroupId group, JsonPatch patch) {
-        return ResponseFacts.learn(
+        return ResponseFacts.storeResponse(
                 view,
                 key(cluster, group),
                 ports.cluster(cluster.name())
@@ -225,7 +224,7 @@ public final class GroupObjects {
     public Future<GenericKubernetesResource> writeStatus(GroupId group, GroupEffect.WriteStatus e) {
         FactKey at = key(e.cluster(), group);
         JsonPatch patch = JsonPatch.create().add("/status", ResourceJson.write(e.status()));
-        return ResponseFacts.learn(
+        return ResponseFacts.storeResponse(
                 view,
                 at,
                 ports.cluster(at.cluster())
@@ -233,8 +232,8 @@ public final class GroupObjects {
                                 ResourceKind.PROTECTION_GROUP, at.namespace(), at.name(), patch));
     }
 
-    private void groupIs(ClusterId cluster, GroupId group, GenericKubernetesResource answer) {
-        view.answered(key(cluster, group), ResponseFacts.customResource(answer));
+    private void updateView(ClusterId cluster, GroupId group, GenericKubernetesResource response) {
+        view.applyResponse(key(cluster, group), ResponseFacts.customResource(response));
     }
 
     private FactKey key(Optional<ClusterId> site, GroupId group) {

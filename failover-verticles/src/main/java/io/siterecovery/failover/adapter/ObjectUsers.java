@@ -18,8 +18,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks an API server which objects are in use. The view cannot answer that: it has no pods, and no
- * VMs of other deployments. The answer names no user, because that may be another tenant.
+ * Queries an API server for the objects that are in use. The view cannot do this, because it has no
+ * pods and no VMs of other deployments. The result does not name the workload, which may belong to
+ * another tenant.
  *
  * @param namespace of the group, and of all objects that are not shared
  * @param ignored VMs of that namespace whose use does not count
@@ -81,7 +82,7 @@ public record ObjectUsers(KubernetesApi cluster, String namespace, Set<String> i
                         });
     }
 
-    /** Matches nothing, so that the list keeps nothing in memory. */
+    /** Matches nothing, so that listed objects are not retained in memory. */
     private static Predicate<JsonNode> note(
             Function<JsonNode, Set<Used>> uses, Set<Used> objects, Set<Used> used) {
         return workload -> {

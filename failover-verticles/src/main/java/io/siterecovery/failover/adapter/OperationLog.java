@@ -5,13 +5,12 @@ import io.siterecovery.events.EventType;
 import io.siterecovery.events.Topics;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.operation.OperationStep;
-import io.siterecovery.failover.adapter.Events.About;
+import io.siterecovery.failover.adapter.Events.InvolvedObject;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.runtime.DeferredWork;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
-import io.vertx.core.Future;
 import java.time.Instant;
 import java.util.Map;
 import java.util.UUID;
@@ -26,14 +25,14 @@ public final class OperationLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(OperationLog.class);
 
-    private final Ports tenant;
+    private final Ports ports;
     private final Events events;
-    private final DeferredWork afterwards;
+    private final DeferredWork deferred;
 
-    public OperationLog(Ports tenant, DeferredWork afterwards) {
-        this.tenant = tenant;
-        this.afterwards = afterwards;
-        this.events = new Events(tenant);
+    public OperationLog(Ports ports, DeferredWork deferred) {
+        this.ports = ports;
+        this.deferred = deferred;
+        this.events = new Events(ports);
     }
 
     /**
@@ -62,11 +61,11 @@ public final class OperationLog {
                         details);
         publish(record);
         boolean ended = step.equals("Completed") || step.equals("Failed");
-        String said =
+        String text =
                 ended
-                        ? message + "\nOrdered by " + details.getOrDefault("orderedBy", "unknown")
+                        ? message + "\nRequested by " + details.getOrDefault("orderedBy", "unknown")
                         : message;
-        afterwards.run(() -> writeEvents(name, failover, step, said, at));
+        deferred.run(() -> writeEvents(name, failover, step, text, at));
     }
 
     void publish(OperationStep step) {
@@ -78,22 +77,22 @@ public final class OperationLog {
                         "/clusters/quorum",
                         key,
                         step.at(),
-                        tenant.tenant().name(),
+                        ports.tenant().name(),
                         null,
                         step.uid());
-        tenant.writer()
-                .publish(Topics.operations(tenant.tenant().name()), key, step, headers)
-                .onFailure(e -> notSaid("operation record", step.step(), e));
+        ports.writer()
+                .publish(Topics.operations(ports.tenant().name()), key, step, headers)
+                .onFailure(e -> logFailure(step, e));
     }
 
     private void writeEvents(
             String name, CustomResourceFact failover, String step, String message, Instant at) {
         boolean warning = step.endsWith("Failed") || step.equals("RollingBack");
         events.write(
-                tenant.quorum(),
-                new About(
+                ports.quorum(),
+                new InvolvedObject(
                         ResourceKind.FAILOVER,
-                        tenant.tenant().namespace(),
+                        ports.tenant().namespace(),
                         name,
                         failover.meta().uid()),
                 step,
@@ -105,8 +104,8 @@ public final class OperationLog {
         if (origin != null && originUid != null) {
             String[] parts = origin.split("/", 3);
             events.write(
-                    tenant.cluster(parts[0]),
-                    new About(ResourceKind.FAILOVER, parts[1], parts[2], originUid),
+                    ports.cluster(parts[0]),
+                    new InvolvedObject(ResourceKind.FAILOVER, parts[1], parts[2], originUid),
                     step,
                     message,
                     warning,
@@ -114,13 +113,11 @@ public final class OperationLog {
         }
     }
 
-    private Future<Void> notSaid(String what, String step, Throwable e) {
+    private void logFailure(OperationStep step, Throwable e) {
         LOG.atWarn()
-                .addKeyValue("tenant", tenant.tenant().name())
-                .addKeyValue("what", what)
-                .addKeyValue("step", step)
+                .addKeyValue("tenant", ports.tenant().name())
+                .addKeyValue("step", step.step())
                 .addKeyValue("reason", String.valueOf(e.getMessage()))
-                .log("could not publish a step");
-        return Future.succeededFuture();
+                .log("failed to publish operation step");
     }
 }

@@ -5,8 +5,8 @@ import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
 import io.siterecovery.failover.view.Ownerships;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.GroupOwnershipSpec;
@@ -39,7 +39,7 @@ public final class OwnershipStore {
         this.view = view;
     }
 
-    public Future<OwnershipSeen> create(GroupId group, Ownership first) {
+    public Future<ObservedOwnership> create(GroupId group, Ownership first) {
         return quorum.create(
                         KIND,
                         ResponseFacts.object(
@@ -48,61 +48,66 @@ public final class OwnershipStore {
                                 group.ownershipName(),
                                 Map.of(),
                                 Map.of("spec", ResourceJson.write(Ownerships.write(group, first)))))
-                .map(this::taken);
+                .map(this::updateView);
     }
 
     /** Writes the next ownership if the stored one has not changed since it was read. */
-    public Future<OwnershipSeen> write(GroupId group, OwnershipSeen seen, Ownership next) {
+    public Future<ObservedOwnership> write(
+            GroupId group, ObservedOwnership observed, Ownership next) {
         JsonPatch patch =
                 JsonPatch.create()
-                        .testVersion(seen.resourceVersion())
-                        .test("/metadata/uid", seen.uid())
+                        .testVersion(observed.resourceVersion())
+                        .test("/metadata/uid", observed.uid())
                         .replace("/spec", ResourceJson.write(Ownerships.write(group, next)));
-        return ResponseFacts.forgetMissing(
+        return ResponseFacts.evictIfNotFound(
                         view,
                         key(group.ownershipName()),
                         quorum.patch(KIND, namespace, group.ownershipName(), patch))
-                .map(this::taken)
-                .recover(e -> readAgain(group, e));
+                .map(this::updateView)
+                .recover(e -> refreshOnConflict(group, e));
     }
 
     /**
-     * Deletes the ownership of a group that has no definition and no claimed VM. Fails if it has
-     * changed since it was read: a group that was created again uses the same object.
+     * Deletes the ownership of a group that has no ProtectionGroup and no VM with its fencing
+     * token. Fails if it has changed since it was read, because a recreated group reuses the
+     * object.
      */
-    public Future<Void> delete(GroupId group, OwnershipSeen seen, Deletions deletions) {
-        return ResponseFacts.forgetMissing(
+    public Future<Void> delete(GroupId group, ObservedOwnership observed, Deletions deletions) {
+        return ResponseFacts.evictIfNotFound(
                 view,
                 key(group.ownershipName()),
                 deletions.deleteUnchanged(
                         quorum,
-                        new Events.About(KIND, namespace, group.ownershipName(), seen.uid()),
-                        seen.resourceVersion(),
+                        new Events.InvolvedObject(
+                                KIND, namespace, group.ownershipName(), observed.uid()),
+                        observed.resourceVersion(),
                         DeletionReason.GROUP_RELEASED));
     }
 
     /** Reads the stored ownership from the API server. */
-    public Future<Optional<OwnershipSeen>> read(GroupId group) {
+    public Future<Optional<ObservedOwnership>> read(GroupId group) {
         return quorum.get(KIND, namespace, group.ownershipName())
-                .map(found -> found.map(this::taken));
+                .map(found -> found.map(this::updateView));
     }
 
     /** Reads all stored ownerships from the API server. */
-    public Future<Map<GroupId, OwnershipSeen>> readAll() {
+    public Future<Map<GroupId, ObservedOwnership>> readAll() {
         return quorum.list(KIND, namespace, (String) null)
                 .map(
                         found -> {
-                            Map<GroupId, OwnershipSeen> all = new LinkedHashMap<>();
+                            Map<GroupId, ObservedOwnership> all = new LinkedHashMap<>();
                             for (GenericKubernetesResource each : found) {
                                 GroupOwnershipSpec spec =
                                         ResourceJson.spec(each, GroupOwnershipSpec.class);
-                                all.put(new GroupId(spec.namespace(), spec.group()), taken(each));
+                                all.put(
+                                        new GroupId(spec.namespace(), spec.group()),
+                                        updateView(each));
                             }
                             return all;
                         });
     }
 
-    private Future<OwnershipSeen> readAgain(GroupId group, Throwable failed) {
+    private Future<ObservedOwnership> refreshOnConflict(GroupId group, Throwable failed) {
         boolean lost = failed instanceof KubernetesFailure f && f.reason() == Reason.CONFLICT;
         return lost
                 ? read(group).compose(now -> Future.failedFuture(failed))
@@ -113,10 +118,10 @@ public final class OwnershipStore {
         return new FactKey(FactKey.QUORUM, KIND.qualified(), namespace, name);
     }
 
-    private OwnershipSeen taken(GenericKubernetesResource answer) {
-        CustomResourceFact fact = ResponseFacts.customResource(answer);
-        view.answered(key(answer.getMetadata().getName()), fact);
-        return new OwnershipSeen(
+    private ObservedOwnership updateView(GenericKubernetesResource response) {
+        CustomResourceFact fact = ResponseFacts.customResource(response);
+        view.applyResponse(key(response.getMetadata().getName()), fact);
+        return new ObservedOwnership(
                 fact.meta().uid(),
                 fact.meta().resourceVersion(),
                 Ownerships.read(ResourceJson.read("spec", fact.spec(), GroupOwnershipSpec.class)));

@@ -27,57 +27,57 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts the answers of API servers to our writes into facts, so that the view is updated before
+ * Converts the API server's responses to our writes into facts, so that the view is updated before
  * the watch reports the change.
  */
 public final class ResponseFacts {
 
-    public static CustomResourceFact customResource(GenericKubernetesResource answer) {
+    public static CustomResourceFact customResource(GenericKubernetesResource response) {
         return new CustomResourceFact(
-                meta(answer),
-                Objects.requireNonNullElse(answer.getMetadata().getFinalizers(), List.of()),
-                part(answer, "spec"),
-                part(answer, "status"));
+                meta(response),
+                Objects.requireNonNullElse(response.getMetadata().getFinalizers(), List.of()),
+                part(response, "spec"),
+                part(response, "status"));
     }
 
-    static FenceFact fence(GenericKubernetesResource answer) {
+    static FenceFact fence(GenericKubernetesResource response) {
         Map<String, String> claims = new LinkedHashMap<>();
-        part(answer, "data")
+        part(response, "data")
                 .properties()
                 .forEach(e -> claims.put(e.getKey(), e.getValue().asText()));
-        return new FenceFact(meta(answer), claims);
+        return new FenceFact(meta(response), claims);
     }
 
     /**
-     * A VM after our patch. The other fields are as they were seen, because the patch has tested
-     * the version.
+     * A VM after our patch. Other fields keep their observed values, which is safe because the
+     * patch had a resourceVersion precondition.
      */
     public static VirtualMachineFact patched(
-            VirtualMachineFact seen, GenericKubernetesResource answer) {
-        JsonNode spec = part(answer, "spec");
+            VirtualMachineFact observed, GenericKubernetesResource response) {
+        JsonNode spec = part(response, "spec");
         return new VirtualMachineFact(
-                meta(answer),
+                meta(response),
                 spec.hasNonNull("running") ? spec.get("running").asBoolean() : null,
                 spec.hasNonNull("runStrategy") ? spec.get("runStrategy").asText() : null,
-                seen.claims(),
-                seen.unprotectable(),
-                seen.printableStatus(),
-                seen.definition(),
+                observed.claims(),
+                observed.unprotectable(),
+                observed.printableStatus(),
+                observed.definition(),
                 null,
                 null,
-                part(answer, "status").path("stateChangeRequests").isEmpty()
+                part(response, "status").path("stateChangeRequests").isEmpty()
                         ? null
-                        : seen.startRequested(),
-                seen.revisionPins().stream()
+                        : observed.startRequested(),
+                observed.revisionPins().stream()
                         .filter(pin -> spec.path(pin.field()).has("revisionName"))
                         .toList());
     }
 
     /** The power state of a VM. */
-    public static VirtualMachineFact power(GenericKubernetesResource answer) {
-        JsonNode spec = part(answer, "spec");
+    public static VirtualMachineFact power(GenericKubernetesResource response) {
+        JsonNode spec = part(response, "spec");
         return new VirtualMachineFact(
-                meta(answer),
+                meta(response),
                 spec.hasNonNull("running") ? spec.get("running").asBoolean() : null,
                 spec.hasNonNull("runStrategy") ? spec.get("runStrategy").asText() : null,
                 List.of(),
@@ -90,42 +90,43 @@ public final class ResponseFacts {
         return failure instanceof KubernetesFailure f && f.reason() == Reason.NOT_FOUND;
     }
 
-    /** Passes the answer to a write of a custom resource on to the view. */
-    public static Future<GenericKubernetesResource> learn(
+    /** Stores the response to a custom resource write in the view. */
+    public static Future<GenericKubernetesResource> storeResponse(
             TenantView view, FactKey key, Future<GenericKubernetesResource> write) {
-        return forgetMissing(view, key, write).onSuccess(answer -> take(view, key, answer));
+        return evictIfNotFound(view, key, write).onSuccess(response -> store(view, key, response));
     }
 
     /**
-     * Stores an answer in the view. If the write removed the last finalizer of a deleted object,
-     * the object is gone.
+     * Stores a response in the view. If the write removed the last finalizer from a terminating
+     * object, the object is removed instead.
      */
-    public static CustomResourceFact take(
-            TenantView view, FactKey key, GenericKubernetesResource answer) {
-        CustomResourceFact fact = customResource(answer);
+    public static CustomResourceFact store(
+            TenantView view, FactKey key, GenericKubernetesResource response) {
+        CustomResourceFact fact = customResource(response);
         if (fact.meta().deleting() && fact.finalizers().isEmpty()) {
             view.deleted(key);
         } else {
-            view.answered(key, fact);
+            view.applyResponse(key, fact);
         }
         return fact;
     }
 
     /**
-     * Removes an object from the view if a write or a deletion does not find it. Its deletion was
-     * missed, and the call would be repeated for ever.
+     * Removes an object from the view if a write or delete returns NotFound. Its deletion was
+     * missed, and the call would otherwise be retried forever.
      *
-     * <p>An API server that starts answers 404 for whole kinds, in other words. Their objects stay:
-     * the next list finds them unchanged, and no fact of them would be published again.
+     * <p>While starting, an API server returns 404 for entire kinds, with a different message.
+     * Those objects must stay in the view: the next list finds them unchanged and does not
+     * republish them.
      */
-    public static <T> Future<T> forgetMissing(TenantView view, FactKey key, Future<T> call) {
-        Optional<ClusterFact> seen = view.get(key);
+    public static <T> Future<T> evictIfNotFound(TenantView view, FactKey key, Future<T> call) {
+        Optional<ClusterFact> observed = view.get(key);
         return call.onFailure(
                 failure -> {
                     if (isNotFound(failure)
                             && String.valueOf(failure.getMessage())
                                     .endsWith("\"%s\" not found".formatted(key.name()))) {
-                        seen.ifPresent(fact -> view.notFound(key, fact));
+                        observed.ifPresent(fact -> view.notFound(key, fact));
                     }
                 });
     }
@@ -149,8 +150,8 @@ public final class ResponseFacts {
         return object;
     }
 
-    private static ObjectMeta meta(GenericKubernetesResource answer) {
-        io.fabric8.kubernetes.api.model.ObjectMeta meta = answer.getMetadata();
+    private static ObjectMeta meta(GenericKubernetesResource response) {
+        io.fabric8.kubernetes.api.model.ObjectMeta meta = response.getMetadata();
         Map<String, String> ours = new LinkedHashMap<>();
         Objects.requireNonNullElse(meta.getAnnotations(), Map.<String, String>of())
                 .forEach(
@@ -174,8 +175,8 @@ public final class ResponseFacts {
         return text == null ? otherwise : Instant.parse(text);
     }
 
-    private static JsonNode part(GenericKubernetesResource answer, String name) {
-        Object value = answer.getAdditionalProperties().get(name);
+    private static JsonNode part(GenericKubernetesResource response, String name) {
+        Object value = response.getAdditionalProperties().get(name);
         return value == null
                 ? JsonNodeFactory.instance.objectNode()
                 : ResourceJson.mapper().valueToTree(value);

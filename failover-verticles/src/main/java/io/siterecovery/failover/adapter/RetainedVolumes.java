@@ -8,8 +8,8 @@ import io.vertx.core.Future;
 import java.util.Optional;
 
 /**
- * Guards the deletion of copies. If a volume is not retained, its data would be deleted with its
- * claim, and at both sites, because they replicate each other.
+ * Guards the deletion of synced PVCs. Deleting the PVC of a volume that is not retained would
+ * delete its data at both sites, because they replicate each other.
  */
 public final class RetainedVolumes {
 
@@ -30,7 +30,7 @@ public final class RetainedVolumes {
                         throw new KubernetesFailure(
                                 KubernetesFailure.Reason.OTHER,
                                 0,
-                                "PersistentVolume %s has reclaim policy %s, not Retain: its copy stays"
+                                "PersistentVolume %s has reclaim policy %s, not Retain, so its copy was not deleted"
                                         .formatted(found.getMetadata().getName(), policy));
                     }
                 });

@@ -12,13 +12,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads from an API server what still runs there. Facts may be outdated, because a watch delivers
- * them.
+ * Reads what is still running directly from an API server, because facts from a watch may be stale.
  */
 public final class RunningVms {
 
     /**
-     * Finds the remains of VMs on a cluster.
+     * Finds the VMIs, launcher pods and VolumeAttachments that remain of these VMs.
      *
      * @param volumes PersistentVolumes of these VMs, each with the name of its VM
      */
@@ -67,7 +66,7 @@ public final class RunningVms {
                                         hosts));
     }
 
-    /** Notes the VM of an object. Returns whether the object belongs to one of these VMs. */
+    /** Records the VM of an object. Returns whether the object belongs to one of these VMs. */
     private static boolean isOf(@Nullable String vm, JsonNode object, Map<String, String> owners) {
         if (vm != null) {
             owners.put(object.at("/metadata/name").asText(), vm);
@@ -75,10 +74,7 @@ public final class RunningVms {
         return vm != null;
     }
 
-    /**
-     * Notes the host of an object. If objects of one VM are on two hosts, its host counts as
-     * unknown.
-     */
+    /** Records the node of an object. If a VM has objects on two nodes, its node is unknown. */
     private static boolean isOn(JsonNode object, String field, Map<String, String> hosts) {
         hosts.merge(
                 object.at("/metadata/name").asText(),
@@ -93,8 +89,8 @@ public final class RunningVms {
     }
 
     /**
-     * The VM of a launcher pod. Up to KubeVirt 1.6 the label has the guest's hostname, so it is
-     * read last.
+     * The VM of a launcher pod. Up to KubeVirt 1.6, the label contains the guest's hostname, so it
+     * is only a fallback.
      */
     public static String vmOf(JsonNode pod) {
         String domain = pod.at("/metadata/annotations").path("kubevirt.io/domain").asText();

@@ -6,12 +6,14 @@ import io.siterecovery.platform.JsonPatch;
 import io.siterecovery.platform.KubernetesApi;
 import io.vertx.core.Future;
 
-/** Writes the seal by which an object is recognised as one that the control plane created. */
+/** Writes the seal annotation, which identifies an object as created by the control plane. */
 public final class Seals {
 
-    /** The write tests the uid and not the version, which controllers change on a new object. */
+    /**
+     * Tests the UID, not the resourceVersion, because controllers update new objects immediately.
+     */
     public static Future<GenericKubernetesResource> write(
-            KubernetesApi cluster, Events.About object, String seal) {
+            KubernetesApi cluster, Events.InvolvedObject object, String seal) {
         return cluster.patch(
                 object.kind(),
                 object.namespace(),

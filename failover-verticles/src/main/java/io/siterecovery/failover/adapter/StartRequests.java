@@ -2,7 +2,7 @@ package io.siterecovery.failover.adapter;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.siterecovery.events.cluster.VirtualMachineFact;
-import io.siterecovery.failover.core.group.Fallback;
+import io.siterecovery.failover.core.group.power.Fallback;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.JsonPatch;
 import io.siterecovery.platform.KubernetesApi;
@@ -15,14 +15,14 @@ import java.util.function.Supplier;
 /** Sends and cancels the start requests that KubeVirt keeps in the status of a VM. */
 public final class StartRequests {
 
-    /** KubeVirt answers a second request with status 500, so only the text tells it apart. */
+    /** KubeVirt rejects a duplicate request with status 500, so only the message identifies it. */
     private static final String UNDER_WAY = "stop/start already underway";
 
     /**
      * Starts a VM with the run strategy {@code Manual}, as virtctl does.
      *
-     * @param otherwise starts the VM by its spec. Roles of earlier releases lack the right to the
-     *     subresource, and KubeVirt may start VMs while its API is away
+     * @param otherwise starts the VM through its spec. The RBAC roles of earlier releases do not
+     *     allow the subresource, and KubeVirt can start VMs while virt-api is down
      */
     public static Future<Void> send(
             KubernetesApi cluster,
@@ -43,7 +43,7 @@ public final class StartRequests {
                                     Fallbacks.after(
                                             failure,
                                             Fallback.Kind.START_BY_SPEC,
-                                            "Check the pods of virt-api");
+                                            "Check the virt-api pods");
                             return otherwise.get().onSuccess(_ -> report.accept(bySpec));
                         });
     }
@@ -52,20 +52,20 @@ public final class StartRequests {
      * Cancels the pending start request of a VM, unless the VM has changed since it was read.
      * KubeVirt has no subresource for this: {@code stop} is refused while no VMI exists.
      *
-     * @return the VM without the request, or as it was seen if the account may not write its status
+     * @return the VM without the request, or unchanged if writing its status is forbidden
      */
     public static Future<VirtualMachineFact> cancel(
             KubernetesApi cluster,
             String namespace,
             String vm,
-            VirtualMachineFact seen,
+            VirtualMachineFact observed,
             Consumer<Fallback> report) {
         JsonPatch patch =
                 JsonPatch.create()
-                        .testVersion(seen.meta().resourceVersion())
+                        .testVersion(observed.meta().resourceVersion())
                         .remove("/status/stateChangeRequests");
         return cluster.patchStatus(ResourceKind.VIRTUAL_MACHINE, namespace, vm, patch)
-                .map(answer -> ResponseFacts.patched(seen, answer))
+                .map(response -> ResponseFacts.patched(observed, response))
                 .recover(
                         failure -> {
                             if (!Fallbacks.isForbidden(failure)) {
@@ -76,7 +76,7 @@ public final class StartRequests {
                                             failure,
                                             Fallback.Kind.REQUEST_STAYS,
                                             Fallback.APPLY_ROLES));
-                            return Future.succeededFuture(seen);
+                            return Future.succeededFuture(observed);
                         });
     }
 

@@ -5,18 +5,17 @@ import io.siterecovery.failover.view.facts.Change;
 import java.util.List;
 
 /**
- * The changes of facts since the last batch.
+ * The changes since the previous batch.
  *
- * @param everything whether any fact may have changed, so that everything must be looked at
- * @param changes single changes
- * @param groups groups that depend on the single changes
- * @param redefined those of {@code groups} for which more has changed than VMs that started or
- *     stopped
+ * @param everything whether any fact may have changed, so that everything must be reconciled
+ * @param changes individual changes
+ * @param groups groups affected by the individual changes
+ * @param redefined the subset of {@code groups} with changes other than VMs starting or stopping
  */
 public record ChangeBatch(
         boolean everything, List<Change> changes, List<GroupId> groups, List<GroupId> redefined) {
 
-    /** The batch of a full pass. */
+    /** The batch for a periodic resync. */
     public static final ChangeBatch EVERYTHING =
             new ChangeBatch(true, List.of(), List.of(), List.of());
 

@@ -12,14 +12,11 @@ import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.platform.Tenant;
-import java.util.function.BooleanSupplier;
 
 /**
  * The services that the capabilities of one deployment share.
  *
- * @param isAdmitted whether the deployment may have its state in memory uncompressed now; if not,
- *     {@link Capability#changed} is called when it may
- * @param everythingChanged wakes all loops of all capabilities
+ * @param everythingChanged triggers a reconcile of everything, in all capabilities
  */
 public record DeploymentServices(
         Ports ports,
@@ -32,8 +29,7 @@ public record DeploymentServices(
         FenceWrites fences,
         GroupObjects groupObjects,
         DrbdRequests drbdRequests,
-        DeferredWork afterwards,
-        BooleanSupplier isAdmitted,
+        DeferredWork deferred,
         Runnable everythingChanged) {
 
     public Tenant tenant() {

@@ -1,9 +1,9 @@
 package io.siterecovery.failover.definitions;
 
 import io.siterecovery.failover.core.definition.DefinitionPair;
-import io.siterecovery.failover.core.definition.DefinitionPair.Way;
-import io.siterecovery.failover.core.group.GroupObservation;
-import io.siterecovery.failover.core.group.Member;
+import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.definition.DefinitionCopy.Adaptation;
@@ -14,13 +14,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The differences between a copy and its source that follow from the other site. */
+/** Computes the site-specific differences between a synced resource and its source. */
 final class CopyAdaptation {
 
-    static Adaptation of(DefinitionPair pair, Way way, GroupObservation seen, Tenant tenant) {
+    static Adaptation of(
+            DefinitionPair pair, Direction direction, GroupObservation observed, Tenant tenant) {
         Optional<Member> guest =
                 pair.id().kind().equals(ResourceKind.VIRTUAL_MACHINE)
-                        ? seen.site(way.from())
+                        ? observed.site(direction.from())
                                 .flatMap(
                                         site ->
                                                 site.members().stream()
@@ -28,25 +29,25 @@ final class CopyAdaptation {
                                                         .findAny())
                         : Optional.empty();
         return new Adaptation(
-                storageClasses(way, tenant),
+                storageClasses(direction, tenant),
                 guest.map(DefinitionPairs::macs).orElse(Map.of()),
                 guest.flatMap(DefinitionPairs::firmware),
                 guest.flatMap(DefinitionPairs::serial),
-                localDiscs(pair, seen));
+                localDiscs(pair, observed));
     }
 
-    /** Discs that exist at one site only. Each site keeps its own. */
-    private static Set<String> localDiscs(DefinitionPair pair, GroupObservation seen) {
-        return seen.sites().stream()
+    /** CD-ROMs that exist at only one site. Each site keeps its own. */
+    private static Set<String> localDiscs(DefinitionPair pair, GroupObservation observed) {
+        return observed.sites().stream()
                 .flatMap(site -> site.members().stream())
                 .filter(member -> member.name().equals(pair.vm()))
                 .flatMap(member -> member.localDiscs().stream())
                 .collect(Collectors.toSet());
     }
 
-    private static Map<String, String> storageClasses(Way way, Tenant tenant) {
+    private static Map<String, String> storageClasses(Direction direction, Tenant tenant) {
         Map<String, String> classes = new HashMap<>();
-        boolean out = way.from().equals(new ClusterId(tenant.primary()));
+        boolean out = direction.from().equals(new ClusterId(tenant.primary()));
         var mappings = tenant.zone().storageClassMappings();
         if (mappings != null) {
             mappings.forEach(

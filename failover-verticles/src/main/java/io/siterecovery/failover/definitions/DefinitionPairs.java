@@ -11,11 +11,11 @@ import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.failover.core.definition.DefinitionPair;
 import io.siterecovery.failover.core.definition.DefinitionPair.Backing;
-import io.siterecovery.failover.core.definition.DefinitionPair.Named;
+import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
+import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.definition.DefinitionPair.Stamp;
-import io.siterecovery.failover.core.definition.DefinitionPair.Way;
-import io.siterecovery.failover.core.group.GroupObservation;
-import io.siterecovery.failover.core.group.Member;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ResourceKind;
 import java.util.ArrayList;
@@ -30,58 +30,58 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The objects that a group needs at both sites, in the order of their creation: objects that VMs
- * refer to, volumes, the claims for which they are reserved, VMs. Copies of volumes that are no
- * longer needed come last.
+ * The resources that a group needs at both sites, in creation order: objects that VMs reference,
+ * PVs, their PVCs, then VMs. Obsolete copies of volumes come last.
  */
 public final class DefinitionPairs {
 
     private final TenantView view;
-    private final Way way;
+    private final Direction direction;
     private final String namespace;
-    private final ClaimVolumes volumes;
-    private final List<Map<Named, DefinitionPair>> phases =
+    private final PvcVolumes volumes;
+    private final List<Map<ObjectRef, DefinitionPair>> phases =
             List.of(
                     new LinkedHashMap<>(),
                     new LinkedHashMap<>(),
                     new LinkedHashMap<>(),
                     new LinkedHashMap<>());
 
-    private final Map<Named, DefinitionPair> outdated = new LinkedHashMap<>();
+    private final Map<ObjectRef, DefinitionPair> outdated = new LinkedHashMap<>();
 
-    private DefinitionPairs(TenantView view, Way way, String namespace) {
+    private DefinitionPairs(TenantView view, Direction direction, String namespace) {
         this.view = view;
-        this.way = way;
+        this.direction = direction;
         this.namespace = namespace;
-        this.volumes = new ClaimVolumes(view, way);
+        this.volumes = new PvcVolumes(view, direction);
     }
 
     /** The pairs in phases. Pairs of one phase may be compared at the same time. */
-    public static List<List<DefinitionPair>> of(TenantView view, GroupObservation seen, Way way) {
-        // For a VM that was left behind, the definition at its own site is the valid one.
-        Set<String> left = seen.leftBehindAt(way.from());
-        return of(view, seen, way, member -> !left.contains(member.name()));
+    public static List<List<DefinitionPair>> of(
+            TenantView view, GroupObservation observed, Direction way) {
+        // For a VM that was not recovered, the version at its own site is authoritative.
+        Set<String> left = observed.notRecoveredAt(way.from());
+        return of(view, observed, way, member -> !left.contains(member.name()));
     }
 
     /**
-     * Definitions of VMs that were left behind, if the site that holds the group lacks them. The
-     * VMs can follow once these exist there.
+     * The resources of VMs that were not recovered, if the active site lacks them. The VMs can only
+     * be recovered once these exist there.
      *
-     * @param back from the site where the VMs were left
+     * @param back from the site where the VMs remained
      */
-    public static List<List<DefinitionPair>> ofLeftBehind(
-            TenantView view, GroupObservation seen, Way back) {
-        Set<String> left = seen.leftBehindAt(back.to());
-        Predicate<Member> stands = member -> member.vm().isPresent();
-        return of(view, seen, back, stands.and(member -> left.contains(member.name()))).stream()
+    public static List<List<DefinitionPair>> ofNotRecovered(
+            TenantView view, GroupObservation observed, Direction back) {
+        Set<String> left = observed.notRecoveredAt(back.to());
+        Predicate<Member> exists = member -> member.vm().isPresent();
+        return of(view, observed, back, exists.and(member -> left.contains(member.name()))).stream()
                 .map(phase -> phase.stream().filter(pair -> pair.there().isAbsent()).toList())
                 .toList();
     }
 
     private static List<List<DefinitionPair>> of(
-            TenantView view, GroupObservation seen, Way way, Predicate<Member> which) {
-        DefinitionPairs pairs = new DefinitionPairs(view, way, seen.group().namespace());
-        seen.site(way.from()).stream()
+            TenantView view, GroupObservation observed, Direction way, Predicate<Member> which) {
+        DefinitionPairs pairs = new DefinitionPairs(view, way, observed.group().namespace());
+        observed.site(way.from()).stream()
                 .flatMap(site -> site.members().stream())
                 .filter(member -> member.takenBy().isEmpty())
                 .filter(which)
@@ -102,7 +102,7 @@ public final class DefinitionPairs {
                             kind ->
                                     add(
                                             0,
-                                            new Named(kind, need.namespace(), need.name()),
+                                            new ObjectRef(kind, need.namespace(), need.name()),
                                             member.name(),
                                             Boolean.TRUE.equals(need.optional())));
         }
@@ -117,7 +117,7 @@ public final class DefinitionPairs {
             addClaim(disk.claim(), member.name());
         }
         addFormerState(member);
-        Named id = new Named(ResourceKind.VIRTUAL_MACHINE, namespace, member.name());
+        ObjectRef id = new ObjectRef(ResourceKind.VIRTUAL_MACHINE, namespace, member.name());
         phases.get(3)
                 .put(
                         id,
@@ -125,18 +125,19 @@ public final class DefinitionPairs {
     }
 
     /**
-     * KubeVirt keeps TPM and EFI state in a new claim after each live migration. The former claim
-     * at the other site is no longer needed as soon as that site has the new one.
+     * KubeVirt moves TPM and EFI state to a new PVC on each live migration. The old PVC at the
+     * standby site is obsolete once that site has the new one.
      */
     private void addFormerState(Member member) {
-        Set<String> current = view.stateDisks(way.from().name(), namespace, member.name());
-        Set<String> there = view.stateDisks(way.to().name(), namespace, member.name());
+        Set<String> current = view.stateDisks(direction.from().name(), namespace, member.name());
+        Set<String> there = view.stateDisks(direction.to().name(), namespace, member.name());
         if (current.isEmpty() || !there.containsAll(current)) {
             return;
         }
         for (String claim : there) {
             if (!current.contains(claim)) {
-                Named id = new Named(ResourceKind.PERSISTENT_VOLUME_CLAIM, namespace, claim);
+                ObjectRef id =
+                        new ObjectRef(ResourceKind.PERSISTENT_VOLUME_CLAIM, namespace, claim);
                 var former = new Backing.FormerState(volumes.isHandedOver(id));
                 outdated.put(
                         id,
@@ -152,13 +153,13 @@ public final class DefinitionPairs {
     }
 
     private void addClaim(String claim, String vm) {
-        Named id = new Named(ResourceKind.PERSISTENT_VOLUME_CLAIM, namespace, claim);
+        ObjectRef id = new ObjectRef(ResourceKind.PERSISTENT_VOLUME_CLAIM, namespace, claim);
         volumes.ofSource(id)
                 .ifPresent(
                         volume ->
                                 add(
                                         1,
-                                        new Named(ResourceKind.PERSISTENT_VOLUME, "", volume),
+                                        new ObjectRef(ResourceKind.PERSISTENT_VOLUME, "", volume),
                                         vm,
                                         false));
         Backing backing = volumes.backing(id);
@@ -168,7 +169,7 @@ public final class DefinitionPairs {
                         : there(id);
         phases.get(2).putIfAbsent(id, new DefinitionPair(id, vm, false, here(id), there, backing));
         for (String name : volumes.outdated(id)) {
-            Named volume = new Named(ResourceKind.PERSISTENT_VOLUME, "", name);
+            ObjectRef volume = new ObjectRef(ResourceKind.PERSISTENT_VOLUME, "", name);
             outdated.put(
                     volume,
                     new DefinitionPair(
@@ -189,7 +190,7 @@ public final class DefinitionPairs {
                 .findAny();
     }
 
-    private void add(int phase, Named id, String vm, boolean optional) {
+    private void add(int phase, ObjectRef id, String vm, boolean optional) {
         phases.get(phase)
                 .merge(
                         id,
@@ -197,11 +198,9 @@ public final class DefinitionPairs {
                         (first, second) -> first.optional() ? second : first);
     }
 
-    /**
-     * The VM's digest, with those parts of its guest's identity that its definition leaves open.
-     */
+    /** The VM's digest, plus the parts of the guest's identity that its spec leaves unset. */
     private Stamp ofRunning(Member member) {
-        Named id = new Named(ResourceKind.VIRTUAL_MACHINE, namespace, member.name());
+        ObjectRef id = new ObjectRef(ResourceKind.VIRTUAL_MACHINE, namespace, member.name());
         Stamp definition = here(id);
         Map<String, String> macs = macs(member);
         String firmware = firmware(member).orElse("") + serial(member).orElse("");
@@ -247,22 +246,22 @@ public final class DefinitionPairs {
     }
 
     /**
-     * Whether the copy of a claim must wait for its volume. If the volume controller of that
-     * cluster does not know the reserved volume yet, it may bind the claim to a new, empty one.
+     * Whether a PVC must wait for its PV. If that cluster's volume controller has not seen the
+     * reserved PV yet, it may bind the PVC to a new, empty one.
      */
-    public static boolean awaitsVolume(TenantView view, Way way, DefinitionPair pair) {
+    public static boolean awaitsVolume(TenantView view, Direction way, DefinitionPair pair) {
         return pair.id().kind().equals(ResourceKind.PERSISTENT_VOLUME_CLAIM)
                 && (pair.there().isAbsent() || pair.backing().equals(new Backing.Other("")))
-                && new ClaimVolumes(view, way).awaited(pair.id());
+                && new PvcVolumes(view, way).isPending(pair.id());
     }
 
     /**
-     * The state of an object at its source. For a claim it also changes when the claim is bound or
-     * deleted, although its digest stays the same.
+     * The state of an object at the source. For a PVC, this also changes when it is bound or
+     * deleted, although its digest does not.
      */
-    private Stamp here(Named id) {
+    private Stamp here(ObjectRef id) {
         return stamp(
-                way.from().name(),
+                direction.from().name(),
                 id,
                 fact ->
                         fact instanceof PersistentVolumeClaimFact pvc
@@ -272,12 +271,12 @@ public final class DefinitionPairs {
     }
 
     /**
-     * The state of an object at the other site. A released volume and a lost claim count as
-     * different, although their digests are the same.
+     * The state of an object at the standby site. A Released PV or Lost PVC counts as changed,
+     * although its digest is the same.
      */
-    private Stamp there(Named id) {
+    private Stamp there(ObjectRef id) {
         return stamp(
-                way.to().name(),
+                direction.to().name(),
                 id,
                 fact ->
                         switch (fact) {
@@ -289,7 +288,7 @@ public final class DefinitionPairs {
                         });
     }
 
-    private Stamp stamp(String cluster, Named id, Function<ClusterFact, String> condition) {
+    private Stamp stamp(String cluster, ObjectRef id, Function<ClusterFact, String> condition) {
         return view.get(ClusterFact.class, cluster, id.kind(), id.namespace(), id.name())
                 .map(fact -> new Stamp(stamp(fact) + condition.apply(fact)))
                 .orElse(Stamp.ABSENT);

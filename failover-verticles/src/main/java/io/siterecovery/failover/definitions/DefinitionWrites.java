@@ -6,7 +6,7 @@ import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.failover.adapter.Deletions;
 import io.siterecovery.failover.adapter.Events;
 import io.siterecovery.failover.adapter.RetainedVolumes;
-import io.siterecovery.failover.core.definition.DefinitionPair.Named;
+import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.runtime.Ports;
@@ -17,38 +17,39 @@ import io.siterecovery.platform.KubernetesJson;
 import io.vertx.core.Future;
 import java.util.Optional;
 
-/** Reads and writes complete definitions while they are copied. */
+/** Reads and writes the full resources that are synced between sites. */
 public final class DefinitionWrites {
 
-    private final Ports tenant;
+    private final Ports ports;
     private final Deletions deletions;
 
-    public DefinitionWrites(Ports tenant) {
-        this.tenant = tenant;
-        this.deletions = new Deletions(tenant);
+    public DefinitionWrites(Ports ports) {
+        this.ports = ports;
+        this.deletions = new Deletions(ports);
     }
 
     /**
      * @param resourceVersion the last known one; empty if it is not known
      */
-    public Future<Optional<JsonNode>> read(ClusterId cluster, Named id, String resourceVersion) {
-        return tenant.cluster(cluster.name())
+    public Future<Optional<JsonNode>> read(
+            ClusterId cluster, ObjectRef id, String resourceVersion) {
+        return ports.cluster(cluster.name())
                 .get(id.kind(), id.namespace(), id.name(), resourceVersion)
                 .map(found -> found.map(KubernetesJson::tree));
     }
 
-    public Future<JsonNode> create(ClusterId cluster, Named id, ObjectNode object) {
+    public Future<JsonNode> create(ClusterId cluster, ObjectRef id, ObjectNode object) {
         GenericKubernetesResource made = KubernetesJson.object(object);
         made.setApiVersion(id.kind().apiVersion());
         made.setKind(id.kind().kind());
-        return tenant.cluster(cluster.name())
+        return ports.cluster(cluster.name())
                 .create(id.kind(), made)
                 .map(KubernetesJson::tree)
-                .compose(answer -> withoutRandomSerial(cluster, id, object, answer));
+                .compose(response -> withoutRandomSerial(cluster, id, object, response));
     }
 
     private Future<JsonNode> withoutRandomSerial(
-            ClusterId cluster, Named id, ObjectNode copy, JsonNode made) {
+            ClusterId cluster, ObjectRef id, ObjectNode copy, JsonNode made) {
         return id.kind().equals(ResourceKind.VIRTUAL_MACHINE)
                 ? GuestIdentity.withoutRandomSerial(copy, made)
                         .map(patch -> change(cluster, id, patch).otherwise(made))
@@ -57,22 +58,23 @@ public final class DefinitionWrites {
     }
 
     /**
-     * Deletes an object, but no claim of a volume that is not retained.
+     * Deletes an object, unless it is the PVC of a volume that is not retained.
      *
      * @param found as it was read; an object that has changed since is not deleted
      */
-    public Future<Void> delete(ClusterId cluster, Named id, JsonNode found, DeletionReason reason) {
-        KubernetesApi api = tenant.cluster(cluster.name());
-        Events.About object =
-                new Events.About(
+    public Future<Void> delete(
+            ClusterId cluster, ObjectRef id, JsonNode found, DeletionReason reason) {
+        KubernetesApi api = ports.cluster(cluster.name());
+        Events.InvolvedObject object =
+                new Events.InvolvedObject(
                         id.kind(), id.namespace(), id.name(), found.at("/metadata/uid").asText());
         String version = found.at("/metadata/resourceVersion").asText();
         return RetainedVolumes.check(api, found.at("/spec/volumeName").asText())
                 .compose(_ -> deletions.deleteUnchanged(api, object, version, reason));
     }
 
-    public Future<JsonNode> change(ClusterId cluster, Named id, ObjectNode patch) {
-        return tenant.cluster(cluster.name())
+    public Future<JsonNode> change(ClusterId cluster, ObjectRef id, ObjectNode patch) {
+        return ports.cluster(cluster.name())
                 .mergePatch(id.kind(), id.namespace(), id.name(), patch)
                 .map(KubernetesJson::tree);
     }

@@ -4,11 +4,11 @@ import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.definition.DefinitionPair;
-import io.siterecovery.failover.core.definition.DefinitionPair.Way;
+import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
 import io.siterecovery.failover.core.definition.Findings;
-import io.siterecovery.failover.core.group.CopyDirection;
-import io.siterecovery.failover.core.group.GroupObservation;
-import io.siterecovery.failover.core.group.Member;
+import io.siterecovery.failover.core.group.membership.SyncDirection;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantRuntime;
@@ -27,9 +27,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Keeps copies of each group's definitions at the site that does not hold it. Objects are read only
- * when a fact reports a change of one of the two. The findings are remembered and written to the
- * group's status.
+ * Syncs each group's resources to its standby site. Objects are read only when a fact shows that
+ * one of the pair has changed. Findings are cached and reported in the group's status.
  */
 public final class Definitions implements Capability {
 
@@ -38,51 +37,51 @@ public final class Definitions implements Capability {
     private final TenantView view;
     private final GroupViews views;
     private final DefinitionWrites writes;
-    private final Companions companions;
+    private final PodAffinityCheck companions;
     private final NamespaceLimits limits;
     private final SharedNetworks networks;
-    private final Consumer<GroupId> told;
+    private final Consumer<GroupId> onFindingsChanged;
     private final ReconcileQueue<GroupId> queue;
-    private final Map<GroupId, DefinitionMemory> memories = new HashMap<>();
-    private final Map<GroupId, DefinitionMemory> fetched = new HashMap<>();
+    private final Map<GroupId, SyncCache> caches = new HashMap<>();
+    private final Map<GroupId, SyncCache> reverseCaches = new HashMap<>();
     private final Map<GroupId, Findings> findings = new HashMap<>();
 
     /**
-     * @param told called when the findings of a group have changed
+     * @param onFindingsChanged called when the findings of a group have changed
      */
-    public Definitions(DeploymentServices services, Consumer<GroupId> told) {
+    public Definitions(DeploymentServices services, Consumer<GroupId> onFindingsChanged) {
         this.services = services;
         this.runtime = services.runtime();
         this.view = services.view();
         this.views = services.views();
         this.writes = new DefinitionWrites(services.ports());
-        this.companions = new Companions(services.ports());
+        this.companions = new PodAffinityCheck(services.ports());
         this.limits = new NamespaceLimits(services.ports());
         this.networks = new SharedNetworks(services.ports());
-        this.told = told;
-        this.queue = runtime.queue(_ -> Urgency.TELLS, this::keep);
+        this.onFindingsChanged = onFindingsChanged;
+        this.queue = runtime.queue(_ -> Urgency.TELLS, this::reconcile);
     }
 
     @Override
     public void changed(ChangeBatch batch) {
         for (Change change : batch.changes()) {
             if (change instanceof Change.Rewritten vm) {
-                views.with(vm).forEach(group -> lookAt(group, vm));
+                views.with(vm).forEach(group -> enqueue(group, vm));
             }
         }
-        batch.redefined().forEach(queue::wake);
+        batch.redefined().forEach(queue::enqueue);
     }
 
     @Override
-    public void lookAt(GroupId group) {
-        queue.wake(group);
+    public void enqueue(GroupId group) {
+        queue.enqueue(group);
     }
 
-    /** Wakes the group, unless the fact reports our own write. */
-    private void lookAt(GroupId group, Change.Rewritten vm) {
-        DefinitionMemory memory = memories.get(group);
+    /** Enqueues the group, unless the change is our own write. */
+    private void enqueue(GroupId group, Change.Rewritten vm) {
+        SyncCache memory = caches.get(group);
         if (memory == null || memory.needsPass(vm)) {
-            queue.wake(group);
+            queue.enqueue(group);
         }
     }
 
@@ -95,32 +94,33 @@ public final class Definitions implements Capability {
         return findings.getOrDefault(group, Findings.NONE);
     }
 
-    private Optional<Instant> keep(GroupId group) {
+    private Optional<Instant> reconcile(GroupId group) {
         if (views.isInOperation(group)) {
             return Optional.empty();
         }
-        GroupObservation seen = views.observe(group, runtime.instanceId(), runtime.now());
-        Optional<Way> way = CopyDirection.of(seen);
-        if (way.isEmpty() || !runtime.mayActFor(group, seen.ownership())) {
-            if (seen.definition().isEmpty()) {
-                memories.remove(group);
-                fetched.remove(group);
+        GroupObservation observed = views.observe(group, runtime.instanceId(), runtime.now());
+        Optional<Direction> direction = SyncDirection.of(observed);
+        if (direction.isEmpty() || !runtime.mayActFor(group, observed.ownership())) {
+            if (observed.definition().isEmpty()) {
+                caches.remove(group);
+                reverseCaches.remove(group);
                 findings.remove(group);
                 companions.forget(group);
             }
             return Optional.empty();
         }
-        DefinitionMemory memory = memory(group, way.get(), seen);
-        List<List<DefinitionPair>> phases = DefinitionPairs.of(view, seen, way.get());
-        DefinitionPass pass = new DefinitionPass(services, writes, group, seen, memory);
-        List<String> exceeded = limits.exceeded(seen, way.get());
+        SyncCache memory = memory(group, direction.get(), observed);
+        List<List<DefinitionPair>> phases = DefinitionPairs.of(view, observed, direction.get());
+        SyncPass pass = new SyncPass(services, writes, group, observed, memory);
+        List<String> exceeded = limits.exceeded(observed, direction.get());
         List<String> waiting =
-                Stream.of(companions.waiting(group, seen, way.get()), exceeded)
+                Stream.of(companions.waiting(group, observed, direction.get()), exceeded)
                         .flatMap(List::stream)
                         .toList();
-        SharedNetworks.Result shared = networks.check(seen, way.get(), findings(group).findings());
-        memory.stillOn(
-                seen.site(way.get().to()).stream()
+        SharedNetworks.Result shared =
+                networks.check(observed, direction.get(), findings(group).findings());
+        memory.notHalted(
+                observed.site(direction.get().to()).stream()
                         .flatMap(site -> site.members().stream())
                         .filter(member -> member.vm().filter(vm -> !vm.halted()).isPresent())
                         .map(Member::name)
@@ -128,74 +128,75 @@ public final class Definitions implements Capability {
         memory.beginPass();
         try {
             for (List<DefinitionPair> phase : phases) {
-                if (!pass.look(phase)) {
+                if (!pass.sync(phase)) {
                     break;
                 }
             }
         } finally {
             if (memory.endPass()) {
-                queue.wake(group);
+                queue.enqueue(group);
             }
-            tell(group, memory.findings(phases).and(shared.missing()).with(waiting));
+            updateFindings(group, memory.findings(phases).and(shared.missing()).with(waiting));
         }
-        phases.forEach(new CopyMarks(services, memory)::seal);
-        Optional<Instant> back = fetch(group, way.get(), seen);
+        phases.forEach(new SyncAnnotations(services, memory)::seal);
+        Optional<Instant> back = syncNotRecovered(group, direction.get(), observed);
         return Stream.of(
-                        memory.lookAgain(runtime.now()),
+                        memory.requeueAt(runtime.now()),
                         back,
-                        companions.lookAgain(group),
+                        companions.requeueAt(group),
                         shared.recheckAt(),
-                        NamespaceLimits.lookAgain(exceeded, runtime.now()))
+                        NamespaceLimits.requeueAt(exceeded, runtime.now()))
                 .flatMap(Optional::stream)
                 .min(Comparator.naturalOrder());
     }
 
     /**
-     * Copies definitions of VMs that were left behind to the holder. The VMs can follow only after
-     * that.
+     * Syncs the resources of VMs that were not recovered to the active site, so that they can be
+     * recovered there.
      */
-    private Optional<Instant> fetch(GroupId group, Way way, GroupObservation seen) {
-        if (seen.leftBehindAt(way.from()).isEmpty()) {
-            fetched.remove(group);
+    private Optional<Instant> syncNotRecovered(
+            GroupId group, Direction direction, GroupObservation observed) {
+        if (observed.notRecoveredAt(direction.from()).isEmpty()) {
+            reverseCaches.remove(group);
             return Optional.empty();
         }
-        Way back = new Way(way.to(), way.from());
-        DefinitionMemory known = fetched.get(group);
-        DefinitionMemory memory =
-                known == null || !known.way.equals(back)
-                        ? new DefinitionMemory(back, false, epoch(seen))
+        Direction back = new Direction(direction.to(), direction.from());
+        SyncCache known = reverseCaches.get(group);
+        SyncCache memory =
+                known == null || !known.direction.equals(back)
+                        ? new SyncCache(back, false, epoch(observed))
                         : known;
-        fetched.put(group, memory);
-        DefinitionPass pass = new DefinitionPass(services, writes, group, seen, memory);
-        for (List<DefinitionPair> phase : DefinitionPairs.ofLeftBehind(view, seen, back)) {
-            if (!pass.look(phase)) {
+        reverseCaches.put(group, memory);
+        SyncPass pass = new SyncPass(services, writes, group, observed, memory);
+        for (List<DefinitionPair> phase : DefinitionPairs.ofNotRecovered(view, observed, back)) {
+            if (!pass.sync(phase)) {
                 break;
             }
         }
-        return memory.lookAgain(runtime.now());
+        return memory.requeueAt(runtime.now());
     }
 
-    private DefinitionMemory memory(GroupId group, Way way, GroupObservation seen) {
-        boolean mend = seen.definition().map(CopyDirection::mends).orElse(false);
-        DefinitionMemory known = memories.get(group);
+    private SyncCache memory(GroupId group, Direction direction, GroupObservation observed) {
+        boolean repair = observed.definition().map(SyncDirection::correctsDrift).orElse(false);
+        SyncCache known = caches.get(group);
         if (known == null
-                || !known.way.equals(way)
-                || known.mend != mend
-                || known.epoch != epoch(seen)) {
-            known = new DefinitionMemory(way, mend, epoch(seen));
-            memories.put(group, known);
+                || !known.direction.equals(direction)
+                || known.repairsDrift != repair
+                || known.epoch != epoch(observed)) {
+            known = new SyncCache(direction, repair, epoch(observed));
+            caches.put(group, known);
         }
         return known;
     }
 
-    private static long epoch(GroupObservation seen) {
-        return seen.ownership().orElseThrow().ownership().epoch();
+    private static long epoch(GroupObservation observed) {
+        return observed.ownership().orElseThrow().ownership().epoch();
     }
 
-    private void tell(GroupId group, Findings now) {
+    private void updateFindings(GroupId group, Findings now) {
         Findings before = findings.put(group, now);
         if (!now.equals(before)) {
-            told.accept(group);
+            onFindingsChanged.accept(group);
         }
     }
 }

@@ -9,11 +9,11 @@ import io.siterecovery.events.cluster.HostNeeds;
 import io.siterecovery.events.cluster.VirtualMachineDefinition;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
-import io.siterecovery.failover.core.definition.DefinitionPair.Way;
+import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
 import io.siterecovery.failover.core.definition.RemainingQuota;
 import io.siterecovery.failover.core.definition.RemainingQuota.Bound;
-import io.siterecovery.failover.core.group.GroupObservation;
-import io.siterecovery.failover.core.group.Member;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.model.ResourceKind;
@@ -31,16 +31,15 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Finds VMs that the quotas and limits of their namespace at the other site would not let start.
- * These objects are not watched, so the API server is asked from time to time, once for all groups
- * of a namespace.
+ * Finds VMs that ResourceQuotas or LimitRanges at the standby site would prevent from starting.
+ * These objects are not watched, so they are polled, once for all groups in a namespace.
  */
 final class NamespaceLimits {
 
-    static final Duration VALID = Duration.ofMinutes(10);
+    static final Duration CACHE_TTL = Duration.ofMinutes(10);
 
-    /** Replaces {@link #VALID} while VMs exceed a limit, so that a change soon takes effect. */
-    static final Duration EXCEEDED = Duration.ofMinutes(1);
+    /** Replaces {@link #CACHE_TTL} while a limit is exceeded, so that a fix is noticed quickly. */
+    static final Duration CACHE_TTL_WHILE_EXCEEDED = Duration.ofMinutes(1);
 
     /** Scopes of a quota to which all launcher pods belong. */
     private static final Set<String> OF_VMS = Set.of("NotTerminating", "NotBestEffort");
@@ -48,44 +47,56 @@ final class NamespaceLimits {
     private static final Set<String> COUNTED =
             Set.of("pods", "count/pods", "count/virtualmachineinstances.kubevirt.io");
 
-    private record Place(ClusterId site, String namespace) {}
+    private record SiteNamespace(ClusterId site, String namespace) {}
 
-    private record Answer(Future<RemainingQuota> remaining, Instant at) {}
+    private record CachedResult(Future<RemainingQuota> remaining, Instant at) {}
 
     private final Ports ports;
-    private final Map<Place, Answer> answers = new HashMap<>();
+    private final Map<SiteNamespace, CachedResult> results = new HashMap<>();
 
     NamespaceLimits(Ports ports) {
         this.ports = ports;
     }
 
     /** The limits that the group's VMs exceed, as text. */
-    List<String> exceeded(GroupObservation seen, Way way) {
+    List<String> exceeded(GroupObservation observed, Direction direction) {
         Map<String, Map<String, Long>> sizes = new TreeMap<>();
-        seen.site(way.from()).map(GroupObservation.Site::members).orElse(List.of()).stream()
+        observed
+                .site(direction.from())
+                .map(GroupObservation.Site::members)
+                .orElse(List.of())
+                .stream()
                 .filter(member -> member.vm().isPresent())
                 .forEach(member -> sizes.put(member.name(), size(member)));
         if (sizes.isEmpty()) {
             return List.of();
         }
-        Place place = new Place(way.to(), seen.group().namespace());
-        Answer last = answers.get(place);
+        SiteNamespace place = new SiteNamespace(direction.to(), observed.group().namespace());
+        CachedResult last = results.get(place);
         if (last != null) {
             List<String> before = await(last.remaining()).exceededBy(sizes);
-            if (seen.now().isBefore(last.at().plus(before.isEmpty() ? VALID : EXCEEDED))) {
+            if (observed.now()
+                    .isBefore(
+                            last.at()
+                                    .plus(
+                                            before.isEmpty()
+                                                    ? CACHE_TTL
+                                                    : CACHE_TTL_WHILE_EXCEEDED))) {
                 return before;
             }
         }
         Future<RemainingQuota> remaining = remaining(place);
-        answers.put(place, new Answer(remaining, seen.now()));
+        results.put(place, new CachedResult(remaining, observed.now()));
         return await(remaining).exceededBy(sizes);
     }
 
     /**
-     * @param exceeded the last answer of {@link #exceeded}
+     * @param exceeded the last result of {@link #exceeded}
      */
-    static Optional<Instant> lookAgain(List<String> exceeded, Instant now) {
-        return exceeded.isEmpty() ? Optional.empty() : Optional.of(now.plus(EXCEEDED));
+    static Optional<Instant> requeueAt(List<String> exceeded, Instant now) {
+        return exceeded.isEmpty()
+                ? Optional.empty()
+                : Optional.of(now.plus(CACHE_TTL_WHILE_EXCEEDED));
     }
 
     private static Map<String, Long> size(Member member) {
@@ -100,7 +111,7 @@ final class NamespaceLimits {
                 .orElse(Map.of());
     }
 
-    private Future<RemainingQuota> remaining(Place place) {
+    private Future<RemainingQuota> remaining(SiteNamespace place) {
         return Future.all(
                         read(place, ResourceKind.RESOURCE_QUOTA),
                         read(place, ResourceKind.LIMIT_RANGE))
@@ -115,14 +126,17 @@ final class NamespaceLimits {
                         });
     }
 
-    /** Roles of earlier releases do not permit this read, and a silent site proves nothing. */
-    private Future<List<GenericKubernetesResource>> read(Place place, ResourceKind kind) {
+    /**
+     * A failed read means no known limits: the site may be unreachable, or have older RBAC roles.
+     */
+    private Future<List<GenericKubernetesResource>> read(SiteNamespace place, ResourceKind kind) {
         return ports.cluster(place.site().name())
                 .list(kind, place.namespace(), null)
                 .otherwise(List.of());
     }
 
-    private static void quota(Place place, GenericKubernetesResource object, List<Bound> bounds) {
+    private static void quota(
+            SiteNamespace place, GenericKubernetesResource object, List<Bound> bounds) {
         JsonNode quota = KubernetesJson.tree(object);
         boolean forAll =
                 quota.at("/spec/scopes")
@@ -151,7 +165,8 @@ final class NamespaceLimits {
                         });
     }
 
-    private static void range(Place place, GenericKubernetesResource object, List<Bound> bounds) {
+    private static void range(
+            SiteNamespace place, GenericKubernetesResource object, List<Bound> bounds) {
         for (JsonNode limit : KubernetesJson.tree(object).at("/spec/limits")) {
             if (Set.of("Pod", "Container").contains(limit.path("type").asText())) {
                 limit.path("max")
@@ -168,12 +183,12 @@ final class NamespaceLimits {
         }
     }
 
-    private static String from(String kind, GenericKubernetesResource object, Place place) {
-        return "%s %s of %s on %s"
+    private static String from(String kind, GenericKubernetesResource object, SiteNamespace place) {
+        return "%s %s in namespace %s on %s"
                 .formatted(kind, object.getMetadata().getName(), place.namespace(), place.site());
     }
 
-    /** Thousandths of processors, as in {@link HostNeeds}, and whole numbers of all else. */
+    /** Millicores for CPU, as in {@link HostNeeds}; whole units otherwise. */
     private static long amount(String resource, JsonNode quantity) {
         if (quantity.isMissingNode()) {
             return 0;

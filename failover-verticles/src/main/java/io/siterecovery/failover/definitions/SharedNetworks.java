@@ -4,10 +4,10 @@ import static io.vertx.core.Future.await;
 
 import io.siterecovery.events.cluster.VirtualMachineDefinition.Need;
 import io.siterecovery.events.cluster.VirtualMachineFact;
-import io.siterecovery.failover.core.definition.DefinitionPair.Named;
-import io.siterecovery.failover.core.definition.DefinitionPair.Way;
+import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
+import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.definition.Finding;
-import io.siterecovery.failover.core.group.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.model.ResourceKind;
@@ -42,33 +42,38 @@ final class SharedNetworks {
     }
 
     /**
-     * @param before the previous findings, which stay valid while the site gives no answer
+     * @param before the previous findings, which remain valid while the site is unreachable
      */
-    Result check(GroupObservation seen, Way way, List<Finding> before) {
+    Result check(GroupObservation observed, Direction direction, List<Finding> before) {
         List<Need> networks =
-                seen.site(way.from()).stream()
+                observed.site(direction.from()).stream()
                         .flatMap(site -> site.members().stream())
                         .flatMap(member -> member.vm().map(VirtualMachineFact::definition).stream())
                         .flatMap(definition -> definition.needs().stream())
-                        .filter(need -> need.isOutside(seen.group().namespace()))
+                        .filter(need -> need.isOutside(observed.group().namespace()))
                         .distinct()
                         .toList();
         List<Finding> missing =
                 Stream.concat(
                                 networks.stream()
-                                        .map(network -> missing(network, way))
-                                        .filter(finding -> isMissing(finding, way.to(), before)),
+                                        .map(network -> missing(network, direction))
+                                        .filter(
+                                                finding ->
+                                                        isMissing(finding, direction.to(), before)),
                                 networks.stream()
-                                        .map(network -> lost(network, way))
-                                        .filter(finding -> isMissing(finding, way.from(), before)))
+                                        .map(network -> lost(network, direction))
+                                        .filter(
+                                                finding ->
+                                                        isMissing(
+                                                                finding, direction.from(), before)))
                         .limit(MAX_MISSING)
                         .toList();
-        Instant next = seen.now().plus(missing.isEmpty() ? RECHECK : RECHECK_MISSING);
+        Instant next = observed.now().plus(missing.isEmpty() ? RECHECK : RECHECK_MISSING);
         return new Result(missing, networks.isEmpty() ? Optional.empty() : Optional.of(next));
     }
 
     private boolean isMissing(Finding finding, ClusterId site, List<Finding> before) {
-        Named id = finding.id();
+        ObjectRef id = finding.id();
         return await(
                 ports.cluster(site.name())
                         .get(id.kind(), id.namespace(), id.name())
@@ -77,20 +82,20 @@ final class SharedNetworks {
     }
 
     /** Running VMs keep a network that was deleted, so nothing else shows that it is gone. */
-    private static Finding lost(Need network, Way way) {
+    private static Finding lost(Need network, Direction direction) {
         return new Finding.Orphaned(
-                new Named(ResourceKind.NETWORK_ATTACHMENT, network.namespace(), network.name()),
-                ("does not exist in namespace %s on %s, the active site, so VMs that use it cannot"
+                new ObjectRef(ResourceKind.NETWORK_ATTACHMENT, network.namespace(), network.name()),
+                ("does not exist in namespace %s on the active site %s, so VMs that use it cannot"
                                 + " restart there. Ask an administrator to create it")
-                        .formatted(network.namespace(), way.from()));
+                        .formatted(network.namespace(), direction.from()));
     }
 
-    private static Finding missing(Need network, Way way) {
+    private static Finding missing(Need network, Direction direction) {
         return new Finding.Missing(
-                new Named(ResourceKind.NETWORK_ATTACHMENT, network.namespace(), network.name()),
-                ("does not exist in namespace %s on %s, and networks of other namespaces are not"
-                                + " copied. Ask an administrator to create it there")
-                        .formatted(network.namespace(), way.to()),
+                new ObjectRef(ResourceKind.NETWORK_ATTACHMENT, network.namespace(), network.name()),
+                ("does not exist in namespace %s on %s, and networks in other namespaces are not"
+                                + " synced. Ask an administrator to create it there")
+                        .formatted(network.namespace(), direction.to()),
                 true);
     }
 }

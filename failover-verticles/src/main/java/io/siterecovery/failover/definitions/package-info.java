@@ -1,4 +1,4 @@
-/** Definitions: keeps copies of a group's objects at the site that does not hold it. */
+/** Syncs a group's resources from its active site to its standby site. */
 @NullMarked
 package io.siterecovery.failover.definitions;
 

@@ -11,7 +11,7 @@ import io.siterecovery.failover.failovers.store.FailoverStore;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.facts.TenantView;
 
-/** The stores and clients of failovers. */
+/** The stores and clients that failovers use. */
 record FailoverAdapters(
         FailoverRecords records,
         FailoverStore store,
@@ -42,9 +42,9 @@ record FailoverAdapters(
                                         .filter(ReachabilityFact::reachable)
                                         .isPresent(),
                         services.everythingChanged(),
-                        services.afterwards()),
+                        services.deferred()),
                 new FieldManagerLookup(ports),
-                new OperationLog(ports, services.afterwards()),
+                new OperationLog(ports, services.deferred()),
                 services.drbdRequests());
     }
 }

@@ -1,7 +1,5 @@
 package io.siterecovery.failover.failovers;
 
-import static io.vertx.core.Future.await;
-
 import io.siterecovery.failover.adapter.ActionOrigin;
 import io.siterecovery.failover.adapter.DrbdRequests;
 import io.siterecovery.failover.adapter.GroupObjects;
@@ -9,28 +7,25 @@ import io.siterecovery.failover.adapter.OperationLog;
 import io.siterecovery.failover.adapter.OwnershipStore;
 import io.siterecovery.failover.core.failover.Effect;
 import io.siterecovery.failover.core.failover.Observation.Fence;
-import io.siterecovery.failover.core.group.GroupObservation;
-import io.siterecovery.failover.core.group.GroupObservation.Copy;
-import io.siterecovery.failover.core.group.GroupObservation.Site;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
+import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
 import io.siterecovery.failover.core.proof.DrbdCommand;
-import io.siterecovery.failover.core.proof.SourceInspection;
 import io.siterecovery.failover.core.taint.NodeTaint;
 import io.siterecovery.failover.failovers.TaintRemoval.Removal;
 import io.siterecovery.failover.failovers.store.FailoverRecords.Stored;
 import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.GroupViews;
 import io.vertx.core.Future;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Carries out the effects that were decided for a failover. */
+/** Executes the effects that were decided for a failover. */
 final class FailoverEffectExecutor {
 
     private static final Logger LOG = LoggerFactory.getLogger(FailoverEffectExecutor.class);
@@ -60,84 +55,60 @@ final class FailoverEffectExecutor {
     }
 
     /**
-     * Carries out the first effects of the next step while that step is being stored.
-     *
-     * @return waits for the answers and remembers them
+     * Whether an effect produced a result that may change the decision. A query without a result is
+     * retried on the next change, not immediately. So is one whose result is ahead of the view,
+     * which still shows running VMs.
      */
-    Runnable ahead(
-            GroupId group, GroupObservation seen, List<Effect> first, FailoverMemory memory) {
-        List<Runnable> answers = new ArrayList<>();
-        for (Effect effect : first) {
-            if (effect instanceof Effect.WriteOwnership(var at, var next)) {
-                // If it fails, the next step decides again.
-                Future<OwnershipSeen> written = ownerships.write(group, at, next);
-                answers.add(() -> await(written.otherwiseEmpty()));
-            }
-            if (effect instanceof Effect.InspectSource(var cluster)) {
-                Future<SourceInspection> found = effects.inspect(group, site(seen, cluster));
-                answers.add(() -> memory.inspection = await(found.otherwiseEmpty()));
-            }
-            if (effect instanceof Effect.ReadTopicEnds) {
-                Future<Map<String, Long>> ends = effects.topicEnds(seen);
-                answers.add(() -> memory.topicEnds = await(ends.otherwiseEmpty()));
-            }
-        }
-        return () -> answers.forEach(Runnable::run);
-    }
-
-    /**
-     * Whether an effect had a result that may change the decision. An unanswered question is
-     * repeated after the next change, not at once. So is one whose answer is newer than the view,
-     * which still shows VMs there.
-     */
-    static boolean answered(Effect effect, FailoverMemory memory, boolean stopped) {
+    static boolean hasResult(Effect effect, FailoverMemory memory, boolean stopped) {
         return switch (effect) {
             case Effect.TryFence _ -> memory.fence != Fence.UNTRIED;
             case Effect.InspectSource _ ->
                     stopped && memory.inspection != null && memory.inspection.leftovers().isEmpty();
-            case Effect.RemoveTaints _ -> memory.neighbours != null;
+            case Effect.RemoveTaints _ -> memory.affectedGroups != null;
             case Effect.RequestDrbdActions _ -> false;
             case Effect.WriteOwnership _, Effect.ReadTopicEnds _, Effect.SetDesiredState _ -> true;
         };
     }
 
-    Future<?> carryOut(
+    Future<?> execute(
             Stored stored,
             GroupId group,
-            GroupObservation seen,
+            GroupObservation observed,
             Effect effect,
             FailoverMemory memory) {
         if (effect instanceof Effect.RequestDrbdActions(var commands)) {
-            request(stored, seen, commands);
+            request(stored, observed, commands);
             return Future.succeededFuture();
         }
         return effect instanceof Effect.RemoveTaints removal
-                ? removeTaints(stored, group, seen, removal, memory)
-                : carryOut(group, seen, effect, memory);
+                ? removeTaints(stored, group, observed, removal, memory)
+                : execute(group, observed, effect, memory);
     }
 
-    void request(Stored stored, GroupObservation seen, List<DrbdCommand> commands) {
+    void request(Stored stored, GroupObservation observed, List<DrbdCommand> commands) {
         drbdRequests.request(
-                seen, new ActionOrigin.Failover(stored.order().name(), stored.fact()), commands);
+                observed,
+                new ActionOrigin.Failover(stored.order().name(), stored.fact()),
+                commands);
     }
 
     private Future<?> removeTaints(
             Stored stored,
             GroupId group,
-            GroupObservation seen,
+            GroupObservation observed,
             Effect.RemoveTaints effect,
             FailoverMemory memory) {
-        Removal removal = taintRemoval.remove(group, seen, effect);
-        memory.neighbours = removal.asked();
+        Removal removal = taintRemoval.remove(group, observed, effect);
+        memory.affectedGroups = removal.asked();
         for (NodeTaint taint : removal.removed()) {
             String message =
-                    "took "
+                    "removed taint "
                             + taint
-                            + " of "
+                            + " in "
                             + effect.cluster()
                             + (effect.stored().despite().isEmpty()
                                     ? ""
-                                    : ", by force, although these have VMs there: "
+                                    : " by force, although these groups have VMs on the node: "
                                             + String.join(", ", effect.stored().despite()));
             LOG.atInfo()
                     .addKeyValue("tenant", runtime.tenant())
@@ -159,40 +130,41 @@ final class FailoverEffectExecutor {
         return Future.succeededFuture();
     }
 
-    Future<?> carryOut(GroupId group, GroupObservation seen, Effect effect, FailoverMemory memory) {
+    Future<?> execute(
+            GroupId group, GroupObservation observed, Effect effect, FailoverMemory memory) {
         return switch (effect) {
             case Effect.WriteOwnership(var at, var next) -> ownerships.write(group, at, next);
             case Effect.TryFence(var cluster) ->
-                    effects.tryFence(group, site(seen, cluster))
+                    effects.tryFence(group, site(observed, cluster))
                             .onSuccess(fence -> memory.fenceTried(fence, runtime.now()));
             case Effect.ReadTopicEnds _ ->
-                    effects.topicEnds(seen).onSuccess(ends -> memory.topicEnds = ends);
+                    effects.topicEnds(observed).onSuccess(ends -> memory.topicEnds = ends);
             case Effect.InspectSource(var cluster) ->
-                    effects.inspect(group, site(seen, cluster))
+                    effects.inspect(group, site(observed, cluster))
                             .onSuccess(found -> memory.inspection = found);
             case Effect.SetDesiredState(var cluster, var running) ->
-                    showDesiredState(group, seen, cluster, running, memory);
+                    setDesiredState(group, observed, cluster, running, memory);
             case Effect.RemoveTaints _, Effect.RequestDrbdActions _ ->
-                    throw new IllegalStateException("this effect needs a failover: " + effect);
+                    throw new IllegalStateException("effect requires a Failover: " + effect);
         };
     }
 
-    private Future<?> showDesiredState(
+    private Future<?> setDesiredState(
             GroupId group,
-            GroupObservation seen,
+            GroupObservation observed,
             ClusterId cluster,
             boolean running,
             FailoverMemory memory) {
-        Optional<Copy> copy = site(seen, cluster).copy();
+        Optional<Copy> copy = site(observed, cluster).copy();
         Future<?> shown =
                 copy.isEmpty()
                         ? Future.succeededFuture()
-                        : groupObjects.showDesiredState(cluster, group, copy.get(), running);
+                        : groupObjects.setDesiredState(cluster, group, copy.get(), running);
         return shown.onSuccess(_ -> memory.desiredStateShown = true);
     }
 
-    private static Site site(GroupObservation seen, ClusterId cluster) {
-        return seen.site(cluster)
-                .orElseThrow(() -> new IllegalStateException("no site " + cluster));
+    private static Site site(GroupObservation observed, ClusterId cluster) {
+        return observed.site(cluster)
+                .orElseThrow(() -> new IllegalStateException("unknown site " + cluster));
     }
 }

@@ -7,10 +7,10 @@ import io.siterecovery.failover.adapter.FencePolicies;
 import io.siterecovery.failover.adapter.ResponseFacts;
 import io.siterecovery.failover.adapter.RunningVms;
 import io.siterecovery.failover.core.failover.Observation.Fence;
-import io.siterecovery.failover.core.group.GroupObservation;
-import io.siterecovery.failover.core.group.GroupObservation.Site;
-import io.siterecovery.failover.core.group.Member;
-import io.siterecovery.failover.core.group.Member.Disk;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.model.Member.Disk;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.core.proof.SourceInspection;
@@ -30,44 +30,48 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Asks the clusters and the broker what a failover must know: whether the fence holds, where the
- * topics end, and what still runs.
+ * Queries the clusters and Kafka for a failover: whether the fence is enforced, the topics' end
+ * offsets, and what is still running.
  */
 public final class FailoverEffects {
 
-    private final Ports tenant;
+    private final Ports ports;
     private final FencePolicies policies;
     private final TenantView view;
 
-    public FailoverEffects(Ports tenant, FencePolicies policies, TenantView view) {
-        this.tenant = tenant;
+    public FailoverEffects(Ports ports, FencePolicies policies, TenantView view) {
+        this.ports = ports;
         this.policies = policies;
         this.view = view;
     }
 
     /**
-     * Tries to start a fenced VM in a dry run. Only the fence refuses that.
+     * Tests the fence with a dry-run start of a fenced VM, which only the fence denies.
      *
-     * @return UNTRIED while the policy exists and does not refuse yet
+     * @return UNTRIED while the policy exists but is not enforced yet
      */
     public Future<Fence> tryFence(GroupId group, Site site) {
         Optional<Member> some = site.members().stream().filter(m -> m.vm().isPresent()).findFirst();
         if (some.isEmpty()) {
             return Future.succeededFuture(Fence.REACTIVE);
         }
-        KubernetesApi cluster = tenant.cluster(site.cluster().name());
+        KubernetesApi cluster = ports.cluster(site.cluster().name());
         String name = some.get().name();
         VirtualMachineFact vm = some.get().vm().orElseThrow();
-        return ResponseFacts.forgetMissing(
+        return ResponseFacts.evictIfNotFound(
                         view,
                         vmKey(cluster, group, name),
                         cluster.dryRunPatch(
                                 ResourceKind.VIRTUAL_MACHINE,
                                 group.namespace(),
                                 name,
-                                otherwiseRunning(vm)))
-                .compose(_ -> notRefused(cluster))
-                .recover(e -> refused(e) ? Future.succeededFuture(Fence.HOLDS) : again(e, cluster));
+                                startPatch(vm)))
+                .compose(_ -> fenceIfAdmitted(cluster))
+                .recover(
+                        e ->
+                                isDeniedByFence(e)
+                                        ? Future.succeededFuture(Fence.HOLDS)
+                                        : fenceAfterError(e, cluster));
     }
 
     private static FactKey vmKey(KubernetesApi cluster, GroupId group, String name) {
@@ -76,13 +80,17 @@ public final class FailoverEffects {
     }
 
     /**
-     * Reads the end offsets of the agents' topics of the sites. A cluster names its topic. If its
-     * API server does not answer, the topic is taken from the agents' earlier reports: agents may
-     * report again before their API server answers. Agents of a topic without an end prove nothing.
+     * Reads the end offset of each site's agent topic. The topic name comes from the cluster's
+     * identity. If its API server is unreachable, it comes from earlier agent reports, because
+     * agents may recover before the API server does. Reports from a topic without an end offset are
+     * not accepted as evidence.
      */
-    public Future<Map<String, Long>> topicEnds(GroupObservation seen) {
+    public Future<Map<String, Long>> topicEnds(GroupObservation observed) {
         Map<String, Long> ends = new LinkedHashMap<>();
-        return Future.join(seen.sites().stream().map(site -> topicEnds(site, seen, ends)).toList())
+        return Future.join(
+                        observed.sites().stream()
+                                .map(site -> topicEnds(site, observed, ends))
+                                .toList())
                 .map(_ -> Map.copyOf(ends));
     }
 
@@ -97,10 +105,10 @@ public final class FailoverEffects {
                     .forEach(volume -> volumes.put(volume, member.name()));
         }
         return RunningVms.inspect(
-                tenant.cluster(site.cluster().name()), group.namespace(), vms, volumes);
+                ports.cluster(site.cluster().name()), group.namespace(), vms, volumes);
     }
 
-    private static JsonPatch otherwiseRunning(VirtualMachineFact vm) {
+    private static JsonPatch startPatch(VirtualMachineFact vm) {
         if (vm.runStrategy() == null) {
             return JsonPatch.create().remove("/spec/running").add("/spec/runStrategy", "Always");
         }
@@ -108,42 +116,42 @@ public final class FailoverEffects {
         return JsonPatch.create().replace("/spec/runStrategy", other);
     }
 
-    private Future<Fence> notRefused(KubernetesApi cluster) {
+    private Future<Fence> fenceIfAdmitted(KubernetesApi cluster) {
         return policies.check(cluster).map(there -> there ? Fence.UNTRIED : Fence.REACTIVE);
     }
 
-    private Future<Fence> again(Throwable e, KubernetesApi cluster) {
+    private Future<Fence> fenceAfterError(Throwable e, KubernetesApi cluster) {
         boolean answered =
                 e instanceof KubernetesFailure f
                         && (f.reason() == Reason.FORBIDDEN || f.reason() == Reason.INVALID);
-        return answered ? notRefused(cluster) : Future.failedFuture(e);
+        return answered ? fenceIfAdmitted(cluster) : Future.failedFuture(e);
     }
 
-    private static boolean refused(Throwable e) {
+    private static boolean isDeniedByFence(Throwable e) {
         return e instanceof KubernetesFailure f
                 && (f.reason() == Reason.FORBIDDEN || f.reason() == Reason.INVALID)
                 && f.message().contains("fenced by Site Recovery");
     }
 
-    private Future<?> topicEnds(Site site, GroupObservation seen, Map<String, Long> ends) {
-        Set<String> heard =
-                seen.replication().reports().stream()
+    private Future<?> topicEnds(Site site, GroupObservation observed, Map<String, Long> ends) {
+        Set<String> siteIds =
+                observed.replication().reports().stream()
                         .filter(report -> report.cluster().equals(site.cluster()))
                         .map(NodeReport::siteId)
                         .collect(Collectors.toSet());
-        if (!site.reachable() && !heard.isEmpty()) {
+        if (!site.reachable() && !siteIds.isEmpty()) {
             return Future.join(
-                    heard.stream().map(id -> topicEnd(id, ends).otherwiseEmpty()).toList());
+                    siteIds.stream().map(id -> topicEnd(id, ends).otherwiseEmpty()).toList());
         }
         Future<Void> named =
-                tenant.cluster(site.cluster().name())
+                ports.cluster(site.cluster().name())
                         .identify()
                         .compose(identity -> topicEnd(identity.siteId(), ends));
         return site.reachable() ? named : named.otherwiseEmpty();
     }
 
     private Future<Void> topicEnd(String siteId, Map<String, Long> ends) {
-        return tenant.writer()
+        return ports.writer()
                 .endOffset(Topics.siteDrbd(siteId))
                 .onSuccess(end -> ends.put(siteId, end))
                 .mapEmpty();

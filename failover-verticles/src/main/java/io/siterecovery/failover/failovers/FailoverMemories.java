@@ -23,11 +23,6 @@ final class FailoverMemories {
         return entry.memory();
     }
 
-    boolean has(String name, String uid) {
-        Entry entry = byName.get(name);
-        return entry != null && entry.uid().equals(uid);
-    }
-
     void forget(String name) {
         byName.remove(name);
     }

@@ -1,9 +1,10 @@
 package io.siterecovery.failover.failovers;
 
 import io.siterecovery.events.cluster.CustomResourceFact;
+import io.siterecovery.failover.core.failover.FailoverStep;
 import io.siterecovery.failover.core.failover.Observation.Fence;
 import io.siterecovery.failover.core.proof.SourceInspection;
-import io.siterecovery.failover.core.taint.Taints.Asked;
+import io.siterecovery.failover.core.taint.Taints.Check;
 import io.siterecovery.failover.failovers.store.FailoverRecords.Stored;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -16,32 +17,32 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers that one failover got during its present step. They are not stored. After a restart, the
- * questions are asked again.
+ * Query results that one failover obtained during its current step. They are not persisted; after a
+ * restart, the queries are repeated.
  */
 final class FailoverMemory {
 
-    /** An API server follows a new policy within a second or two. */
-    private static final Duration POLICY_TAKES = Duration.ofSeconds(5);
+    /** An API server starts enforcing a new policy within a second or two. */
+    private static final Duration POLICY_PROPAGATION_TIMEOUT = Duration.ofSeconds(5);
 
-    private static final Duration TRY_AGAIN_AFTER = Duration.ofMillis(500);
+    private static final Duration FENCE_RETRY_INTERVAL = Duration.ofMillis(500);
 
     final ThrottledStatusWriter statusWriter = new ThrottledStatusWriter();
-    String step = "";
+    private FailoverStep step = FailoverStep.UNKNOWN;
     Fence fence = Fence.UNTRIED;
     @Nullable Map<String, Long> topicEnds;
     @Nullable SourceInspection inspection;
-    @Nullable Asked neighbours;
+    @Nullable Check affectedGroups;
     boolean desiredStateShown;
-    int triesToHide;
-    @Nullable String orderer;
+    int leaseDeleteAttempts;
+    @Nullable String forcingClient;
     private @Nullable Instant fenceTriedSince;
-    private boolean ordererAsked;
+    private boolean clientLookupStarted;
     private @Nullable Stored stored;
 
     /**
-     * Returns the failover as it was parsed last, unless its object has changed. Parsing costs more
-     * than a look at the result.
+     * Returns the cached parsed Failover unless its object has changed. Parsing costs more than the
+     * reconcile itself.
      */
     @SuppressWarnings("ReferenceEquality") // The same object has the same parsed form.
     Stored read(CustomResourceFact fact, Function<CustomResourceFact, Stored> reader) {
@@ -53,52 +54,50 @@ final class FailoverMemory {
         return known;
     }
 
-    /** A policy that is there and still refuses nothing is not waited for any longer. */
+    /**
+     * Falls back to reactive fencing if the policy exists but is still not enforced after the
+     * timeout.
+     */
     void fenceTried(Fence found, Instant now) {
         Instant since = Objects.requireNonNullElse(fenceTriedSince, now);
         fenceTriedSince = since;
-        boolean late = now.isAfter(since.plus(POLICY_TAKES));
+        boolean late = now.isAfter(since.plus(POLICY_PROPAGATION_TIMEOUT));
         fence = found == Fence.UNTRIED && late ? Fence.REACTIVE : found;
     }
 
-    /** No event tells when a new policy begins to refuse. */
-    Optional<Instant> triesFenceAgain(Instant now) {
+    /** No event signals that a new policy has become effective, so it is polled. */
+    Optional<Instant> nextFenceCheck(Instant now) {
         return fence == Fence.UNTRIED && fenceTriedSince != null
-                ? Optional.of(now.plus(TRY_AGAIN_AFTER))
+                ? Optional.of(now.plus(FENCE_RETRY_INTERVAL))
                 : Optional.empty();
     }
 
-    /**
-     * Asks once through which program the failover was ordered with force. Nothing waits for the
-     * answer.
-     */
-    void askWhoOrdered(Supplier<Future<Optional<String>>> question) {
-        if (!ordererAsked) {
-            ordererAsked = true;
-            question.get().onSuccess(found -> orderer = found.orElse(null));
+    /** Looks up, once and asynchronously, which client set {@code force}. */
+    void lookUpClient(Supplier<Future<Optional<String>>> lookup) {
+        if (!clientLookupStarted) {
+            clientLookupStarted = true;
+            lookup.get().onSuccess(found -> forcingClient = found.orElse(null));
         }
     }
 
-    /**
-     * Begins a step. Answers from an earlier step are discarded, because each step asks its own
-     * questions.
-     */
-    void enter(String next) {
-        if (!next.equals(step)) {
-            boolean proven = step.equals("Proving") && next.equals("Granting");
-            step = next;
-            desiredStateShown = false;
-            neighbours = null;
-            if (!proven) {
-                inspection = null;
-            }
-            if (next.equals("Closing")) {
-                fence = Fence.UNTRIED;
-            }
-            fenceTriedSince = null;
-            if (next.equals("Closing") || next.equals("StoppingVMs")) {
-                topicEnds = null;
-            }
+    /** Enters a step, discarding the query results of the previous one. */
+    void enter(FailoverStep next) {
+        if (next == step) {
+            return;
         }
+        // Granting repeats the verification, using the inspection that completed it.
+        if (step != FailoverStep.PROVING || next != FailoverStep.GRANTING) {
+            inspection = null;
+        }
+        if (next == FailoverStep.CLOSING) {
+            fence = Fence.UNTRIED;
+        }
+        if (next == FailoverStep.CLOSING || next == FailoverStep.STOPPING_VMS) {
+            topicEnds = null;
+        }
+        desiredStateShown = false;
+        affectedGroups = null;
+        fenceTriedSince = null;
+        step = next;
     }
 }

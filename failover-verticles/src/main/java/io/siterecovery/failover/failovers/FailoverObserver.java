@@ -1,19 +1,19 @@
 package io.siterecovery.failover.failovers;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.failover.core.diagnosis.Diagnosis;
-import io.siterecovery.failover.core.failover.FailoverOrder;
+import io.siterecovery.failover.core.diagnosis.Outage;
 import io.siterecovery.failover.core.failover.FailoverPlan;
-import io.siterecovery.failover.core.failover.GroupSeen;
+import io.siterecovery.failover.core.failover.FailoverRequest;
 import io.siterecovery.failover.core.failover.Observation;
 import io.siterecovery.failover.core.failover.Observation.Side;
+import io.siterecovery.failover.core.failover.ObservedGroup;
 import io.siterecovery.failover.core.failover.Preflight;
 import io.siterecovery.failover.core.failover.Preflight.Subject;
 import io.siterecovery.failover.core.failover.SimilarNames;
-import io.siterecovery.failover.core.group.GroupObservation;
-import io.siterecovery.failover.core.group.GroupPolicy;
-import io.siterecovery.failover.core.group.GroupReport;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.power.Sides;
+import io.siterecovery.failover.core.group.status.GroupReport;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.taint.Taints;
@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Puts together from the view what the decision about a failover depends on. */
+/** Builds the observation for a failover decision from the view. */
 public final class FailoverObserver {
 
     private final GroupViews views;
@@ -38,38 +38,27 @@ public final class FailoverObserver {
         this.instanceId = instanceId;
     }
 
-    Preflight.Seen preflight(Stored stored, Instant now) {
-        FailoverOrder order = stored.order();
+    Preflight.Observed preflight(Stored stored, Instant now) {
+        FailoverRequest order = stored.order();
         Subject subject = subject(order, now);
         Optional<ClusterId> target =
                 tenant.siteOf(order.spec().targetCluster()).map(ClusterId::new);
-        return new Preflight.Seen(
+        return new Preflight.Observed(
                 now,
                 views.absenceCounts(now),
                 subject,
                 target,
                 views.diagnoses(now),
-                // An emergency does not wait for other groups on the node: its VMs tolerate the
+                // An emergency failover ignores other groups on the node: its VMs tolerate the
                 // taints.
                 order.isEmergency() ? Taints.NONE : taints(subject, target, now),
                 stored.limits(),
-                crowded(),
-                leaving(subject));
+                concurrencyLimit(),
+                lockBeingReleased(subject));
     }
 
-    /** Reads the spec without parsing it, because that would cost a flood of orders too much. */
-    OrderBacklog.Kind kindOf(JsonNode spec) {
-        String group = spec.path("protectionGroup").asText();
-        return new OrderBacklog.Kind(
-                views.groups().stream().anyMatch(g -> g.name().equals(group)) ? group : "",
-                tenant.siteOf(spec.path("targetCluster").asText()).orElse(""),
-                spec.path("failoverType").asText().equals("emergency"),
-                spec.path("force").asBoolean(),
-                spec.path("dryRun").asBoolean());
-    }
-
-    /** The group whose lock an order has, even if its status does not name the group yet. */
-    Optional<GroupId> lockedBy(FailoverOrder order) {
+    /** The group that a Failover has locked, even if its status does not name the group yet. */
+    Optional<GroupId> lockedBy(FailoverRequest order) {
         return views.groups().stream()
                 .filter(group -> group.name().equals(order.spec().protectionGroup()))
                 .filter(
@@ -80,27 +69,31 @@ public final class FailoverObserver {
                 .findFirst();
     }
 
-    private Optional<String> leaving(Subject subject) {
+    Optional<Outage> staleBecause(Instant now) {
+        return views.staleBecause(now);
+    }
+
+    private Optional<String> lockBeingReleased(Subject subject) {
         return subject instanceof Subject.Known(var group, _, _)
                 ? views.lockOfEnded(group)
                         .map(
                                 lock ->
-                                        "Failover %s has ended and releases %s"
+                                        "Failover %s has finished and is releasing its lock on %s"
                                                 .formatted(lock.failover(), group))
                 : Optional.empty();
     }
 
-    private Optional<String> crowded() {
-        OptionalInt most = tenant.granted().failoversAtOnce();
-        if (most.isEmpty()) {
+    private Optional<String> concurrencyLimit() {
+        OptionalInt limit = tenant.granted().failoversAtOnce();
+        if (limit.isEmpty()) {
             return Optional.empty();
         }
         long running = views.groups().stream().filter(views::isInOperation).count();
-        return running < most.getAsInt()
+        return running < limit.getAsInt()
                 ? Optional.empty()
                 : Optional.of(
-                        "%d failovers of the deployment %s are under way, and it may have %d at once"
-                                .formatted(running, tenant.name(), most.getAsInt()));
+                        "%d failovers are in progress in deployment %s, which allows %d at a time"
+                                .formatted(running, tenant.name(), limit.getAsInt()));
     }
 
     private Taints taints(Subject subject, Optional<ClusterId> target, Instant now) {
@@ -110,7 +103,7 @@ public final class FailoverObserver {
                 : Taints.NONE;
     }
 
-    private Subject subject(FailoverOrder order, Instant now) {
+    private Subject subject(FailoverRequest order, Instant now) {
         List<GroupId> named =
                 views.groups().stream()
                         .filter(g -> g.name().equals(order.spec().protectionGroup()))
@@ -118,33 +111,38 @@ public final class FailoverObserver {
                         .toList();
         if (named.isEmpty()) {
             return order.origin().startsWith(FactKey.QUORUM + "/")
-                    ? views.hubFault(order.spec().protectionGroup())
-                            .<Subject>map(why -> invalidAtHub(order, why))
+                    ? views.quorumFault(order.spec().protectionGroup())
+                            .<Subject>map(why -> invalidOnQuorumCluster(order, why))
                             .orElseGet(() -> new Subject.Unknown(similar(order)))
                     : new Subject.Unknown(similar(order));
         }
         List<GroupId> best =
-                named.size() == 1 ? named : named.stream().filter(views::isWrittenAtHub).toList();
+                named.size() == 1
+                        ? named
+                        : named.stream().filter(views::isDefinedOnQuorumCluster).toList();
         if (best.size() != 1) {
             return new Subject.Ambiguous(named);
         }
         GroupId group = best.getFirst();
-        GroupObservation seen = views.observe(group, instanceId, now);
-        if (seen.definition().isEmpty()) {
+        GroupObservation observed = views.observe(group, instanceId, now);
+        if (observed.definition().isEmpty()) {
             return views.fault(group)
                     .<Subject>map(why -> new Subject.Invalid(group, why))
                     .orElseGet(Subject.Unknown::new);
         }
-        return new Subject.Known(group, seen(seen, order), vms -> seen(seen.of(vms), order));
+        return new Subject.Known(
+                group, summarize(observed, order), vms -> summarize(observed.of(vms), order));
     }
 
-    private Subject invalidAtHub(FailoverOrder order, String why) {
+    private Subject invalidOnQuorumCluster(FailoverRequest order, String why) {
         return new Subject.Invalid(
                 new GroupId(tenant.namespace(), order.spec().protectionGroup()), why);
     }
 
-    /** Groups with a similar name. An order from a site gets only names from its own namespace. */
-    private List<GroupId> similar(FailoverOrder order) {
+    /**
+     * Groups with a similar name. A request from a workload cluster only sees its own namespace.
+     */
+    private List<GroupId> similar(FailoverRequest order) {
         boolean anywhere = order.origin().startsWith(FactKey.QUORUM + "/");
         return SimilarNames.to(
                 order.spec().protectionGroup(),
@@ -153,21 +151,21 @@ public final class FailoverObserver {
     }
 
     /**
-     * Whether a group is in the namespace that the order names. An order in {@code dr-<d>} may also
-     * name {@code dr-<d>} itself for a group that is defined there.
+     * Whether a group is in the requested namespace. A request in {@code dr-<d>} may also name
+     * {@code dr-<d>} itself, for a group that is defined there.
      */
-    private boolean inNamespace(GroupId group, FailoverOrder order) {
+    private boolean inNamespace(GroupId group, FailoverRequest order) {
         String wanted = order.spec().protectionGroupNamespace();
         return wanted == null
                 || wanted.equals(group.namespace())
                 || (wanted.equals(tenant.namespace())
                         && order.origin().startsWith(FactKey.QUORUM + "/")
-                        && views.isWrittenAtHub(group));
+                        && views.isDefinedOnQuorumCluster(group));
     }
 
-    private GroupSeen seen(GroupObservation seen, FailoverOrder order) {
-        return new GroupReport(seen)
-                .asOrderedTo(
+    private ObservedGroup summarize(GroupObservation observed, FailoverRequest order) {
+        return new GroupReport(observed)
+                .preflightInput(
                         tenant.siteOf(order.spec().targetCluster()).map(ClusterId::new),
                         order.isEmergency());
     }
@@ -190,9 +188,9 @@ public final class FailoverObserver {
                 Optional.ofNullable(memory.inspection),
                 memory.desiredStateShown,
                 cancelled,
-                Taints.seen(group.taints().toRemoveAt(plan.target()))
-                        .answered(Optional.ofNullable(memory.neighbours)),
-                GroupPolicy.frozenBy(group));
+                Taints.observed(group.taints().toRemoveAt(plan.target()))
+                        .withCheck(Optional.ofNullable(memory.affectedGroups)),
+                group.frozenBy());
     }
 
     private Side diagnosed(ClusterId cluster, GroupObservation group) {
@@ -207,6 +205,8 @@ public final class FailoverObserver {
     }
 
     static Side side(ClusterId cluster, GroupObservation group) {
-        return group.site(cluster).map(group::side).orElseGet(() -> new Side(false, List.of()));
+        return group.site(cluster)
+                .map(new Sides(group)::of)
+                .orElseGet(() -> new Side(false, List.of()));
     }
 }

@@ -9,12 +9,9 @@ import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.Decisions;
 import io.siterecovery.failover.core.failover.Decision;
-import io.siterecovery.failover.core.failover.EarlyWrites;
 import io.siterecovery.failover.core.failover.Effect;
-import io.siterecovery.failover.core.failover.FailoverPlan;
 import io.siterecovery.failover.core.failover.FailoverState;
 import io.siterecovery.failover.core.failover.FailoverState.Active;
-import io.siterecovery.failover.core.failover.FailoverState.AwaitingOperator;
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
 import io.siterecovery.failover.core.failover.FailoverState.Finished;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
@@ -22,10 +19,9 @@ import io.siterecovery.failover.core.failover.Observation;
 import io.siterecovery.failover.core.failover.Preflight;
 import io.siterecovery.failover.core.failover.Reprotection;
 import io.siterecovery.failover.core.failover.StepScope;
-import io.siterecovery.failover.core.group.GroupObservation;
-import io.siterecovery.failover.core.group.GroupPolicy;
+import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.proof.DrbdCommand;
 import io.siterecovery.failover.failovers.store.FailoverRecords;
 import io.siterecovery.failover.failovers.store.FailoverRecords.Stored;
@@ -45,17 +41,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Runs the failovers of a deployment: observe, decide, store, act. */
+/** Reconciles the Failovers of a deployment: observe, decide, store, act. */
 public final class Failovers implements Capability {
 
-    private static final int ROUNDS = 32;
+    private static final int MAX_ROUNDS = 32;
 
     /**
-     * After so many attempts, leases on a silent cluster are left there. They only inform users.
+     * After this many attempts, Leases on an unreachable cluster are abandoned. They are
+     * informational.
      */
-    private static final int TRIES_TO_HIDE = 3;
+    private static final int MAX_LEASE_DELETE_ATTEMPTS = 3;
 
     private final TenantRuntime runtime;
     private final TenantView view;
@@ -66,12 +64,11 @@ public final class Failovers implements Capability {
     private final OwnershipStore ownerships;
     private final LockLease leases;
     private final FieldManagerLookup fieldManagers;
-    private final OrderJudge orders;
+    private final PreflightRunner preflightRunner;
     private final StepWriter steps;
     private final FailoverEffectExecutor executor;
     private final ProgressReports progressReports;
     private final OpenFailovers open;
-    private final OrderBacklog backlog;
     private final Decisions decisions;
     private final FailoverMemories memories = new FailoverMemories();
     private final Set<String> waitingForLimit = new LinkedHashSet<>();
@@ -92,15 +89,13 @@ public final class Failovers implements Capability {
         this.fieldManagers = adapters.fieldManagers();
         TaintRemoval taintRemoval =
                 new TaintRemoval(runtime, views, adapters.nodeTaints(), ownerships);
-        this.orders = new OrderJudge(services, observer, taintRemoval);
+        this.preflightRunner = new PreflightRunner(services, observer, taintRemoval);
         this.steps = new StepWriter(services, adapters);
         this.executor = new FailoverEffectExecutor(runtime, views, adapters, taintRemoval);
         this.progressReports = new ProgressReports(observer, runtime.tenant());
         this.open = new OpenFailovers(view, views, store, services.tenant().namespace());
         this.decisions = services.decisions();
-        this.queue = runtime.queue(_ -> Urgency.NORMAL, this::drive);
-        this.backlog =
-                new OrderBacklog(runtime.executor(), services.ports().clock(), this::released);
+        this.queue = runtime.queue(_ -> Urgency.NORMAL, this::reconcile);
         this.orphanedLocks =
                 new OrphanedLocks(runtime, views, observer, adapters, decisions, executor);
     }
@@ -117,36 +112,32 @@ public final class Failovers implements Capability {
     @Override
     public void changed(ChangeBatch batch) {
         if (batch.everything()) {
-            lookAtAll();
+            enqueueAll();
         } else {
-            batch.groups().forEach(orphanedLocks::wake);
-            open.concernedBy(batch.groups(), batch.changes()).forEach(queue::wake);
+            batch.groups().forEach(orphanedLocks::enqueue);
+            open.affectedBy(batch.groups(), batch.changes()).forEach(queue::enqueue);
             for (Change change : batch.changes()) {
-                if (change instanceof Change.Operation(var name, _) && store.seen(name).isEmpty()) {
+                if (change instanceof Change.Operation(var name, _)
+                        && store.cached(name).isEmpty()) {
                     memories.forget(name);
                 }
             }
         }
     }
 
-    /** Wakes every open failover, and every lock whose operation is gone. */
-    private void lookAtAll() {
-        leases.clearUp();
-        views.groups().forEach(orphanedLocks::wake);
+    /** Enqueues every open failover, and every orphaned lock. */
+    private void enqueueAll() {
+        leases.deleteLeftovers();
+        views.groups().forEach(orphanedLocks::enqueue);
         Set<String> all = open.all();
-        all.forEach(queue::wake);
-        queue.keepOnly(all);
-        memories.retain(name -> store.seen(name).isPresent());
-    }
-
-    @Override
-    public void rest() {
-        backlog.rest();
+        all.forEach(queue::enqueue);
+        queue.retainOnly(all);
+        memories.retain(name -> store.cached(name).isPresent());
     }
 
     @Override
     public void close() {
-        backlog.close();
+
         queue.close();
         orphanedLocks.close();
         leases.close();
@@ -157,60 +148,41 @@ public final class Failovers implements Capability {
                 .withLeft(stored.state().stepsLeft());
     }
 
-    private Optional<Instant> drive(String name) {
-        for (int round = 0; round < ROUNDS && !runtime.isClosed(); round++) {
-            Optional<CustomResourceFact> fact = store.seen(name);
+    private Optional<Instant> reconcile(String name) {
+        for (int round = 0; round < MAX_ROUNDS && !runtime.isClosed(); round++) {
+            Optional<CustomResourceFact> fact = store.cached(name);
             if (fact.isEmpty()) {
-                backlog.deleted(name);
-                return Optional.empty();
-            }
-            if (isHeldBack(name, fact.get())) {
-                open.suspend(name);
+
                 return Optional.empty();
             }
             FailoverMemory memory = memories.of(name, fact.get().meta().uid());
-            Stored stored = memory.read(fact.get(), seen -> records.read(name, seen));
-            memory.enter(FailoverStore.step(stored.state()));
+            Stored stored = memory.read(fact.get(), observed -> records.read(name, observed));
+            memory.enter(stored.state().step());
             Instant begun = runtime.now();
-            boolean acted = urgency(stored).during(() -> look(stored, memory));
+            boolean acted = urgency(stored).during(() -> reconcileState(stored, memory));
             if (!acted && stored.state() instanceof Finished) {
-                wakeWaiting();
+                enqueueWaiting();
             }
             if (!acted) {
-                // The decision did not know a deadline that passed during this look. If it had
-                // passed before and changed nothing, the next event wakes the failover.
-                return lookAgain(stored, memory, begun);
+                // Use the start time, so that a deadline that passed during this reconcile triggers
+                // another one. A deadline that had already passed needs no timer.
+                return requeueAt(stored, memory, begun);
             }
         }
         return Optional.of(runtime.now());
     }
 
-    /** Only an order that no instance has looked at may wait. */
-    private boolean isHeldBack(String name, CustomResourceFact order) {
-        return !memories.has(name, order.meta().uid())
-                && order.status().isEmpty()
-                && backlog.holdsBack(name, () -> observer.kindOf(order.spec()));
-    }
-
-    private void released(String name) {
-        open.resume(name);
-        queue.wake(name);
-    }
-
-    private boolean look(Stored stored, FailoverMemory memory) {
+    private boolean reconcileState(Stored stored, FailoverMemory memory) {
         return switch (stored.state()) {
-            case Pending pending -> judge(stored, pending, memory);
+            case Pending pending -> preflight(stored, pending, memory);
             case Active active -> step(stored, active, memory);
             case Finished _ -> cleanUp(stored, memory);
         };
     }
 
-    /**
-     * A failover has ended, so those that waited for the limit of concurrent failovers are looked
-     * at again.
-     */
-    private void wakeWaiting() {
-        List.copyOf(waitingForLimit).forEach(queue::wake);
+    /** Enqueues the failovers that were waiting for the concurrency limit. */
+    private void enqueueWaiting() {
+        List.copyOf(waitingForLimit).forEach(queue::enqueue);
         waitingForLimit.clear();
     }
 
@@ -218,25 +190,25 @@ public final class Failovers implements Capability {
      * The finalizer keeps the object until the failover has ended. Deleting the object cancels the
      * failover.
      */
-    private static boolean mustHold(Stored stored) {
-        return !FailoverStore.isHeld(stored.fact()) && !stored.fact().meta().deleting();
+    private static boolean needsFinalizer(Stored stored) {
+        return !FailoverStore.hasFinalizer(stored.fact()) && !stored.fact().meta().deleting();
     }
 
-    private Future<Void> hold(Stored stored) {
-        return store.hold(stored.order().name(), stored.fact());
+    private Future<Void> addFinalizer(Stored stored) {
+        return store.addFinalizer(stored.order().name(), stored.fact());
     }
 
-    private static Optional<Instant> lookAgain(Stored stored, FailoverMemory memory, Instant now) {
+    private static Optional<Instant> requeueAt(Stored stored, FailoverMemory memory, Instant now) {
         Stream<Instant> times =
                 switch (stored.state()) {
                     case Pending pending ->
                             Stream.concat(
-                                    Stream.of(pending.lookAgainAt(now)), statusDue(memory, now));
+                                    Stream.of(pending.requeueAt(now)), statusDue(memory, now));
                     case Active active ->
                             Stream.of(
                                             Stream.of(active.deadline().plusMillis(1)),
                                             statusDue(memory, now),
-                                            memory.triesFenceAgain(now).stream())
+                                            memory.nextFenceCheck(now).stream())
                                     .flatMap(Function.identity());
                     case Finished _ -> Stream.empty();
                 };
@@ -244,46 +216,42 @@ public final class Failovers implements Capability {
     }
 
     private static Stream<Instant> statusDue(FailoverMemory memory, Instant now) {
-        return memory.statusWriter.lookAgainAfter(now).stream();
+        return memory.statusWriter.nextWriteAfter(now).stream();
     }
 
-    private boolean judge(Stored stored, Pending pending, FailoverMemory memory) {
+    private boolean preflight(Stored stored, Pending pending, FailoverMemory memory) {
         Instant now = runtime.now();
-        steps.askWhoOrdered(stored);
-        Preflight.Seen seen = observer.preflight(stored, now);
-        FailoverState next = orders.judge(pending, stored, seen);
+        steps.lookUpRequester(stored);
+        Preflight.Observed observed = observer.preflight(stored, now);
+        FailoverState next = preflightRunner.evaluate(pending, stored, observed);
         if (next instanceof Pending) {
-            view.awaitBeats();
+            view.awaitHeartbeats();
             if (stored.order().isReprotect()) {
-                reprotect(stored, seen);
+                reprotect(stored, observed);
             }
-            if (seen.crowded().isPresent()) {
+            if (observed.queueReason().isPresent()) {
                 waitingForLimit.add(stored.order().name());
             }
         }
         if (next.equals(pending) && stored.status().step() != null) {
-            memory.statusWriter.tell(
-                    store, stored, pending, () -> ProgressReports.waiting(stored, seen), now);
+            memory.statusWriter.write(
+                    store, stored, pending, () -> ProgressReports.waiting(stored, observed), now);
             return false;
         }
-        if (!memory.statusWriter.hasLanded()) {
+        if (!memory.statusWriter.awaitInFlight()) {
             Progress progress =
                     switch (next) {
-                        case Pending _ -> ProgressReports.waiting(stored, seen);
+                        case Pending _ -> ProgressReports.waiting(stored, observed);
                         case Finished _ when stored.order().isDryRun() ->
-                                progressReports.dryRun(stored.order(), seen, next);
+                                progressReports.dryRun(stored.order(), observed, next);
                         case Active _, Finished _ -> Progress.NONE;
                     };
-            if (next instanceof Finished) {
-                backlog.movedNothing(observer.kindOf(stored.fact().spec()));
-            }
-            // Many orders may be refused at the same time. These writes have low priority.
+            // Many requests may be rejected at once, so those writes have low priority.
             Urgency urgency = next instanceof Active ? urgency(stored) : Urgency.TELLS;
             urgency.during(
                     () -> {
-                        Runnable closed = close(next, memory);
                         steps.moveTo(stored, next, progress, memory);
-                        closed.run();
+
                         return next;
                     });
         }
@@ -291,169 +259,136 @@ public final class Failovers implements Capability {
     }
 
     /** Waits for the first stored status, which names the user who approved the repair. */
-    private void reprotect(Stored stored, Preflight.Seen seen) {
-        List<DrbdCommand> commands = Reprotection.commands(stored.order(), seen);
+    private void reprotect(Stored stored, Preflight.Observed observed) {
+        List<DrbdCommand> commands = Reprotection.commands(stored.order(), observed);
         if (stored.status().step() != null
                 && !commands.isEmpty()
-                && seen.subject() instanceof Preflight.Subject.Known known) {
-            GroupObservation group = observer.group(known.group(), seen.now());
+                && observed.subject() instanceof Preflight.Subject.Known known) {
+            GroupObservation group = observer.group(known.group(), observed.now());
             if (runtime.mayActFor(known.group(), group.ownership())) {
                 executor.request(stored, group, commands);
             }
         }
     }
 
-    /** Writes Close while the first step is stored, if that is permitted. */
-    private Runnable close(FailoverState next, FailoverMemory memory) {
-        if (!(next instanceof Closing(var plan, _))) {
-            return () -> {};
-        }
-        GroupObservation group = observer.group(plan.group(), runtime.now());
-        return runtime.mayActFor(plan.group(), group.ownership())
-                ? executor.ahead(
-                        plan.group(),
-                        group,
-                        earlyWrites(next, observer.observe(plan, group, memory, false)),
-                        memory)
-                : () -> {};
-    }
-
+    /**
+     * Observes and decides, then either stores the next state or runs the effects of the current
+     * one.
+     */
     private boolean step(Stored stored, Active state, FailoverMemory memory) {
-        FailoverPlan plan = state.plan();
-        GroupObservation group = observer.group(plan.group(), runtime.now());
-        if (!runtime.mayActFor(plan.group(), group.ownership())) {
+        GroupObservation group = observer.group(state.plan().group(), runtime.now());
+        if (!runtime.mayActFor(group.group(), group.ownership())) {
             return false;
         }
-        boolean gaveUp = isFrozen(group) && runtime.now().isAfter(state.deadline());
-        if ((gaveUp || !holdsTheLock(plan, state, group)) && isBehind(plan.group(), group)) {
+        if (isViewBehind(state, group)) {
             return true;
         }
-        if (plan.forced()) {
-            memory.askWhoOrdered(() -> fieldManagers.of(stored.order().name(), stored.fact()));
+        if (state.plan().forced()) {
+            memory.lookUpClient(() -> fieldManagers.of(stored.order().name(), stored.fact()));
         }
-        boolean cancelled = stored.order().isCancelled();
-        Observation seen = observe(state, group, memory, cancelled);
-        boolean stopped = StepScope.of(state, seen).source().allStopped();
-        Decision decision = decisions.step(state, seen, runtime.tenant());
+        Observation observed = observe(state, group, memory, stored.order().isCancelled());
+        // A step that timed out on stale facts would report them as the cause.
+        Decision decision =
+                observer.staleBecause(observed.now()).isPresent()
+                        ? new Decision(state, List.of())
+                        : decisions.step(state, observed, runtime.tenant());
+        Supplier<Progress> progress =
+                () -> progressReports.of(stored, state, decision.next(), group, observed, memory);
         if (!decision.next().equals(state)) {
-            if (memory.statusWriter.hasLanded()) {
-                return true;
-            }
-            if (mustHold(stored)) {
-                await(hold(stored));
-                return true;
-            }
-            List<Effect> first = new ArrayList<>(decision.effects());
-            first.addAll(earlyWrites(decision.next(), seen));
-            Runnable learn = executor.ahead(plan.group(), group, first, memory);
-            Progress progress =
-                    progressReports.of(stored, state, decision.next(), group, seen, memory);
-            if (EarlyWrites.stopVms(decision.next())) {
-                view.enters(plan.lock(), FailoverStore.step(decision.next()), plan.group());
-            }
-            try {
-                steps.moveTo(stored, decision.next(), progress, memory);
-            } finally {
-                view.stored(plan.lock());
-            }
-            memory.enter(FailoverStore.step(decision.next()));
-            learn.run();
+            advance(stored, decision.next(), progress, memory);
             return true;
         }
-        boolean waitsForWords =
-                state instanceof FailoverState.Proving
-                        || state instanceof FailoverState.Granting
-                        || state instanceof AwaitingOperator
-                        // The decision depends on which agents of the source still answer.
-                        || (plan.isEmergency()
-                                && (state instanceof FailoverState.StoppingVms
-                                        || state instanceof FailoverState.RollingBack))
-                        || decision.effects().stream()
-                                .anyMatch(Effect.RequestDrbdActions.class::isInstance)
-                        || !seen.taints().isEmpty()
-                        || !seen.source().reachable()
-                        || !seen.target().reachable();
-        if (waitsForWords) {
-            view.awaitBeats();
+        if (decision.awaitsHeartbeats(observed)) {
+            view.awaitHeartbeats();
         }
-        List<Future<?>> running = new ArrayList<>();
-        if (mustHold(stored)) {
-            running.add(hold(stored));
-        }
-        for (Effect effect : decision.effects()) {
-            running.add(executor.carryOut(stored, plan.group(), group, effect, memory));
-        }
-        leases.show(plan, group.ownership());
-        if (!mustHold(stored)) {
-            memory.statusWriter.tell(
-                    store,
-                    stored,
-                    state,
-                    () -> progressReports.of(stored, state, state, group, seen, memory),
-                    seen.now());
+        List<Future<?>> running = act(stored, group, decision.effects(), memory);
+        leases.publish(state.plan(), group.ownership());
+        if (!needsFinalizer(stored)) {
+            memory.statusWriter.write(store, stored, state, progress, observed.now());
         }
         if (running.isEmpty()) {
             return false;
         }
         await(Future.join(running));
+        boolean stopped = StepScope.of(state, observed).source().allStopped();
         return decision.effects().stream()
-                .anyMatch(e -> FailoverEffectExecutor.answered(e, memory, stopped));
+                .anyMatch(e -> FailoverEffectExecutor.hasResult(e, memory, stopped));
     }
 
-    private List<Effect> earlyWrites(FailoverState next, Observation seen) {
-        return next instanceof Active active
-                ? EarlyWrites.of(active, decisions.step(active, seen, runtime.tenant()), seen)
-                : List.of();
+    /** Stores the next state. If another write to the Failover wins, the decision is made again. */
+    private void advance(
+            Stored stored, FailoverState next, Supplier<Progress> progress, FailoverMemory memory) {
+        if (memory.statusWriter.awaitInFlight()) {
+            return;
+        }
+        if (needsFinalizer(stored)) {
+            await(addFinalizer(stored));
+            return;
+        }
+        steps.moveTo(stored, next, progress.get(), memory);
+        memory.enter(next.step());
+    }
+
+    private List<Future<?>> act(
+            Stored stored, GroupObservation group, List<Effect> effects, FailoverMemory memory) {
+        List<Future<?>> running = new ArrayList<>();
+        if (needsFinalizer(stored)) {
+            running.add(addFinalizer(stored));
+        }
+        for (Effect effect : effects) {
+            running.add(executor.execute(stored, group.group(), group, effect, memory));
+        }
+        return running;
     }
 
     /**
-     * Puts together the observation. An inspection of the source is valid only while all its VMs
-     * are stopped.
+     * Builds the observation. An inspection of the source is valid only while all its VMs are
+     * stopped.
      */
     private Observation observe(
             Active state, GroupObservation group, FailoverMemory memory, boolean cancelled) {
-        Observation seen = observer.observe(state.plan(), group, memory, cancelled);
-        if (memory.inspection == null || StepScope.of(state, seen).source().allStopped()) {
-            return seen;
+        Observation observed = observer.observe(state.plan(), group, memory, cancelled);
+        if (memory.inspection == null || StepScope.of(state, observed).source().allStopped()) {
+            return observed;
         }
         memory.inspection = null;
         return observer.observe(state.plan(), group, memory, cancelled);
     }
 
-    private static boolean isFrozen(GroupObservation group) {
-        return GroupPolicy.frozenBy(group).isPresent();
-    }
-
-    private static boolean holdsTheLock(FailoverPlan plan, Active state, GroupObservation group) {
-        return state instanceof Closing
-                || group.ownership().filter(o -> o.ownership().isLockedBy(plan.uid())).isPresent();
-    }
-
     /**
-     * Whether the view is behind the stored ownership. After Close, a failover must not fail only
-     * because the view does not show its lock yet.
+     * Whether the view lags behind the stored ownership. A failover that has taken the lock must
+     * not fail just because the view does not show it yet.
      */
-    private boolean isBehind(GroupId id, GroupObservation group) {
-        Optional<OwnershipSeen> stored = await(ownerships.read(id));
+    private boolean isViewBehind(Active state, GroupObservation group) {
+        boolean givesUp = group.frozenBy().isPresent() && runtime.now().isAfter(state.deadline());
+        boolean hasLock =
+                state instanceof Closing
+                        || group.ownership()
+                                .filter(o -> o.ownership().isLockedBy(state.plan().uid()))
+                                .isPresent();
+        if (hasLock && !givesUp) {
+            return false;
+        }
+        Optional<ObservedOwnership> stored = await(ownerships.read(group.group()));
         return stored.isPresent() && !stored.equals(group.ownership());
     }
 
     private boolean cleanUp(Stored stored, FailoverMemory memory) {
         String uid = stored.order().uid();
         Optional<GroupId> group = operatedOn(stored).or(() -> observer.lockedBy(stored.order()));
-        if (group.filter(id -> orphanedLocks.areLeftToPeople(id, uid)).isPresent()) {
+        if (group.filter(id -> orphanedLocks.requiresOperator(id, uid)).isPresent()) {
             return false;
         }
         if (group.isPresent() && orphanedLocks.release(group.get(), uid, memory)) {
             return true;
         }
-        if (!FailoverStore.isHeld(stored.fact())) {
+        if (!FailoverStore.hasFinalizer(stored.fact())) {
             memories.forget(stored.order().name());
             return false;
         }
-        // While our finalizer is there, a later pass deletes the leases.
-        if (group.isPresent() && memory.triesToHide++ < TRIES_TO_HIDE) {
-            await(leases.hide(group.get(), uid));
+        // While our finalizer is present, a later reconcile retries deleting the Leases.
+        if (group.isPresent() && memory.leaseDeleteAttempts++ < MAX_LEASE_DELETE_ATTEMPTS) {
+            await(leases.delete(group.get(), uid));
         }
         memories.forget(stored.order().name());
         await(store.removeFinalizer(stored.order().name(), stored.fact()));

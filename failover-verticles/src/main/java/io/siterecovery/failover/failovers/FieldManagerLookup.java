@@ -14,15 +14,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Finds the program through which a failover was ordered with force: the name of the field manager
- * that wrote the field, not the user. No decision depends on it.
+ * Finds the client that set {@code force} on a Failover: the field manager, not the user.
+ * Informational only.
  */
 public final class FieldManagerLookup {
 
-    private final Ports tenant;
+    private final Ports ports;
 
-    public FieldManagerLookup(Ports tenant) {
-        this.tenant = tenant;
+    public FieldManagerLookup(Ports ports) {
+        this.ports = ports;
     }
 
     /**
@@ -40,13 +40,13 @@ public final class FieldManagerLookup {
                                 : of(
                                         ResourceKind.FAILOVER,
                                         FactKey.QUORUM,
-                                        tenant.tenant().namespace(),
+                                        ports.tenant().namespace(),
                                         name));
     }
 
     private Future<Optional<String>> of(
             ResourceKind kind, String cluster, String namespace, String name) {
-        return tenant.cluster(cluster)
+        return ports.cluster(cluster)
                 .get(kind, namespace, name)
                 .compose(
                         found ->
@@ -55,7 +55,7 @@ public final class FieldManagerLookup {
                                                         .isPresent()
                                         ? of(ResourceKind.ALIAS_FAILOVER, cluster, namespace, name)
                                         : Future.succeededFuture(
-                                                found.flatMap(FieldManagerLookup::whoForced)));
+                                                found.flatMap(FieldManagerLookup::managerOfForce)));
     }
 
     private static boolean isOurTwin(GenericKubernetesResource object) {
@@ -63,7 +63,7 @@ public final class FieldManagerLookup {
         return annotations != null && annotations.containsKey(ApiGroups.ALIAS_OF);
     }
 
-    static Optional<String> whoForced(GenericKubernetesResource object) {
+    static Optional<String> managerOfForce(GenericKubernetesResource object) {
         for (JsonNode entry : KubernetesJson.tree(object).at("/metadata/managedFields")) {
             if (entry.at("/fieldsV1/f:spec").has("f:force") && entry.hasNonNull("manager")) {
                 return Optional.of(entry.path("manager").asText());

@@ -9,7 +9,7 @@ import io.siterecovery.failover.adapter.ResponseFacts;
 import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.core.failover.FailoverPlan;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.runtime.DeferredWork;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.model.ResourceJson;
@@ -33,61 +33,54 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Shows the lock of a running failover as a Lease {@code failover-lock-…}. The Lease only informs
- * users: if it is deleted, the lock remains, and the Lease is written again.
+ * Publishes the lock of a running failover as a {@code failover-lock-…} Lease. The Lease is
+ * informational: deleting it does not release the lock, and it is recreated.
  */
 public final class LockLease {
 
-    private static final Duration LASTS = Duration.ofMinutes(5);
+    private static final Duration LEASE_DURATION = Duration.ofMinutes(5);
 
-    /**
-     * When the lease is renewed. Readers consider the operation dead when its lease has expired.
-     */
-    private static final Duration RENEWED_AFTER = Duration.ofSeconds(100);
+    /** Renewal interval. Readers treat the operation as dead once its Lease has expired. */
+    private static final Duration RENEW_INTERVAL = Duration.ofSeconds(100);
 
-    private record Shown(String uid, Instant at, List<Watch> watches) {}
+    private record Published(String uid, Instant at, List<Watch> watches) {}
 
-    private record Place(KubernetesApi cluster, String namespace, String name) {}
+    private record LeaseRef(KubernetesApi cluster, String namespace, String name) {}
 
-    private final Ports tenant;
+    private final Ports ports;
     private final OwnershipStore ownerships;
-    private final Predicate<String> answers;
-    private final Runnable gone;
-    private final DeferredWork afterwards;
-    private final Map<GroupId, Shown> shown = new HashMap<>();
+    private final Predicate<String> isReachable;
+    private final Runnable onDeleted;
+    private final DeferredWork deferred;
+    private final Map<GroupId, Published> published = new HashMap<>();
     private final Map<GroupId, Future<?>> writing = new HashMap<>();
 
-    /**
-     * Places where the lease of an ended operation may still exist, because the API server did not
-     * answer.
-     */
-    private final Map<Place, String> left = new HashMap<>();
+    /** Leases of finished operations that may still exist because their cluster was unreachable. */
+    private final Map<LeaseRef, String> leftovers = new HashMap<>();
 
     /**
-     * @param answers whether a site, by its name, is known to answer
-     * @param gone called when a lease was deleted, so that an operation that still holds the lock
-     *     writes it again
+     * @param isReachable whether the named site is known to be reachable
+     * @param onDeleted called when a Lease is deleted, so that an operation that still holds the
+     *     lock recreates it
      */
     public LockLease(
-            Ports tenant,
+            Ports ports,
             OwnershipStore ownerships,
-            Predicate<String> answers,
-            Runnable gone,
-            DeferredWork afterwards) {
-        this.tenant = tenant;
+            Predicate<String> isReachable,
+            Runnable onDeleted,
+            DeferredWork deferred) {
+        this.ports = ports;
         this.ownerships = ownerships;
-        this.answers = answers;
-        this.gone = gone;
-        this.afterwards = afterwards;
+        this.isReachable = isReachable;
+        this.onDeleted = onDeleted;
+        this.deferred = deferred;
     }
 
-    /**
-     * Creates the leases of a running operation, and renews them. Nothing waits for these writes.
-     */
-    public void show(FailoverPlan plan, Optional<OwnershipSeen> ownership) {
+    /** Creates and renews the Leases of a running operation, asynchronously. */
+    public void publish(FailoverPlan plan, Optional<ObservedOwnership> ownership) {
         boolean held = ownership.filter(o -> isHeld(o, plan)).isPresent();
-        Instant now = Instant.now(tenant.clock());
-        Shown before = shown.get(plan.group());
+        Instant now = Instant.now(ports.clock());
+        Published before = published.get(plan.group());
         if (!held || (before != null && isFresh(before, plan, now))) {
             return;
         }
@@ -97,47 +90,47 @@ public final class LockLease {
                         "holderIdentity",
                         identity(plan.uid()),
                         "leaseDurationSeconds",
-                        LASTS.toSeconds(),
+                        LEASE_DURATION.toSeconds(),
                         "acquireTime",
                         MicroTime.of(plan.startedAt()),
                         "renewTime",
                         MicroTime.of(now));
-        Shown asked = new Shown(plan.uid(), now, List.of());
-        shown.put(plan.group(), asked);
-        afterwards.run(
+        Published asked = new Published(plan.uid(), now, List.of());
+        published.put(plan.group(), asked);
+        deferred.run(
                 () -> {
-                    if (asked.equals(shown.get(plan.group()))) {
-                        showIfHeld(plan, asked, spec);
+                    if (asked.equals(published.get(plan.group()))) {
+                        publishIfHeld(plan, asked, spec);
                     }
                 });
     }
 
-    private static boolean isFresh(Shown before, FailoverPlan plan, Instant now) {
-        return before.uid().equals(plan.uid()) && now.isBefore(before.at().plus(RENEWED_AFTER));
+    private static boolean isFresh(Published before, FailoverPlan plan, Instant now) {
+        return before.uid().equals(plan.uid()) && now.isBefore(before.at().plus(RENEW_INTERVAL));
     }
 
     /**
-     * Writes a deleted lease again if the operation still holds the lock. An instance that was
-     * paused may hear of the deletion before it hears of the reason.
+     * Recreates a deleted Lease only if the operation still holds the lock. A paused instance may
+     * observe the deletion before it observes the release.
      */
-    private void showIfHeld(FailoverPlan plan, Shown asked, Map<String, Object> spec) {
+    private void publishIfHeld(FailoverPlan plan, Published asked, Map<String, Object> spec) {
         Urgency.TELLS
                 .during(() -> ownerships.read(plan.group()))
                 .onSuccess(
                         now -> {
-                            boolean still = asked.equals(shown.get(plan.group()));
+                            boolean still = asked.equals(published.get(plan.group()));
                             if (still && now.filter(o -> isHeld(o, plan)).isPresent()) {
-                                Urgency.TELLS.during(() -> show(plan, asked.at(), spec));
+                                Urgency.TELLS.during(() -> publish(plan, asked.at(), spec));
                             }
                         });
     }
 
-    private static boolean isHeld(OwnershipSeen ownership, FailoverPlan plan) {
+    private static boolean isHeld(ObservedOwnership ownership, FailoverPlan plan) {
         return ownership.ownership().isLockedBy(plan.uid());
     }
 
-    private Shown show(FailoverPlan plan, Instant at, Map<String, Object> spec) {
-        List<Place> places = places(plan.group()).stream().filter(this::answers).toList();
+    private Published publish(FailoverPlan plan, Instant at, Map<String, Object> spec) {
+        List<LeaseRef> places = leaseRefs(plan.group()).stream().filter(this::isReachable).toList();
         writing.put(
                 plan.group(), Future.join(places.stream().map(place -> put(place, spec)).toList()));
         List<Watch> watches =
@@ -149,54 +142,56 @@ public final class LockLease {
                                                         ResourceKind.LEASE,
                                                         place.namespace(),
                                                         Selector.named(place.name()),
-                                                        new Kept(plan.group())))
+                                                        new LeaseWatcher(plan.group())))
                         .toList();
-        Shown now = new Shown(plan.uid(), at, watches);
-        shown.put(plan.group(), now);
+        Published now = new Published(plan.uid(), at, watches);
+        published.put(plan.group(), now);
         return now;
     }
 
     /**
-     * Deletes the leases of an operation that has ended, also those of another instance. Leases of
-     * other operations stay.
+     * Deletes the Leases of a finished operation, including those created by another instance.
+     * Leases of other operations are kept.
      *
      * @param uid of the operation
      */
-    public Future<Void> hide(GroupId group, String uid) {
-        Shown known = shown.get(group);
+    public Future<Void> delete(GroupId group, String uid) {
+        Published known = published.get(group);
         if (known != null && known.uid().equals(uid)) {
             forget(group);
         }
-        List<Place> places = places(group);
-        places.stream().filter(place -> !answers(place)).forEach(place -> left.put(place, uid));
+        List<LeaseRef> places = leaseRefs(group);
+        places.stream()
+                .filter(place -> !isReachable(place))
+                .forEach(place -> leftovers.put(place, uid));
         // A lease that is being written would otherwise be created after its deletion.
         return writing.getOrDefault(group, Future.succeededFuture())
                 .transform(
                         _ ->
                                 Future.join(
                                         places.stream()
-                                                .filter(this::answers)
+                                                .filter(this::isReachable)
                                                 .map(place -> removeOrKeep(place, uid))
                                                 .toList()))
                 .mapEmpty();
     }
 
-    /** Deletes leases that remained on a silent site, once that site answers. */
-    public void clearUp() {
-        for (Place place : List.copyOf(left.keySet())) {
-            String uid = left.get(place);
-            if (uid != null && answers(place)) {
-                left.remove(place);
+    /** Deletes Leases that remained on an unreachable site, once it is reachable again. */
+    public void deleteLeftovers() {
+        for (LeaseRef place : List.copyOf(leftovers.keySet())) {
+            String uid = leftovers.get(place);
+            if (uid != null && isReachable(place)) {
+                leftovers.remove(place);
                 Urgency.TELLS.during(() -> removeOrKeep(place, uid));
             }
         }
     }
 
-    private Future<Void> removeOrKeep(Place place, String uid) {
-        return remove(place, uid).onFailure(_ -> left.put(place, uid));
+    private Future<Void> removeOrKeep(LeaseRef place, String uid) {
+        return remove(place, uid).onFailure(_ -> leftovers.put(place, uid));
     }
 
-    private Future<Void> remove(Place place, String uid) {
+    private Future<Void> remove(LeaseRef place, String uid) {
         return place.cluster()
                 .get(ResourceKind.LEASE, place.namespace(), place.name())
                 .compose(
@@ -206,8 +201,8 @@ public final class LockLease {
                                         .orElseGet(Future::succeededFuture));
     }
 
-    private Future<Void> remove(Place place, GenericKubernetesResource lease) {
-        return new Deletions(tenant)
+    private Future<Void> remove(LeaseRef place, GenericKubernetesResource lease) {
+        return new Deletions(ports)
                 .delete(
                         place.cluster(),
                         ResourceKind.LEASE,
@@ -233,45 +228,45 @@ public final class LockLease {
     }
 
     public void close() {
-        List.copyOf(shown.keySet()).forEach(this::forget);
+        List.copyOf(published.keySet()).forEach(this::forget);
     }
 
     private void forget(GroupId group) {
-        Shown before = shown.remove(group);
+        Published before = published.remove(group);
         if (before != null) {
             before.watches().forEach(Watch::close);
         }
     }
 
-    private List<Place> places(GroupId group) {
+    private List<LeaseRef> leaseRefs(GroupId group) {
         String name = "failover-lock-" + group.name();
-        List<Place> places = new ArrayList<>();
+        List<LeaseRef> places = new ArrayList<>();
         places.add(
-                new Place(
-                        tenant.quorum(),
-                        tenant.tenant().namespace(),
+                new LeaseRef(
+                        ports.quorum(),
+                        ports.tenant().namespace(),
                         "failover-lock-" + group.ownershipName()));
-        for (KubernetesApi site : List.of(tenant.primary(), tenant.dr())) {
-            places.add(new Place(site, group.namespace(), name));
+        for (KubernetesApi site : List.of(ports.primary(), ports.dr())) {
+            places.add(new LeaseRef(site, group.namespace(), name));
         }
         return places;
     }
 
     /**
-     * A cluster that is silent gets no lease: users cannot read it there, and each call costs a
+     * An unreachable cluster gets no Lease: users could not read it, and each call ties up a
      * connection.
      */
-    private boolean answers(Place place) {
+    private boolean isReachable(LeaseRef place) {
         return place.cluster().name().equals(FactKey.QUORUM)
-                || answers.test(place.cluster().name());
+                || isReachable.test(place.cluster().name());
     }
 
-    /** One lease of a running operation. */
-    private final class Kept implements Follower {
+    /** Watches one Lease of a running operation. */
+    private final class LeaseWatcher implements Follower {
 
         private final GroupId group;
 
-        Kept(GroupId group) {
+        LeaseWatcher(GroupId group) {
             this.group = group;
         }
 
@@ -281,7 +276,7 @@ public final class LockLease {
         @Override
         public void vanished(String namespace, String name) {
             forget(group);
-            gone.run();
+            onDeleted.run();
         }
 
         @Override
@@ -291,7 +286,7 @@ public final class LockLease {
         public void lost(KubernetesFailure failure) {}
     }
 
-    private static Future<Void> put(Place place, Map<String, Object> spec) {
+    private static Future<Void> put(LeaseRef place, Map<String, Object> spec) {
         return place.cluster()
                 .create(
                         ResourceKind.LEASE,
@@ -310,7 +305,7 @@ public final class LockLease {
                                         : Future.succeededFuture());
     }
 
-    private static Future<Void> replace(Place place, Map<String, Object> spec) {
+    private static Future<Void> replace(LeaseRef place, Map<String, Object> spec) {
         return place.cluster()
                 .mergePatch(
                         ResourceKind.LEASE,

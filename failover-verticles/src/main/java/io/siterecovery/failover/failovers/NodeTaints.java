@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.NodeFact;
-import io.siterecovery.failover.core.ownership.Claim;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.taint.AffectedGroups;
 import io.siterecovery.failover.core.taint.NodeTaint;
@@ -37,18 +37,18 @@ import java.util.function.Predicate;
  */
 public final class NodeTaints {
 
-    private final Ports tenant;
+    private final Ports ports;
     private final TenantView view;
 
-    public NodeTaints(Ports tenant, TenantView view) {
-        this.tenant = tenant;
+    public NodeTaints(Ports ports, TenantView view) {
+        this.ports = ports;
         this.view = view;
     }
 
     /**
      * The facts of this deployment about its own groups.
      *
-     * @param movingThere groups that are on their way to the site
+     * @param movingThere groups that are failing over to the site
      * @param carried whether the nodes have disks of a group
      * @param memberOf the group of a VM, by its namespace and name
      */
@@ -57,10 +57,10 @@ public final class NodeTaints {
             Predicate<GroupId> carried,
             BiFunction<String, String, Optional<GroupId>> memberOf) {}
 
-    /** Other groups that have VMs on these nodes, or are on their way to them. */
-    public Future<AffectedGroups> bystanders(
+    /** Other groups that have VMs on these nodes, or are failing over to them. */
+    public Future<AffectedGroups> affectedGroups(
             GroupId group, ClusterId site, Set<String> nodes, Own own) {
-        KubernetesApi cluster = tenant.cluster(site.name());
+        KubernetesApi cluster = ports.cluster(site.name());
         Future<List<GenericKubernetesResource>> vms =
                 cluster.list(ResourceKind.VIRTUAL_MACHINE, null, (String) null);
         Future<List<GenericKubernetesResource>> instances =
@@ -68,8 +68,8 @@ public final class NodeTaints {
         return Future.all(vms, instances)
                 .map(
                         _ ->
-                                TaintSafety.bystanders(
-                                        tenant.tenant().name(),
+                                TaintSafety.affectedGroups(
+                                        ports.tenant().name(),
                                         group,
                                         nodes,
                                         joined(vms.result(), instances.result(), own),
@@ -78,7 +78,7 @@ public final class NodeTaints {
     }
 
     /** A node as it was read, with the keys of its taints in the order of the list. */
-    public record Seen(String name, String resourceVersion, List<String> keys) {
+    public record ObservedNode(String name, String resourceVersion, List<String> keys) {
 
         public boolean has(NodeTaint taint) {
             return taint.node().equals(name) && keys.contains(taint.key());
@@ -86,26 +86,27 @@ public final class NodeTaints {
     }
 
     /** Reads a node and updates the view, which may still show taints that are gone. */
-    public Future<Optional<Seen>> read(ClusterId site, String node, Set<String> drbd) {
-        return tenant.cluster(site.name())
+    public Future<Optional<ObservedNode>> read(ClusterId site, String node, Set<String> drbd) {
+        return ports.cluster(site.name())
                 .get(ResourceKind.NODE, "", node)
                 .map(
                         found -> {
-                            Optional<Seen> seen = found.map(NodeTaints::seen);
-                            Set<String> there = Set.copyOf(seen.map(Seen::keys).orElse(List.of()));
-                            gone(
+                            Optional<ObservedNode> observed = found.map(NodeTaints::observe);
+                            Set<String> there =
+                                    Set.copyOf(observed.map(ObservedNode::keys).orElse(List.of()));
+                            removeFromView(
                                     site,
                                     node,
                                     Set.copyOf(
                                             drbd.stream()
                                                     .filter(key -> !there.contains(key))
                                                     .toList()));
-                            return seen;
+                            return observed;
                         });
     }
 
     /** Removes these taints and no others, if the node has not changed since it was read. */
-    public Future<Void> remove(ClusterId site, Seen node, Set<String> keys) {
+    public Future<Void> remove(ClusterId site, ObservedNode node, Set<String> keys) {
         JsonPatch patch = JsonPatch.create().testVersion(node.resourceVersion());
         for (int i = node.keys().size() - 1; i >= 0; i--) {
             if (keys.contains(node.keys().get(i))) {
@@ -113,13 +114,13 @@ public final class NodeTaints {
                 patch.test(path + "/key", node.keys().get(i)).remove(path);
             }
         }
-        return tenant.cluster(site.name())
+        return ports.cluster(site.name())
                 .patch(ResourceKind.NODE, "", node.name(), patch)
-                .onSuccess(_ -> gone(site, node.name(), keys))
+                .onSuccess(_ -> removeFromView(site, node.name(), keys))
                 .mapEmpty();
     }
 
-    private void gone(ClusterId site, String node, Set<String> keys) {
+    private void removeFromView(ClusterId site, String node, Set<String> keys) {
         view.get(NodeFact.class, site.name(), ResourceKind.NODE, "", node)
                 .ifPresent(
                         fact ->
@@ -132,10 +133,10 @@ public final class NodeTaints {
                                         fact.without(keys)));
     }
 
-    private static Seen seen(GenericKubernetesResource node) {
+    private static ObservedNode observe(GenericKubernetesResource node) {
         List<String> keys = new ArrayList<>();
         tree(node).at("/spec/taints").forEach(taint -> keys.add(taint.path("key").asText()));
-        return new Seen(
+        return new ObservedNode(
                 node.getMetadata().getName(), node.getMetadata().getResourceVersion(), keys);
     }
 
@@ -143,12 +144,12 @@ public final class NodeTaints {
             List<GenericKubernetesResource> vms,
             List<GenericKubernetesResource> instances,
             Own own) {
-        Map<String, Claim> claims = new HashMap<>();
+        Map<String, FencingToken> claims = new HashMap<>();
         for (GenericKubernetesResource vm : vms) {
             Map<String, String> annotations = vm.getMetadata().getAnnotations();
             Optional.ofNullable(annotations == null ? null : annotations.get(ApiGroups.CLAIM))
-                    .flatMap(Claim::parse)
-                    .ifPresent(claim -> claims.put(place(vm), claim));
+                    .flatMap(FencingToken::parse)
+                    .ifPresent(claim -> claims.put(key(vm), claim));
         }
         List<Instance> joined = new ArrayList<>();
         for (GenericKubernetesResource instance : instances) {
@@ -161,7 +162,7 @@ public final class NodeTaints {
             joined.add(
                     new Instance(
                             node.isEmpty() ? Optional.empty() : Optional.of(node),
-                            Optional.ofNullable(claims.get(place(instance))),
+                            Optional.ofNullable(claims.get(key(instance))),
                             own.memberOf()
                                     .apply(
                                             instance.getMetadata().getNamespace(),
@@ -170,7 +171,7 @@ public final class NodeTaints {
         return joined;
     }
 
-    private static String place(GenericKubernetesResource object) {
+    private static String key(GenericKubernetesResource object) {
         return object.getMetadata().getNamespace() + "/" + object.getMetadata().getName();
     }
 

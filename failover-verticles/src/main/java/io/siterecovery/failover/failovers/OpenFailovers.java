@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Finds the failovers that have not ended. The objects of ended ones stay for years. */
+/** Tracks the unfinished failovers, since finished ones may be kept for years. */
 final class OpenFailovers {
 
     private final TenantView view;
@@ -35,26 +35,25 @@ final class OpenFailovers {
         this.namespace = namespace;
     }
 
-    /** Whether a failover is open, without decompressing the view. */
     boolean isAny() {
         return !groups.isEmpty();
     }
 
-    /** Names of open failovers, and of ended ones that still have the lock of a group. */
+    /** Names of open failovers, and of finished ones that still hold a group's lock. */
     Set<String> all() {
         Set<String> locked =
                 views.groups().stream()
                         .flatMap(group -> views.ownership(group).stream())
-                        .flatMap(seen -> seen.ownership().lock().stream())
+                        .flatMap(observed -> observed.ownership().lock().stream())
                         .map(Ownership.Lock::uid)
                         .collect(Collectors.toSet());
         Set<String> all = new LinkedHashSet<>();
         groups.clear();
-        view.shelf(FactKey.QUORUM, ResourceKind.FAILOVER, namespace)
+        view.list(FactKey.QUORUM, ResourceKind.FAILOVER, namespace)
                 .forEach(
                         (name, fact) -> {
                             if (fact instanceof CustomResourceFact failover) {
-                                note(name, failover);
+                                track(name, failover);
                                 if (groups.containsKey(name)
                                         || locked.contains(failover.meta().uid())) {
                                     all.add(name);
@@ -65,44 +64,35 @@ final class OpenFailovers {
     }
 
     /** Names of failovers that have changed, or whose group has changed. */
-    Set<String> concernedBy(Collection<GroupId> changed, Collection<Change> changes) {
+    Set<String> affectedBy(Collection<GroupId> changed, Collection<Change> changes) {
         Set<String> concerned = new LinkedHashSet<>();
         for (GroupId group : changed) {
             views.ownership(group)
-                    .flatMap(seen -> seen.ownership().lock())
+                    .flatMap(observed -> observed.ownership().lock())
                     .ifPresent(lock -> concerned.add(lock.failover()));
         }
         for (Change change : changes) {
             if (change instanceof Change.Operation(var name, _)) {
                 concerned.add(name);
-                store.seen(name)
+                store.cached(name)
                         .ifPresentOrElse(
-                                failover -> note(name, failover), () -> groups.remove(name));
+                                failover -> track(name, failover), () -> groups.remove(name));
             }
         }
-        boolean beats = changes.contains(new Change.Beats());
+        boolean heartbeats = changes.contains(new Change.HeartbeatsReceived());
         Set<String> names = changed.stream().map(GroupId::name).collect(Collectors.toSet());
         groups.forEach(
                 (name, group) -> {
-                    if (beats || names.contains(group)) {
+                    if (heartbeats || names.contains(group)) {
                         concerned.add(name);
                     }
                 });
-        concerned.removeIf(name -> store.seen(name).isEmpty());
+        concerned.removeIf(name -> store.cached(name).isEmpty());
         return concerned;
     }
 
-    /** A change of its group no longer concerns this failover, until {@link #resume}. */
-    void suspend(String name) {
-        groups.remove(name);
-    }
-
-    void resume(String name) {
-        store.seen(name).ifPresent(failover -> note(name, failover));
-    }
-
-    private void note(String name, CustomResourceFact failover) {
-        if (!RequestPolicy.hasEnded(failover) || FailoverStore.isHeld(failover)) {
+    private void track(String name, CustomResourceFact failover) {
+        if (!RequestPolicy.hasEnded(failover) || FailoverStore.hasFinalizer(failover)) {
             groups.put(name, failover.spec().path("protectionGroup").asText());
         } else {
             groups.remove(name);

@@ -5,12 +5,11 @@ import static io.vertx.core.Future.await;
 import io.siterecovery.failover.adapter.OwnershipStore;
 import io.siterecovery.failover.core.Decisions;
 import io.siterecovery.failover.core.failover.Effect;
-import io.siterecovery.failover.core.group.GroupObservation;
-import io.siterecovery.failover.core.group.GroupPolicy;
+import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.ownership.Holder;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
+import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
 import io.siterecovery.failover.failovers.store.FailoverStore;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantRuntime;
@@ -20,12 +19,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Releases the locks of operations that have ended or were deleted, and gives back groups that such
- * operations left between two sites. All of this is decided from the ownership.
+ * Releases the locks of finished or deleted operations, and rolls back groups that they left
+ * without an active site. Decisions are based on the ownership alone.
  */
 final class OrphanedLocks {
 
-    private static final int ROUNDS = 32;
+    private static final int MAX_ROUNDS = 32;
 
     private final TenantRuntime runtime;
     private final GroupViews views;
@@ -52,53 +51,58 @@ final class OrphanedLocks {
         this.leases = adapters.leases();
         this.decisions = decisions;
         this.executor = executor;
-        this.orphans = runtime.queue(views::urgency, this::cleanUp);
+        this.orphans = runtime.queue(views::urgency, this::reconcile);
     }
 
-    /** Looks at a group whose operation is gone. */
-    void wake(GroupId group) {
+    /** Enqueues a group if its lock is orphaned. */
+    void enqueue(GroupId group) {
         views.ownership(group)
-                .map(OwnershipSeen::ownership)
-                .filter(this::isLeftOver)
-                .ifPresent(_ -> orphans.wake(group));
+                .map(ObservedOwnership::ownership)
+                .filter(this::isOrphaned)
+                .ifPresent(_ -> orphans.enqueue(group));
     }
 
     void close() {
         orphans.close();
     }
 
-    /** Whether the operation is gone, or has ended and left the group between two sites. */
-    private boolean isLeftOver(Ownership ownership) {
+    /**
+     * Whether the operation no longer exists, or finished and left the group without an active
+     * site.
+     */
+    private boolean isOrphaned(Ownership ownership) {
         return ownership
                 .lock()
-                .map(lock -> !isThere(lock))
-                .orElse(ownership.holder() instanceof Holder.Moving);
+                .map(lock -> !exists(lock))
+                .orElse(ownership.owner() instanceof Owner.Moving);
     }
 
     /**
      * Whether the Failover with the lock still exists. Another Failover of the same name does not
      * count.
      */
-    private boolean isThere(Ownership.Lock lock) {
-        return store.seen(lock.failover())
+    private boolean exists(Ownership.Lock lock) {
+        return store.cached(lock.failover())
                 .filter(failover -> failover.meta().uid().equals(lock.uid()))
                 .isPresent();
     }
 
-    /** Whether the group is frozen. Its lock then stays until a user has decided. */
-    boolean areLeftToPeople(GroupId group, String uid) {
+    /** Whether the group is frozen. Its lock is then kept until an operator intervenes. */
+    boolean requiresOperator(GroupId group, String uid) {
         return views.ownership(group).filter(o -> o.ownership().isLockedBy(uid)).isPresent()
-                && GroupPolicy.frozenBy(observer.group(group, runtime.now())).isPresent();
+                && observer.group(group, runtime.now()).frozenBy().isPresent();
     }
 
-    /** Carries out what the ownership still requires after an operation has ended. */
-    private Optional<Instant> cleanUp(GroupId group) {
+    /** Completes whatever the ownership still requires after an operation has finished. */
+    private Optional<Instant> reconcile(GroupId group) {
         FailoverMemory memory = new FailoverMemory();
-        for (int round = 0; round < ROUNDS && views.hubComplete(); round++) {
+        for (int round = 0; round < MAX_ROUNDS && views.isQuorumListed(); round++) {
             Optional<Ownership> ownership =
-                    views.ownership(group).map(OwnershipSeen::ownership).filter(this::isLeftOver);
+                    views.ownership(group)
+                            .map(ObservedOwnership::ownership)
+                            .filter(this::isOrphaned);
             if (ownership.isEmpty()
-                    || GroupPolicy.frozenBy(observer.group(group, runtime.now())).isPresent()
+                    || observer.group(group, runtime.now()).frozenBy().isPresent()
                     || ownership.get().lock().filter(this::isStored).isPresent()) {
                 return Optional.empty();
             }
@@ -107,7 +111,7 @@ final class OrphanedLocks {
                             .get()
                             .lock()
                             .map(lock -> releaseOrphan(group, lock.uid(), memory))
-                            .orElseGet(() -> giveBack(group));
+                            .orElseGet(() -> rollBack(group));
             if (!acted) {
                 return Optional.empty();
             }
@@ -116,13 +120,13 @@ final class OrphanedLocks {
     }
 
     /**
-     * Releases a lock whose Failover is gone. Its leases are deleted in one attempt, because no
-     * later pass would do it.
+     * Releases a lock whose Failover was deleted. Deleting its Leases is attempted once, because
+     * nothing would retry it.
      */
     private boolean releaseOrphan(GroupId group, String uid, FailoverMemory memory) {
         boolean acted = release(group, uid, memory);
         if (acted) {
-            leases.hide(group, uid);
+            leases.delete(group, uid);
         }
         return acted;
     }
@@ -134,15 +138,15 @@ final class OrphanedLocks {
                 .isPresent();
     }
 
-    private boolean giveBack(GroupId group) {
-        GroupObservation seen = observer.group(group, runtime.now());
-        if (seen.ownership().isEmpty()
-                || !(seen.ownership().get().ownership().holder()
-                        instanceof Holder.Moving(var from, var to))
-                || !runtime.mayActFor(group, seen.ownership())) {
+    private boolean rollBack(GroupId group) {
+        GroupObservation observed = observer.group(group, runtime.now());
+        if (observed.ownership().isEmpty()
+                || !(observed.ownership().get().ownership().owner()
+                        instanceof Owner.Moving(var from, var to))
+                || !runtime.mayActFor(group, observed.ownership())) {
             return false;
         }
-        OwnershipSeen current = seen.ownership().get();
+        ObservedOwnership current = observed.ownership().get();
         if (!current.ownership().actsFor(runtime.instanceId())) {
             await(
                     ownerships.write(
@@ -150,23 +154,23 @@ final class OrphanedLocks {
             return true;
         }
         List<Effect> left =
-                decisions.giveBack(
+                decisions.rollBack(
                         current,
-                        FailoverObserver.side(from, seen),
-                        FailoverObserver.side(to, seen));
+                        FailoverObserver.side(from, observed),
+                        FailoverObserver.side(to, observed));
         for (Effect effect : left) {
-            await(executor.carryOut(group, seen, effect, new FailoverMemory()));
+            await(executor.execute(group, observed, effect, new FailoverMemory()));
         }
         return !left.isEmpty();
     }
 
     /** Releases the lock if this Failover has it. Returns false if nothing is left to do. */
     boolean release(GroupId id, String uid, FailoverMemory memory) {
-        GroupObservation seen = observer.group(id, runtime.now());
-        if (seen.ownership().isEmpty() || !runtime.mayActFor(id, seen.ownership())) {
+        GroupObservation observed = observer.group(id, runtime.now());
+        if (observed.ownership().isEmpty() || !runtime.mayActFor(id, observed.ownership())) {
             return false;
         }
-        OwnershipSeen current = seen.ownership().get();
+        ObservedOwnership current = observed.ownership().get();
         if (current.ownership().isLockedBy(uid)
                 && !current.ownership().actsFor(runtime.instanceId())) {
             await(ownerships.write(id, current, current.ownership().takenBy(runtime.instanceId())));
@@ -174,15 +178,15 @@ final class OrphanedLocks {
         }
         boolean answers =
                 current.ownership()
-                        .holder()
+                        .owner()
                         .home()
-                        .filter(home -> FailoverObserver.side(home, seen).reachable())
+                        .filter(home -> FailoverObserver.side(home, observed).reachable())
                         .isPresent();
         List<Effect> left =
                 decisions.releaseLock(
                         current.ownership(), current, uid, answers, memory.desiredStateShown);
         for (Effect effect : left) {
-            await(executor.carryOut(id, seen, effect, memory));
+            await(executor.execute(id, observed, effect, memory));
         }
         return !left.isEmpty();
     }

@@ -1,19 +1,19 @@
 package io.siterecovery.failover.failovers;
 
 import io.siterecovery.failover.core.failover.BlockingReason;
-import io.siterecovery.failover.core.failover.FailoverOrder;
 import io.siterecovery.failover.core.failover.FailoverPlan;
+import io.siterecovery.failover.core.failover.FailoverRequest;
 import io.siterecovery.failover.core.failover.FailoverState;
 import io.siterecovery.failover.core.failover.FailoverState.Active;
 import io.siterecovery.failover.core.failover.FailoverState.Granting;
-import io.siterecovery.failover.core.failover.LeftBehind;
+import io.siterecovery.failover.core.failover.NotRecovered;
 import io.siterecovery.failover.core.failover.Observation;
 import io.siterecovery.failover.core.failover.Observation.Fence;
 import io.siterecovery.failover.core.failover.Preflight;
 import io.siterecovery.failover.core.failover.VmProgress;
-import io.siterecovery.failover.core.group.DryRunForecast;
-import io.siterecovery.failover.core.group.GroupObservation;
-import io.siterecovery.failover.core.ownership.Holder;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.status.DryRunForecast;
+import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.proof.EmergencyProof;
 import io.siterecovery.failover.core.proof.EmergencyProof.Situation;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 /** Reports the progress of a failover within its step. */
 record ProgressReports(FailoverObserver observer, String tenant) {
 
-    static Progress waiting(Stored stored, Preflight.Seen seen) {
-        return Progress.waiting(BlockingReason.of(stored.order(), seen));
+    static Progress waiting(Stored stored, Preflight.Observed observed) {
+        return Progress.waiting(BlockingReason.of(stored.order(), observed));
     }
 
     /** The progress of a running failover. */
@@ -39,7 +39,7 @@ record ProgressReports(FailoverObserver observer, String tenant) {
             Active state,
             FailoverState next,
             GroupObservation group,
-            Observation seen,
+            Observation observed,
             FailoverMemory memory) {
         Operation operation = stored.status().operation();
         Instant since = operation == null ? null : operation.stepSince();
@@ -47,27 +47,33 @@ record ProgressReports(FailoverObserver observer, String tenant) {
         return new Progress(
                 VmProgress.of(
                         state,
-                        since == null ? seen.now() : since,
+                        since == null ? observed.now() : since,
                         next,
-                        seen,
+                        observed,
                         stored.status().virtualMachines()),
                 group.ownership()
                         .flatMap(o -> o.ownership().closedBy(state.plan().uid()))
                         .orElse(null),
-                fenceWord(memory.fence),
+                fenceReason(memory.fence),
                 stays ? null : loss(next, group),
-                stays ? BlockingReason.of(state, seen, tenant) : "",
-                memory.orderer,
+                stays ? blocking(state, observed) : "",
+                memory.forcingClient,
                 null);
     }
 
+    private String blocking(Active state, Observation observed) {
+        return observer.staleBecause(observed.now())
+                .map(BlockingReason::of)
+                .orElseGet(() -> BlockingReason.of(state, observed, tenant));
+    }
+
     /** The expected result of a dry run, also of one that is refused. */
-    Progress dryRun(FailoverOrder order, Preflight.Seen seen, FailoverState result) {
-        if (order.isReprotect() || !(seen.subject() instanceof Preflight.Subject.Known known)) {
+    Progress dryRun(FailoverRequest order, Preflight.Observed observed, FailoverState result) {
+        if (order.isReprotect() || !(observed.subject() instanceof Preflight.Subject.Known known)) {
             return Progress.NONE;
         }
-        GroupObservation group = observer.group(known.group(), seen.now());
-        return DryRunForecast.of(order, seen, result, group)
+        GroupObservation group = observer.group(known.group(), observed.now());
+        return DryRunForecast.of(order, observed, result, group)
                 .map(
                         forecast ->
                                 new Progress(
@@ -76,16 +82,16 @@ record ProgressReports(FailoverObserver observer, String tenant) {
                                         null,
                                         forecast.widestPlan()
                                                 .filter(plan -> !plan.isRetry())
-                                                .map(plan -> wouldLose(plan, group))
+                                                .map(plan -> estimatedLoss(plan, group))
                                                 .orElse(null),
                                         ""))
                 .orElse(Progress.NONE);
     }
 
     /**
-     * The rule is the one that the proof would apply: {@code force: true} alone does not decide.
+     * Uses the rule that verification would apply; {@code force: true} alone does not determine it.
      */
-    private static LossEstimate wouldLose(FailoverPlan plan, GroupObservation group) {
+    private static LossEstimate estimatedLoss(FailoverPlan plan, GroupObservation group) {
         Replication moved = moved(plan, group);
         Situation situation =
                 new Situation(
@@ -97,20 +103,20 @@ record ProgressReports(FailoverObserver observer, String tenant) {
                         Optional.empty(),
                         plan.isConfirmed(),
                         group.now());
-        Rule rule = plan.isEmergency() ? EmergencyProof.judge(situation).rule() : Rule.P;
+        Rule rule = plan.isEmergency() ? EmergencyProof.evaluate(situation).rule() : Rule.P;
         return LossEstimate.of(rule, moved, plan.source(), plan.target(), group.now());
     }
 
     /**
-     * The estimated data loss. It is computed before the grant, because replicas that answer later
-     * overwrite the source's own data, and its extent would be unknown.
+     * The estimated data loss. It is computed before ownership is transferred: afterwards,
+     * returning replicas overwrite the source's unreplicated data, and its size would be unknown.
      */
     private static @Nullable LossEstimate loss(FailoverState next, GroupObservation group) {
         boolean moving =
                 group.ownership()
-                        .filter(o -> o.ownership().holder() instanceof Holder.Moving)
+                        .filter(o -> o.ownership().owner() instanceof Owner.Moving)
                         .isPresent();
-        // By rule P nothing is lost, so the estimate is the same after Grant.
+        // Rule P loses no data, so the estimate is also valid after the transfer.
         return next instanceof Granting(var plan, _, var by, _, _)
                         && (moving || plan.isRecall() || by == Rule.P)
                 ? LossEstimate.of(by, moved(plan, group), plan.source(), plan.target(), group.now())
@@ -118,11 +124,11 @@ record ProgressReports(FailoverObserver observer, String tenant) {
     }
 
     private static Replication moved(FailoverPlan plan, GroupObservation group) {
-        Replication moved = group.replication().without(LeftBehind.names(plan.leftBehind()));
+        Replication moved = group.replication().without(NotRecovered.names(plan.notRecovered()));
         return plan.isRecall() ? moved.of(plan.recalled()) : moved;
     }
 
-    private static @Nullable String fenceWord(Fence fence) {
+    private static @Nullable String fenceReason(Fence fence) {
         return switch (fence) {
             case UNTRIED -> null;
             case HOLDS -> "Admission";

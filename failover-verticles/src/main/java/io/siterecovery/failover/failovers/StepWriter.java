@@ -4,13 +4,13 @@ import static io.vertx.core.Future.await;
 
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.failover.adapter.OperationLog;
-import io.siterecovery.failover.adapter.OrdererLookup;
+import io.siterecovery.failover.adapter.RequesterLookup;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.failover.FailoverState;
 import io.siterecovery.failover.core.failover.FailoverState.Active;
 import io.siterecovery.failover.core.failover.FailoverState.Finished;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.request.RequestPolicy.Place;
+import io.siterecovery.failover.core.request.RequestPolicy.ObjectRef;
 import io.siterecovery.failover.failovers.store.FailoverRecords.Stored;
 import io.siterecovery.failover.failovers.store.FailoverStore;
 import io.siterecovery.failover.failovers.store.Progress;
@@ -32,7 +32,7 @@ final class StepWriter {
     private final String namespace;
     private final FailoverStore store;
     private final OperationLog log;
-    private final OrdererLookup orderers;
+    private final RequesterLookup requesters;
 
     StepWriter(DeploymentServices services, FailoverAdapters adapters) {
         this.runtime = services.runtime();
@@ -40,12 +40,13 @@ final class StepWriter {
         this.namespace = services.tenant().namespace();
         this.store = adapters.store();
         this.log = adapters.log();
-        this.orderers = new OrdererLookup(services.ports(), services.view(), ResourceKind.FAILOVER);
+        this.requesters =
+                new RequesterLookup(services.ports(), services.view(), ResourceKind.FAILOVER);
     }
 
-    /** Begins to ask who ordered a failover. */
-    void askWhoOrdered(Stored stored) {
-        orderers.ask(place(stored), stored.fact());
+    /** Starts looking up who requested a failover. */
+    void lookUpRequester(Stored stored) {
+        requesters.lookUp(ref(stored), stored.fact());
     }
 
     /** Stores the next state, and waits until that is done. */
@@ -53,24 +54,22 @@ final class StepWriter {
         Progress progress =
                 reported.of(
                         next instanceof Finished
-                                ? orderers.finallyOf(place(stored), stored.fact())
-                                : orderers.of(place(stored), stored.fact()));
+                                ? requesters.awaitOf(ref(stored), stored.fact())
+                                : requesters.of(ref(stored), stored.fact()));
         Instant now = runtime.now();
         memory.statusWriter.writtenAt(now);
         await(store.store(stored, next, progress, now));
-        String from = FailoverStore.step(stored.state());
-        String to = FailoverStore.step(next);
+        String from = stored.state().step().value();
+        String to = next.step().value();
         if (from.equals(to) && stored.status().step() != null) {
             return;
         }
-        if (next instanceof Active) {
-            runtime.executor().failoverStepped();
-        }
+
         GroupId group = group(stored, next);
         String message = FailoverStore.message(stored, next, progress);
         Map<String, String> details = FailoverStore.details(stored, next, progress);
         long epoch = views.epoch(group);
-        runtime.tell(
+        runtime.report(
                 () -> {
                     LOG.atInfo()
                             .addKeyValue("tenant", runtime.tenant())
@@ -93,7 +92,7 @@ final class StepWriter {
                 });
     }
 
-    /** The group that a failover moves, or that its order names. */
+    /** The group in the failover's plan or, without a plan, the group in its spec. */
     GroupId group(Stored stored, FailoverState next) {
         if (next instanceof Active active) {
             return active.plan().group();
@@ -106,7 +105,8 @@ final class StepWriter {
                 named == null ? namespace : named, stored.order().spec().protectionGroup());
     }
 
-    private Place place(Stored stored) {
-        return new Place(FactKey.QUORUM, ResourceKind.FAILOVER, namespace, stored.order().name());
+    private ObjectRef ref(Stored stored) {
+        return new ObjectRef(
+                FactKey.QUORUM, ResourceKind.FAILOVER, namespace, stored.order().name());
     }
 }

@@ -4,13 +4,13 @@ import static io.vertx.core.Future.await;
 
 import io.siterecovery.failover.adapter.OwnershipStore;
 import io.siterecovery.failover.core.failover.Effect.RemoveTaints;
-import io.siterecovery.failover.core.group.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.taint.AffectedGroups;
 import io.siterecovery.failover.core.taint.NodeTaint;
 import io.siterecovery.failover.core.taint.TaintSafety;
-import io.siterecovery.failover.core.taint.Taints.Asked;
+import io.siterecovery.failover.core.taint.Taints.Check;
 import io.siterecovery.failover.failovers.NodeTaints.Own;
 import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.GroupViews;
@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes DRBD's taints from the nodes of a group, after it has looked for other groups there.
- * Nothing is asked if there is no such taint.
+ * Removes DRBD taints from a group's nodes, after checking for other groups on them. No calls are
+ * made if there are no such taints.
  */
 final class TaintRemoval {
 
@@ -47,26 +47,27 @@ final class TaintRemoval {
     }
 
     /**
-     * @return empty when the site's API server did not answer: silence does not prove that no VM is
+     * @return empty if the site's API server is unreachable, which does not show that no VM is
      *     affected
      */
-    Optional<Asked> ask(GroupId group, ClusterId site, List<NodeTaint> taints) {
+    Optional<Check> findAffectedGroups(GroupId group, ClusterId site, List<NodeTaint> taints) {
         try {
-            return Optional.of(new Asked(runtime.now(), bystanders(group, site, names(taints))));
+            return Optional.of(
+                    new Check(runtime.now(), affectedGroups(group, site, names(taints))));
         } catch (RuntimeException notAnswered) {
             LOG.atWarn()
                     .addKeyValue("tenant", runtime.tenant())
                     .addKeyValue("group", group)
                     .addKeyValue("cluster", site)
                     .addKeyValue("reason", String.valueOf(notAnswered.getMessage()))
-                    .log("cannot list VMs of other groups on tainted nodes");
+                    .log("failed to list VMs of other groups on tainted nodes");
             return Optional.empty();
         }
     }
 
-    private AffectedGroups bystanders(GroupId group, ClusterId site, Set<String> on) {
+    private AffectedGroups affectedGroups(GroupId group, ClusterId site, Set<String> on) {
         return await(
-                nodes.bystanders(
+                nodes.affectedGroups(
                         group,
                         site,
                         on,
@@ -77,28 +78,28 @@ final class TaintRemoval {
     }
 
     /** The result of a removal. */
-    record Removal(Asked asked, List<NodeTaint> removed) {}
+    record Removal(Check asked, List<NodeTaint> removed) {}
 
     /**
-     * Removes the taints that may be removed. Other groups are looked up right before the write.
-     * The write fails if the node has changed since it was read before that.
+     * Removes the taints that are safe to remove. The nodes are read first, then other groups are
+     * looked up, and the write fails if a node has changed in between.
      */
-    Removal remove(GroupId group, GroupObservation seen, RemoveTaints effect) {
+    Removal remove(GroupId group, GroupObservation observed, RemoveTaints effect) {
         ClusterId site = effect.cluster();
         Map<String, Set<String>> wanted = new TreeMap<>();
         effect.taints()
                 .forEach(t -> wanted.computeIfAbsent(t.node(), _ -> new TreeSet<>()).add(t.key()));
-        List<NodeTaints.Seen> read = new ArrayList<>();
+        List<NodeTaints.ObservedNode> read = new ArrayList<>();
         for (String node : wanted.keySet()) {
             await(nodes.read(site, node, views.drbdTaints())).ifPresent(read::add);
         }
-        boolean stillOurs = await(ownerships.read(group)).equals(seen.ownership());
-        Asked asked = new Asked(runtime.now(), bystanders(group, site, names(effect.taints())));
+        boolean stillOurs = await(ownerships.read(group)).equals(observed.ownership());
+        Check asked = new Check(runtime.now(), affectedGroups(group, site, names(effect.taints())));
         List<NodeTaint> removed = new ArrayList<>();
-        if (!stillOurs || !TaintSafety.mayRemove(asked.whom(), effect.stored())) {
+        if (!stillOurs || !TaintSafety.mayRemove(asked.affected(), effect.stored())) {
             return new Removal(asked, removed);
         }
-        for (NodeTaints.Seen node : read) {
+        for (NodeTaints.ObservedNode node : read) {
             List<NodeTaint> there = effect.taints().stream().filter(node::has).toList();
             if (!there.isEmpty()) {
                 await(

@@ -13,52 +13,52 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Writes the progress of a failover within one step, at most once a second. No step waits for these
- * writes, and a failover that ends within a second has none.
+ * Writes a failover's progress within a step, at most once per second. No step waits for these
+ * writes, and a failover that finishes within a second makes none.
  */
 final class ThrottledStatusWriter {
 
-    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
 
     private Instant written = Instant.EPOCH;
-    private Future<Void> onItsWay = Future.succeededFuture();
+    private Future<Void> inFlight = Future.succeededFuture();
 
-    /** Notes a write of the status for another reason. */
+    /** Records a status write that was made elsewhere. */
     void writtenAt(Instant now) {
         written = now;
     }
 
-    void tell(
+    void write(
             FailoverStore store,
             Stored stored,
             FailoverState same,
             Supplier<Progress> progress,
             Instant now) {
-        if (lookAgainAfter(now).isPresent() || !onItsWay.isComplete()) {
+        if (nextWriteAfter(now).isPresent() || !inFlight.isComplete()) {
             return;
         }
-        Progress seen = progress.get();
-        if (store.wouldChange(stored, same, seen)) {
+        Progress observed = progress.get();
+        if (store.wouldChange(stored, same, observed)) {
             written = now;
-            // A failed write is repeated by the next one.
-            onItsWay = store.store(stored, same, seen, now).otherwiseEmpty();
+            // A failed write is superseded by the next one.
+            inFlight = store.store(stored, same, observed, now).otherwiseEmpty();
         }
     }
 
-    /** When the next write is possible; empty: now. */
-    Optional<Instant> lookAgainAfter(Instant now) {
-        return Optional.of(written.plus(PAUSE)).filter(at -> at.isAfter(now));
+    /** When the next write is allowed; empty if it is allowed now. */
+    Optional<Instant> nextWriteAfter(Instant now) {
+        return Optional.of(written.plus(MIN_INTERVAL)).filter(at -> at.isAfter(now));
     }
 
     /**
-     * Waits for a running write. Returns whether there was one; the object was then changed after
-     * it was read.
+     * Waits for an in-flight write. Returns true if there was one, which makes the caller's copy of
+     * the object stale.
      */
-    boolean hasLanded() {
-        if (onItsWay.isComplete()) {
+    boolean awaitInFlight() {
+        if (inFlight.isComplete()) {
             return false;
         }
-        await(onItsWay);
+        await(inFlight);
         return true;
     }
 }

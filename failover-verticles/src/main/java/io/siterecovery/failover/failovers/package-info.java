@@ -1,4 +1,4 @@
-/** Failovers: observes, decides, stores the next state, then carries out the effects. */
+/** Reconciles Failovers: observes, decides, stores the next state, then executes the effects. */
 @NullMarked
 package io.siterecovery.failover.failovers;
 

@@ -3,16 +3,16 @@ package io.siterecovery.failover.groups;
 import io.siterecovery.failover.adapter.FenceWrites;
 import io.siterecovery.failover.adapter.GroupObjects;
 import io.siterecovery.failover.adapter.OwnershipStore;
-import io.siterecovery.failover.core.group.GroupEffect;
-import io.siterecovery.failover.core.group.GroupEffect.PatchVm;
+import io.siterecovery.failover.core.group.model.GroupEffect;
+import io.siterecovery.failover.core.group.model.GroupEffect.PatchVm;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.vertx.core.Future;
 
 /**
- * Carries out the effects that were decided for a group. Every write tests the version on which it
- * was decided. So an instance that was paused between decision and write does no harm.
+ * Executes the effects that were decided for a group. Every write has a resourceVersion
+ * precondition, so an instance that was paused between deciding and writing does no harm.
  */
 public final class GroupEffects {
 
@@ -33,7 +33,7 @@ public final class GroupEffects {
         this.objects = objects;
     }
 
-    public Future<?> carryOut(GroupId group, GroupEffect effect) {
+    public Future<?> execute(GroupId group, GroupEffect effect) {
         return switch (effect) {
             case GroupEffect.CreateOwnership e -> ownerships.create(group, e.first());
             case GroupEffect.WriteOwnership e -> ownerships.write(group, e.seen(), e.next());
@@ -58,9 +58,9 @@ public final class GroupEffects {
         };
     }
 
-    /** Completes with the resourceVersion that the group's object has then. */
+    /** Completes with the object's new resourceVersion. */
     Future<String> writeStatus(GroupId group, GroupEffect.WriteStatus e) {
         return objects.writeStatus(group, e)
-                .map(answer -> answer.getMetadata().getResourceVersion());
+                .map(response -> response.getMetadata().getResourceVersion());
     }
 }

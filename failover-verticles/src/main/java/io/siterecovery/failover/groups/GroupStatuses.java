@@ -3,8 +3,8 @@ package io.siterecovery.failover.groups;
 import static io.vertx.core.Future.await;
 
 import io.siterecovery.failover.core.group.GroupDecision;
-import io.siterecovery.failover.core.group.GroupEffect.WriteStatus;
-import io.siterecovery.failover.core.group.GroupObservation.Copy;
+import io.siterecovery.failover.core.group.model.GroupEffect.WriteStatus;
+import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.runtime.ReconcileQueue;
@@ -20,43 +20,42 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Writes the statuses of groups to each cluster. Actions never wait for these writes, and a silent
- * site does not delay those to other clusters.
+ * Writes group statuses to each cluster. Actions never wait for these writes, and an unreachable
+ * site does not delay writes to other clusters.
  */
 final class GroupStatuses {
 
     /** Delay after a change, because further changes usually follow. */
-    private static final Duration AFTER_A_CHANGE = Duration.ofMillis(100);
+    private static final Duration CHANGE_DELAY = Duration.ofMillis(100);
 
     /**
      * Delay after a change that may concern all groups. These changes come in series, and most of
      * them change no status.
      */
-    private static final Duration WITH_ALL = Duration.ofSeconds(1);
+    private static final Duration ALL_GROUPS_DELAY = Duration.ofSeconds(1);
 
     /** Interval while an operation runs, because its group changes with every event. */
-    private static final Duration WHILE_IT_MOVES = Duration.ofSeconds(1);
+    private static final Duration FAILOVER_INTERVAL = Duration.ofSeconds(1);
 
     /**
-     * Delay while actions on a group are carried out. Its status is written when they have ended,
-     * or after a second, or later if many groups wait. The intermediate statuses of hundreds of new
-     * groups would otherwise cost more than their protection.
+     * Delay while actions on a group are in progress. The status is written when they finish, or
+     * after this delay, which grows with the queue. Otherwise the intermediate statuses of hundreds
+     * of new groups would cost more than protecting them.
      */
-    private static final Duration WHILE_UNDER_WAY = Duration.ofSeconds(1);
+    private static final Duration IN_PROGRESS_DELAY = Duration.ofSeconds(1);
 
-    private static final Duration FOR_EACH_THAT_WAITS = Duration.ofMillis(50);
+    private static final Duration DELAY_PER_QUEUED_GROUP = Duration.ofMillis(50);
 
-    /** Each further intermediate status of a group waits so many times as long. */
-    private static final int LONGER_FOR_FURTHER = 10;
+    /** Backoff factor for each further intermediate status of a group. */
+    private static final int BACKOFF_FACTOR = 10;
 
-    private static final Duration LONGEST_WAIT = Duration.ofMinutes(1);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
     /**
-     * How long statuses wait after a start until both sites are listed. A status that is written
-     * earlier is wrong and is written again a moment later, which slows down an instance that takes
-     * over hundreds of deployments.
+     * How long statuses wait at startup for both sites to be listed. An earlier status would be
+     * wrong and rewritten moments later, which slows down a takeover of hundreds of deployments.
      */
-    private static final Duration UNTIL_LISTED = Duration.ofSeconds(10);
+    private static final Duration INITIAL_LIST_TIMEOUT = Duration.ofSeconds(10);
 
     /**
      * A group whose status may have to be written.
@@ -79,13 +78,13 @@ final class GroupStatuses {
     private final ReconcileQueue<GroupAt> writes;
 
     private final Map<GroupId, DueStatus> dueStatuses = new HashMap<>();
-    private Optional<Instant> begun = Optional.empty();
+    private Optional<Instant> startedAt = Optional.empty();
 
-    /** Groups whose last status is an intermediate one, and how long that has waited. */
+    /** Groups whose last status was an intermediate one, and the delay used for it. */
     private final Map<GroupId, Duration> intermediate = new HashMap<>();
 
-    /** The latest status that was not written to a cluster yet. */
-    private final Map<GroupAt, WriteStatus> untold = new HashMap<>();
+    /** The latest pending status for each cluster. */
+    private final Map<GroupAt, WriteStatus> pending = new HashMap<>();
 
     /** The resourceVersion of each object after its status was written here. */
     private final Map<GroupAt, String> written = new HashMap<>();
@@ -99,13 +98,13 @@ final class GroupStatuses {
         this.views = views;
         this.effects = effects;
         this.decisions = decisions;
-        this.reports = runtime.queue(_ -> Urgency.TELLS, this::report);
+        this.reports = runtime.backgroundQueue(this::reconcile);
         this.writes = runtime.queue(_ -> Urgency.TELLS, this::write);
     }
 
-    /** Something in the status of the group may have changed. */
-    void renew(GroupId group) {
-        renew(group, AFTER_A_CHANGE);
+    /** Schedules a status update for the group. */
+    void enqueue(GroupId group) {
+        enqueue(group, CHANGE_DELAY);
     }
 
     /**
@@ -117,7 +116,7 @@ final class GroupStatuses {
                         .map(site -> new GroupAt(group, site))
                         .allMatch(this::isAsWritten);
         if (!known) {
-            renew(group);
+            enqueue(group);
         }
     }
 
@@ -134,25 +133,20 @@ final class GroupStatuses {
         return version.equals(written.get(at));
     }
 
-    /** Something may have changed for all groups, for example because a site answers again. */
-    void renewWithAll(GroupId group) {
-        renew(group, WITH_ALL);
+    /** Schedules an update after a change that may affect all groups, such as a site recovering. */
+    void enqueueWithAll(GroupId group) {
+        enqueue(group, ALL_GROUPS_DELAY);
     }
 
-    private void renew(GroupId group, Duration within) {
+    private void enqueue(GroupId group, Duration within) {
         Instant now = runtime.now();
-        begun = begun.or(() -> Optional.of(now));
+        startedAt = startedAt.or(() -> Optional.of(now));
         DueStatus before = dueStatuses.get(group);
         DueStatus latest =
                 dueStatuses.merge(group, new DueStatus(now, now.plus(within)), DueStatus::and);
         if (!latest.equals(before)) {
-            reports.wake(group);
+            reports.enqueue(group);
         }
-    }
-
-    /** Whether a status is still to be composed or written. */
-    boolean isAnyDue() {
-        return !dueStatuses.isEmpty() || !untold.isEmpty();
     }
 
     void close() {
@@ -160,7 +154,7 @@ final class GroupStatuses {
         writes.close();
     }
 
-    private Optional<Instant> report(GroupId group) {
+    private Optional<Instant> reconcile(GroupId group) {
         DueStatus latest = dueStatuses.get(group);
         Instant now = runtime.now();
         if (latest == null || now.isBefore(latest.due())) {
@@ -168,36 +162,38 @@ final class GroupStatuses {
         }
         boolean moves = views.isInOperation(group);
         Optional<Instant> listed =
-                begun.map(start -> start.plus(UNTIL_LISTED)).filter(now::isBefore);
+                startedAt.map(start -> start.plus(INITIAL_LIST_TIMEOUT)).filter(now::isBefore);
         if (!moves && listed.isPresent() && views.isBeingListed()) {
             return postpone(group, latest, listed.get());
         }
-        Duration delay = moves ? WHILE_IT_MOVES : longestDelay(group);
+        Duration delay = moves ? FAILOVER_INTERVAL : maxDelay(group);
         Instant last = latest.since().plus(delay);
         if (moves && now.isBefore(last)) {
             return postpone(group, latest, last);
         }
         GroupDecision decision = decisions.of(views.observe(group, runtime.instanceId(), now));
-        if (now.isBefore(last) && decision.isUnderWay()) {
+        if (now.isBefore(last) && decision.isInProgress()) {
             return postpone(group, latest, last);
         }
-        boolean early = decision.isUnderWay() && !moves && !intermediate.containsKey(group);
-        if (decision.isUnderWay()) {
+        boolean early = decision.isInProgress() && !moves && !intermediate.containsKey(group);
+        if (decision.isInProgress()) {
             intermediate.put(group, delay);
         } else {
             intermediate.remove(group);
         }
-        untold.keySet().removeIf(at -> at.group().equals(group));
+        pending.keySet().removeIf(at -> at.group().equals(group));
         List<WriteStatus> statuses = early ? decision.statusesOfOriginals() : decision.statuses();
-        statuses.forEach(status -> tell(group, status));
-        Optional<Copy> hub = views.hubCopy(group).filter(_ -> !views.isHubSilent());
-        hub.flatMap(decision.report()::ofHub)
-                .map(status -> new WriteStatus(Optional.empty(), hubVersion(hub), status))
-                .ifPresent(status -> tell(group, status));
+        statuses.forEach(status -> scheduleWrite(group, status));
+        Optional<Copy> quorumCopy =
+                views.quorumCopy(group).filter(_ -> !views.isQuorumUnreachable());
+        quorumCopy
+                .flatMap(decision.report()::ofQuorumCluster)
+                .map(status -> new WriteStatus(Optional.empty(), quorumVersion(quorumCopy), status))
+                .ifPresent(status -> scheduleWrite(group, status));
         if (early) {
-            // No user reads the copies yet. They get a status when the work ends, or with the next
-            // intermediate one.
-            return postpone(group, new DueStatus(now, now), now.plus(longestDelay(group)));
+            // Nobody reads the copies yet. They get a status when the work finishes, or with the
+            // next intermediate status.
+            return postpone(group, new DueStatus(now, now), now.plus(maxDelay(group)));
         }
         dueStatuses.remove(group);
         return Optional.empty();
@@ -208,39 +204,39 @@ final class GroupStatuses {
         return Optional.of(until);
     }
 
-    private Duration longestDelay(GroupId group) {
-        Duration all = FOR_EACH_THAT_WAITS.multipliedBy(dueStatuses.size());
-        Duration first = all.compareTo(WHILE_UNDER_WAY) > 0 ? all : WHILE_UNDER_WAY;
+    private Duration maxDelay(GroupId group) {
+        Duration all = DELAY_PER_QUEUED_GROUP.multipliedBy(dueStatuses.size());
+        Duration first = all.compareTo(IN_PROGRESS_DELAY) > 0 ? all : IN_PROGRESS_DELAY;
         Duration before = intermediate.get(group);
         if (before == null) {
             return first;
         }
-        Duration longer = before.multipliedBy(LONGER_FOR_FURTHER);
-        return longer.compareTo(LONGEST_WAIT) > 0 ? LONGEST_WAIT : longer;
+        Duration longer = before.multipliedBy(BACKOFF_FACTOR);
+        return longer.compareTo(MAX_WAIT) > 0 ? MAX_WAIT : longer;
     }
 
-    private void tell(GroupId group, WriteStatus status) {
+    private void scheduleWrite(GroupId group, WriteStatus status) {
         GroupAt at = new GroupAt(group, status.cluster());
-        untold.put(at, status);
-        writes.wake(at);
+        pending.put(at, status);
+        writes.enqueue(at);
     }
 
     private Optional<Instant> write(GroupAt at) {
-        WriteStatus status = untold.get(at);
+        WriteStatus status = pending.get(at);
         if (status != null) {
             await(
                     effects.writeStatus(at.group(), status)
                             .onSuccess(version -> written.put(at, version)));
-            if (!untold.remove(at, status) && !untold.containsKey(at)) {
-                // A report during this write compared with the status before it, and found nothing
-                // to write.
-                renew(at.group());
+            if (!pending.remove(at, status) && !pending.containsKey(at)) {
+                // An update computed during this write compared against the old status, and found
+                // nothing to write.
+                enqueue(at.group());
             }
         }
         return Optional.empty();
     }
 
-    private static String hubVersion(Optional<Copy> hub) {
-        return hub.map(h -> h.meta().resourceVersion()).orElse("");
+    private static String quorumVersion(Optional<Copy> quorumCopy) {
+        return quorumCopy.map(h -> h.meta().resourceVersion()).orElse("");
     }
 }

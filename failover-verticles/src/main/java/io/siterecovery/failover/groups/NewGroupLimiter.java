@@ -11,25 +11,24 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Limits how many new groups of a deployment are set up at a time. If hundreds of groups were
- * created at once, all of them would be protected only at the end, their calls would fill the
- * queues of the API servers, and each would need several intermediate statuses.
+ * Limits how many new groups of a deployment are set up concurrently. Without it, hundreds of
+ * groups created at once would all become protected only at the end, flood the API servers, and
+ * each need several intermediate statuses.
  */
 final class NewGroupLimiter {
 
-    /** Their calls keep an API server busy. */
-    static final int AT_ONCE = 32;
+    /** Enough to keep an API server busy. */
+    static final int MAX_CONCURRENT = 32;
 
     /**
-     * After this time a group no longer counts, because its definitions may wait for something that
-     * never happens.
+     * A group gives up its permit after this time, because its sync may be blocked indefinitely.
      */
-    static final Duration LONGEST = Duration.ofSeconds(5);
+    static final Duration PERMIT_TIMEOUT = Duration.ofSeconds(5);
 
     private final Consumer<GroupId> admitted;
 
-    /** Groups that are being set up, with the time until which they count, the earliest first. */
-    private final Map<GroupId, Instant> begun = new LinkedHashMap<>();
+    /** Groups being set up and when their permits expire, earliest first. */
+    private final Map<GroupId, Instant> permits = new LinkedHashMap<>();
 
     private final Set<GroupId> waiting = new LinkedHashSet<>();
 
@@ -41,40 +40,42 @@ final class NewGroupLimiter {
     }
 
     /** Whether the group may be set up now. If not, {@code admitted} is called later. */
-    boolean enter(GroupId group, Instant now) {
-        if (begun.containsKey(group)) {
+    boolean tryAcquire(GroupId group, Instant now) {
+        if (permits.containsKey(group)) {
             return true;
         }
-        if (begun.size() >= AT_ONCE) {
+        if (permits.size() >= MAX_CONCURRENT) {
             waiting.add(group);
             return false;
         }
         waiting.remove(group);
-        begun.put(group, now.plus(LONGEST));
+        permits.put(group, now.plus(PERMIT_TIMEOUT));
         return true;
     }
 
-    /** The definitions of the group were copied as far as possible, or the group has gone. */
-    void leave(GroupId group, Instant now) {
+    /**
+     * Releases the permit: the group's resources are synced as far as possible, or it was deleted.
+     */
+    void release(GroupId group, Instant now) {
         waiting.remove(group);
-        if (begun.remove(group) != null) {
+        if (permits.remove(group) != null) {
             admitNext(now);
         }
     }
 
     /** Removes groups that take too long. Returns when to call this again. */
     Optional<Instant> expire(Instant now) {
-        if (begun.values().removeIf(until -> !until.isAfter(now))) {
+        if (permits.values().removeIf(until -> !until.isAfter(now))) {
             admitNext(now);
         }
-        return waiting.isEmpty() ? Optional.empty() : begun.values().stream().findFirst();
+        return waiting.isEmpty() ? Optional.empty() : permits.values().stream().findFirst();
     }
 
     private void admitNext(Instant now) {
-        while (begun.size() < AT_ONCE && !waiting.isEmpty()) {
+        while (permits.size() < MAX_CONCURRENT && !waiting.isEmpty()) {
             GroupId next = waiting.iterator().next();
             waiting.remove(next);
-            begun.put(next, now.plus(LONGEST));
+            permits.put(next, now.plus(PERMIT_TIMEOUT));
             admitted.accept(next);
         }
     }

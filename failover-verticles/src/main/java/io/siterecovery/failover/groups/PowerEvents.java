@@ -1,9 +1,9 @@
 package io.siterecovery.failover.groups;
 
 import io.siterecovery.failover.adapter.Events;
-import io.siterecovery.failover.adapter.Events.About;
-import io.siterecovery.failover.core.group.GroupEffect.PatchVm;
-import io.siterecovery.failover.core.group.PowerNotice;
+import io.siterecovery.failover.adapter.Events.InvolvedObject;
+import io.siterecovery.failover.core.group.model.GroupEffect.PatchVm;
+import io.siterecovery.failover.core.group.power.PowerNotice;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.runtime.DeferredWork;
 import io.siterecovery.failover.runtime.Ports;
@@ -13,31 +13,31 @@ import java.time.Instant;
 /** Writes an Event on each VM that was started or stopped, with the reason. */
 public final class PowerEvents {
 
-    private final Ports tenant;
+    private final Ports ports;
     private final Events events;
-    private final DeferredWork afterwards;
+    private final DeferredWork deferred;
 
-    public PowerEvents(Ports tenant, DeferredWork afterwards) {
-        this.tenant = tenant;
-        this.afterwards = afterwards;
-        this.events = new Events(tenant);
+    public PowerEvents(Ports ports, DeferredWork deferred) {
+        this.ports = ports;
+        this.deferred = deferred;
+        this.events = new Events(ports);
     }
 
     /**
-     * @param patch that has succeeded; a failed one is repeated, and reported then
+     * @param patch that has succeeded; a failed one is reported when its retry succeeds
      */
-    public void tell(GroupId group, PatchVm patch, PowerNotice notice) {
-        Instant at = tenant.clock().instant();
-        About vm =
-                new About(
+    public void report(GroupId group, PatchVm patch, PowerNotice notice) {
+        Instant at = ports.clock().instant();
+        InvolvedObject vm =
+                new InvolvedObject(
                         ResourceKind.VIRTUAL_MACHINE,
                         group.namespace(),
                         patch.name(),
                         patch.seen().meta().uid());
-        afterwards.run(
+        deferred.run(
                 () ->
                         events.write(
-                                tenant.cluster(patch.cluster().name()),
+                                ports.cluster(patch.cluster().name()),
                                 vm,
                                 notice.reason(),
                                 notice.message(),

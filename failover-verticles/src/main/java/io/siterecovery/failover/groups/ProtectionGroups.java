@@ -7,23 +7,23 @@ import io.siterecovery.failover.adapter.OwnershipStore;
 import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
-import io.siterecovery.failover.core.group.GroupEffect;
-import io.siterecovery.failover.core.group.GroupEffect.PatchVm;
-import io.siterecovery.failover.core.group.GroupEffect.Power;
-import io.siterecovery.failover.core.group.GroupEffect.WriteStatus;
-import io.siterecovery.failover.core.group.GroupObservation;
-import io.siterecovery.failover.core.group.GroupObservation.Definition;
-import io.siterecovery.failover.core.group.PowerNotice;
+import io.siterecovery.failover.core.group.model.GroupEffect;
+import io.siterecovery.failover.core.group.model.GroupEffect.PatchVm;
+import io.siterecovery.failover.core.group.model.GroupEffect.Power;
+import io.siterecovery.failover.core.group.model.GroupEffect.WriteStatus;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
+import io.siterecovery.failover.core.group.power.PowerNotice;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.ownership.Holder;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
+import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
 import io.siterecovery.failover.runtime.ReconcileLoop;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.GroupViews;
-import io.siterecovery.failover.view.SiteLiveness.Speaker;
+import io.siterecovery.failover.view.SiteLiveness.ReportingAgent;
 import io.siterecovery.failover.view.facts.Change;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -34,26 +34,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts, stops and fences the VMs of each group by its ownership and desired state, and updates
- * its status. No other class patches VMs.
+ * Starts, stops and fences each group's VMs according to its ownership and desired state, and
+ * updates its status. No other class patches VMs.
  */
 public final class ProtectionGroups implements Capability {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProtectionGroups.class);
 
-    /** How long an ownership that was read counts as current. A read may take as long. */
-    private static final Duration COUNTS_FOR = Duration.ofMillis(50);
+    /** How long a prefetched ownership stays valid: about the duration of a read. */
+    private static final Duration PREFETCH_TTL = Duration.ofMillis(50);
 
-    /**
-     * A read of the ownership that began while the fence was opened, because the VMs are started
-     * next.
-     */
-    private record Asked(Instant at, Future<Optional<OwnershipSeen>> answer) {}
+    /** An ownership read that was started while unfencing, because the VMs are started next. */
+    private record Prefetch(Instant at, Future<Optional<ObservedOwnership>> result) {}
 
     private final TenantRuntime runtime;
     private final GroupViews views;
@@ -69,18 +65,11 @@ public final class ProtectionGroups implements Capability {
     private final ReconcileLoop agents;
     private final NewGroupLimiter newGroups;
     private final ReconcileLoop slowGroups;
-    private final BooleanSupplier isAdmitted;
-    private final BooleanSupplier statusesWait;
-    private Set<Speaker> speaking = Set.of();
+    private Set<ReportingAgent> reportingAgents = Set.of();
 
-    private final Map<GroupId, Asked> asked = new HashMap<>();
+    private final Map<GroupId, Prefetch> prefetched = new HashMap<>();
 
-    /**
-     * @param statusesWait whether only changes of a group renew its status now; all groups are
-     *     looked at afterwards
-     */
-    public ProtectionGroups(DeploymentServices services, BooleanSupplier statusesWait) {
-        this.statusesWait = statusesWait;
+    public ProtectionGroups(DeploymentServices services) {
         this.runtime = services.runtime();
         this.views = services.views();
         this.effects =
@@ -90,68 +79,55 @@ public final class ProtectionGroups implements Capability {
                         services.ownerships(),
                         services.fences(),
                         services.groupObjects());
-        this.events = new PowerEvents(services.ports(), services.afterwards());
+        this.events = new PowerEvents(services.ports(), services.deferred());
         this.ownerships = services.ownerships();
         this.decisions = new RecentDecisions(services.decisions());
-        this.isAdmitted = services.isAdmitted();
-        this.actions = runtime.queue(views::urgency, this::act);
-        this.calls = runtime.queue(at -> views.urgency(at.group()), this::call);
+
+        this.actions = runtime.queue(views::urgency, this::reconcile);
+        this.calls = runtime.queue(at -> views.urgency(at.group()), this::reconcileSite);
         this.statuses = new GroupStatuses(runtime, views, effects, decisions);
         this.returned = new ReturnedNodes(services);
-        this.repairs = new ReplicaRepairs(services, statuses::renew);
-        this.agents = runtime.loop("agents", this::listen);
+        this.repairs = new ReplicaRepairs(services, statuses::enqueue);
+        this.agents = runtime.loop("agents", this::reconcileAgents);
         this.newGroups =
-                new NewGroupLimiter(group -> calls.wake(new GroupAt(group, Optional.empty())));
+                new NewGroupLimiter(group -> calls.enqueue(new GroupAt(group, Optional.empty())));
         this.slowGroups = runtime.loop("new groups", () -> newGroups.expire(runtime.now()));
     }
 
     @Override
     public void changed(ChangeBatch batch) {
         if (batch.everything()) {
-            agents.wake();
+            agents.enqueue();
         }
         for (GroupId group : batch.groups()) {
-            actions.wake(group);
-            tell(group);
+            actions.enqueue(group);
+            enqueueStatus(group);
         }
         for (Change change : batch.changes()) {
-            if (change instanceof Change.Told(var group)) {
+            if (change instanceof Change.GroupStatus(var group)) {
                 statuses.statusChanged(group);
-            } else if (change instanceof Change.Test(_, var group)) {
-                group.ifPresent(this::tell);
+            } else if (change instanceof Change.Resource(_, var group)) {
+                group.ifPresent(this::enqueueStatus);
             }
         }
     }
 
     @Override
-    public void lookAt(GroupId group) {
-        actions.wake(group);
-        returned.lookAt(group);
-        if (!statusesWait.getAsBoolean()) {
-            statuses.renewWithAll(group);
-        }
+    public void enqueue(GroupId group) {
+        actions.enqueue(group);
+        returned.enqueue(group);
+        statuses.enqueueWithAll(group);
     }
 
-    /** The definitions of a group were compared or copied, with another result than before. */
+    /** Called when the sync findings of a group have changed. */
     public void compared(GroupId group) {
-        newGroups.leave(group, runtime.now());
-        if (!statusesWait.getAsBoolean()) {
-            tell(group);
-        }
+        newGroups.release(group, runtime.now());
+        enqueueStatus(group);
     }
 
-    /** The status of a group may be outdated. Nothing else has to be done for it. */
-    public void tell(GroupId group) {
-        statuses.renew(group);
-    }
-
-    public boolean isAnyStatusDue() {
-        return statuses.isAnyDue();
-    }
-
-    @Override
-    public void rest() {
-        decisions.forget(runtime.now());
+    /** Schedules a status update without reconciling the group. */
+    public void enqueueStatus(GroupId group) {
+        statuses.enqueue(group);
     }
 
     @Override
@@ -166,31 +142,31 @@ public final class ProtectionGroups implements Capability {
     }
 
     /**
-     * Renews all statuses when other node agents are heard than before, because only their reports
-     * count.
+     * Updates all statuses when the set of reporting node agents changes, because only their
+     * reports count.
      */
-    private Optional<Instant> listen() {
+    private Optional<Instant> reconcileAgents() {
         Instant now = runtime.now();
-        Set<Speaker> heard = views.speaking(now);
-        if (!heard.equals(speaking) && !statusesWait.getAsBoolean() && isAdmitted.getAsBoolean()) {
-            speaking = heard;
-            views.groups().forEach(statuses::renewWithAll);
+        Set<ReportingAgent> agentsNow = views.reportingAgents(now);
+        if (!agentsNow.equals(reportingAgents)) {
+            reportingAgents = agentsNow;
+            views.groups().forEach(statuses::enqueueWithAll);
             views.groups().forEach(repairs::enqueue);
         }
-        return Optional.of(views.listenAgain(now));
+        return Optional.of(views.nextAgentCheck(now));
     }
 
-    /** Wakes a loop for each cluster with effects. A silent site delays only its own calls. */
-    private Optional<Instant> act(GroupId group) {
-        GroupObservation seen = observe(group);
-        if (seen.definition().isEmpty()) {
-            newGroups.leave(group, seen.now());
+    /** Enqueues each cluster that has effects. An unreachable site delays only its own calls. */
+    private Optional<Instant> reconcile(GroupId group) {
+        GroupObservation observed = observe(group);
+        if (observed.definition().isEmpty()) {
+            newGroups.release(group, observed.now());
         }
-        decisions.of(seen).together().stream()
+        decisions.of(observed).actionsWithUrgentStatuses().stream()
                 .map(effect -> new GroupAt(group, effect.site()))
                 .distinct()
-                .forEach(calls::wake);
-        repairs.enqueueIfNeeded(seen);
+                .forEach(calls::enqueue);
+        repairs.enqueueIfNeeded(observed);
         return Optional.empty();
     }
 
@@ -198,75 +174,75 @@ public final class ProtectionGroups implements Capability {
         return views.observe(group, runtime.instanceId(), runtime.now());
     }
 
-    private Optional<Instant> call(GroupAt at) {
+    private Optional<Instant> reconcileSite(GroupAt at) {
         GroupId group = at.group();
-        GroupObservation seen = observe(group);
+        GroupObservation observed = observe(group);
         List<GroupEffect> wanted =
-                decisions.of(seen).together().stream()
+                decisions.of(observed).actionsWithUrgentStatuses().stream()
                         .filter(effect -> effect.site().equals(at.site()))
                         .toList();
-        if (wanted.isEmpty() || !runtime.mayActFor(group, seen.ownership())) {
+        if (wanted.isEmpty() || !runtime.mayActFor(group, observed.ownership())) {
             return Optional.empty();
         }
-        if (wanted.stream().anyMatch(ProtectionGroups::takesOn) && !mayBegin(seen)) {
+        if (wanted.stream().anyMatch(ProtectionGroups::assignsFirstSite) && !mayBegin(observed)) {
             return Optional.empty();
         }
         if (wanted.stream().anyMatch(e -> starts(e) || e instanceof GroupEffect.DeleteCopy)
-                && !stillHolds(group, seen)) {
+                && !isOwnershipUnchanged(group, observed)) {
             return Optional.empty();
         }
         if (wanted.stream().anyMatch(GroupEffect.Unfence.class::isInstance)) {
-            asked.put(group, new Asked(runtime.now(), ownerships.read(group)));
+            prefetched.put(group, new Prefetch(runtime.now(), ownerships.read(group)));
         }
         List<Future<?>> running = new ArrayList<>();
         for (GroupEffect effect : wanted) {
-            say(group, effect);
-            Future<?> done = effects.carryOut(group, effect);
+            log(group, effect);
+            Future<?> done = effects.execute(group, effect);
             if (effect instanceof PatchVm vm && PowerNotice.isDue(vm)) {
-                done.onSuccess(_ -> events.tell(group, vm, PowerNotice.of(seen, vm)));
+                done.onSuccess(_ -> events.report(group, vm, PowerNotice.of(observed, vm)));
             }
-            // The loop for statuses repeats failed status writes.
+            // Failed status writes are retried by the status loop.
             running.add(effect instanceof WriteStatus ? done.otherwiseEmpty() : done);
         }
         await(Future.join(running));
         return Optional.empty();
     }
 
-    /** Whether a group gets its first holder. All other work on a new group follows from that. */
-    private static boolean takesOn(GroupEffect effect) {
+    /** Whether a group gets its first active site, which triggers all other work on a new group. */
+    private static boolean assignsFirstSite(GroupEffect effect) {
         return effect instanceof GroupEffect.WriteOwnership write
-                && write.seen().ownership().holder() instanceof Holder.Unclaimed;
+                && write.seen().ownership().owner() instanceof Owner.Unclaimed;
     }
 
-    private boolean mayBegin(GroupObservation seen) {
-        // Nothing is copied while a group is paused.
-        if (seen.definition().filter(Definition::paused).isPresent()
-                || newGroups.enter(seen.group(), seen.now())) {
+    private boolean mayBegin(GroupObservation observed) {
+        // A paused group syncs nothing, so it needs no permit.
+        if (observed.definition().filter(Definition::paused).isPresent()
+                || newGroups.tryAcquire(observed.group(), observed.now())) {
             return true;
         }
-        slowGroups.wake();
+        slowGroups.enqueue();
         return false;
     }
 
     /**
-     * Whether the ownership is still the one of the decision. Every start needs this linearizable
-     * read, because the view may be behind.
+     * Whether the ownership is unchanged since the decision. Every start needs this linearizable
+     * read, because the view may lag.
      */
-    private boolean stillHolds(GroupId group, GroupObservation seen) {
-        Optional<Ownership> decidedOn = seen.ownership().map(OwnershipSeen::ownership);
-        Asked before = asked.remove(group);
-        Future<Optional<OwnershipSeen>> answer =
-                before != null && runtime.now().isBefore(before.at().plus(COUNTS_FOR))
-                        ? before.answer()
+    private boolean isOwnershipUnchanged(GroupId group, GroupObservation observed) {
+        Optional<Ownership> decidedOn = observed.ownership().map(ObservedOwnership::ownership);
+        Prefetch before = prefetched.remove(group);
+        Future<Optional<ObservedOwnership>> answer =
+                before != null && runtime.now().isBefore(before.at().plus(PREFETCH_TTL))
+                        ? before.result()
                         : ownerships.read(group);
-        return await(answer).map(OwnershipSeen::ownership).equals(decidedOn);
+        return await(answer).map(ObservedOwnership::ownership).equals(decidedOn);
     }
 
     private static boolean starts(GroupEffect effect) {
         return effect instanceof PatchVm vm && vm.power() == Power.START;
     }
 
-    private void say(GroupId group, GroupEffect effect) {
+    private void log(GroupId group, GroupEffect effect) {
         String what =
                 switch (effect) {
                     case PatchVm vm -> vm.power() + " " + vm.name() + " on " + vm.cluster();
@@ -276,17 +252,17 @@ public final class ProtectionGroups implements Capability {
                     case GroupEffect.Unfence f -> "unfence " + f.vms() + " on " + f.cluster();
                     case GroupEffect.CreateOwnership _ -> "create ownership";
                     case GroupEffect.WriteOwnership w ->
-                            "ownership " + w.next().holder() + " epoch " + w.next().epoch();
+                            "ownership " + w.next().owner() + " epoch " + w.next().epoch();
                     case GroupEffect.MakeCopy c -> "copy the group to " + c.cluster();
                     case GroupEffect.UpdateCopy c -> "update the copy on " + c.cluster();
                     case GroupEffect.Settle s ->
-                            "settle on "
+                            "reconcile user edits on "
                                     + s.cluster().map(ClusterId::name).orElse(FactKey.QUORUM)
-                                    + " what people changed: "
+                                    + ": "
                                     + s.notes();
                     case GroupEffect.RecordOrigin c ->
                             (c.origin().isEmpty()
-                                            ? "make the copy the original on "
+                                            ? "promote the copy to original on "
                                             : "record the origin of the copy on ")
                                     + c.cluster();
                     case GroupEffect.SealCopy c -> "seal the copy on " + c.cluster();

@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.failover.adapter.Deletions;
 import io.siterecovery.failover.adapter.Fallbacks;
 import io.siterecovery.failover.adapter.ResponseFacts;
-import io.siterecovery.failover.core.group.Fallback;
-import io.siterecovery.failover.core.group.Fallback.Kind;
+import io.siterecovery.failover.core.group.power.Fallback;
+import io.siterecovery.failover.core.group.power.Fallback.Kind;
 import io.siterecovery.platform.KubernetesApi;
 import io.vertx.core.Future;
 import java.util.Map;
@@ -14,12 +14,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Stops a VM without waiting for its guest's shutdown. The guest agent writes all data to the disks
- * and freezes the file systems. Then the VM is halted, and its launcher is ended. If one of these
- * steps fails, the guest shuts down normally, and the fallback is reported.
+ * Stops a VM without waiting for a guest shutdown. The guest agent flushes and freezes the file
+ * systems, then the VM is halted and its launcher pod is deleted. If any step fails, the guest
+ * shuts down normally and the fallback is reported.
  *
- * <p>Safety: a launcher is ended by its uid, so an instance that was paused in between cannot end a
- * later one.
+ * <p>Safety: the launcher is deleted by UID, so an instance that was paused in between cannot
+ * delete a later one.
  */
 final class QuiescedGuests {
 
@@ -83,7 +83,7 @@ final class QuiescedGuests {
                                         Fallbacks.after(
                                                 failure,
                                                 Kind.FROZEN_SHUTDOWN,
-                                                "Check what prevents the deletion of its virt-launcher pod"));
+                                                "Check why its virt-launcher pod cannot be deleted"));
                             }
                         })
                 .otherwiseEmpty();

@@ -2,30 +2,29 @@ package io.siterecovery.failover.groups;
 
 import io.siterecovery.failover.core.Decisions;
 import io.siterecovery.failover.core.group.GroupDecision;
-import io.siterecovery.failover.core.group.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.ownership.GroupId;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Decides about groups, once for each observation. Several loops need the same decision, one after
- * the other: those that act at each site, and the one that composes statuses.
+ * Caches the decision for each observation of a group. The per-site loops and the status loop all
+ * need the same decision in quick succession.
  */
 final class RecentDecisions {
 
-    /** A decision depends on the time, too. */
-    private static final Duration COUNTS_FOR = Duration.ofMillis(100);
+    /** Decisions also depend on the time, so they expire. */
+    private static final Duration CACHE_TTL = Duration.ofMillis(100);
 
     /** If hundreds of groups change at once, each loop runs for all of them before the next one. */
-    private static final int MOST = 500;
+    private static final int MAX_ENTRIES = 500;
 
-    private record Decided(GroupObservation seen, GroupDecision decision) {
+    private record Decided(GroupObservation observed, GroupDecision decision) {
 
         boolean isOf(GroupObservation now) {
-            return !now.now().isAfter(seen.now().plus(COUNTS_FOR))
-                    && now.at(seen.now()).equals(seen);
+            return !now.now().isAfter(observed.now().plus(CACHE_TTL))
+                    && now.at(observed.now()).equals(observed);
         }
     }
 
@@ -36,19 +35,16 @@ final class RecentDecisions {
         this.decisions = decisions;
     }
 
-    GroupDecision of(GroupObservation seen) {
-        Decided last = recent.remove(seen.group());
+    GroupDecision of(GroupObservation observed) {
+        Decided last = recent.remove(observed.group());
         Decided now =
-                last != null && last.isOf(seen) ? last : new Decided(seen, decisions.group(seen));
-        recent.put(seen.group(), now);
-        if (recent.size() > MOST) {
+                last != null && last.isOf(observed)
+                        ? last
+                        : new Decided(observed, decisions.group(observed));
+        recent.put(observed.group(), now);
+        if (recent.size() > MAX_ENTRIES) {
             recent.remove(recent.keySet().iterator().next());
         }
         return now.decision();
-    }
-
-    /** Drops only decisions that no longer count, so that the next one is the same either way. */
-    void forget(Instant now) {
-        recent.values().removeIf(last -> now.isAfter(last.seen().now().plus(COUNTS_FOR)));
     }
 }

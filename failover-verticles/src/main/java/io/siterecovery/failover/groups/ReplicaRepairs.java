@@ -4,10 +4,10 @@ import io.siterecovery.events.drbd.DrbdAction;
 import io.siterecovery.failover.adapter.ActionOrigin;
 import io.siterecovery.failover.adapter.DrbdRequests;
 import io.siterecovery.failover.capability.DeploymentServices;
-import io.siterecovery.failover.core.group.DrbdRepairs;
-import io.siterecovery.failover.core.group.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.power.DrbdRepairs;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.proof.DrbdCommand;
 import io.siterecovery.failover.core.proof.StuckReplicas;
 import io.siterecovery.failover.runtime.ReconcileQueue;
@@ -49,16 +49,18 @@ final class ReplicaRepairs {
     }
 
     void enqueue(GroupId group) {
-        queue.wake(group);
+        queue.enqueue(group);
     }
 
     /** Enqueues a group only if it has work. Most changes of most groups need no repair. */
-    void enqueueIfNeeded(GroupObservation seen) {
-        if (dueSince.containsKey(seen.group())
-                || requests.hasAttempts(seen.group())
-                || !new DrbdRepairs(seen).due().isEmpty()
-                || new StuckReplicas(seen.replication(), seen.now()).nextChange().isPresent()) {
-            enqueue(seen.group());
+    void enqueueIfNeeded(GroupObservation observed) {
+        if (dueSince.containsKey(observed.group())
+                || requests.hasAttempts(observed.group())
+                || !new DrbdRepairs(observed).due().isEmpty()
+                || new StuckReplicas(observed.replication(), observed.now())
+                        .nextChange()
+                        .isPresent()) {
+            enqueue(observed.group());
         }
     }
 
@@ -67,36 +69,36 @@ final class ReplicaRepairs {
     }
 
     private Optional<Instant> reconcile(GroupId group) {
-        GroupObservation seen = views.observe(group, runtime.instanceId(), runtime.now());
-        List<DrbdCommand> due = new DrbdRepairs(seen).due();
+        GroupObservation observed = views.observe(group, runtime.instanceId(), runtime.now());
+        List<DrbdCommand> due = new DrbdRepairs(observed).due();
         Optional<Instant> retry = Optional.empty();
         if (due.isEmpty()) {
             dueSince.remove(group);
         } else {
-            if (dueSince.putIfAbsent(group, seen.now()) == null) {
-                // A Primary becomes a leftover with time, without a new fact.
+            if (dueSince.putIfAbsent(group, observed.now()) == null) {
+                // A Primary becomes stale through time alone, without a new fact.
                 renewStatus.accept(group);
             }
-            retry = request(seen, due);
+            retry = request(observed, due);
         }
         return Stream.of(
                         retry,
-                        requests.collectResults(seen),
-                        new StuckReplicas(seen.replication(), seen.now()).nextChange())
+                        requests.collectResults(observed),
+                        new StuckReplicas(observed.replication(), observed.now()).nextChange())
                 .flatMap(Optional::stream)
                 .min(Instant::compareTo);
     }
 
-    private Optional<Instant> request(GroupObservation seen, List<DrbdCommand> due) {
+    private Optional<Instant> request(GroupObservation observed, List<DrbdCommand> due) {
         if (due.stream().noneMatch(DrbdCommand::agentCanRun)
-                || !runtime.mayActFor(seen.group(), seen.ownership())) {
+                || !runtime.mayActFor(observed.group(), observed.ownership())) {
             return Optional.empty();
         }
-        Instant since = dueSince.getOrDefault(seen.group(), seen.now());
-        boolean settled = since.plus(BEFORE_RECONNECT).isBefore(seen.now());
+        Instant since = dueSince.getOrDefault(observed.group(), observed.now());
+        boolean settled = since.plus(BEFORE_RECONNECT).isBefore(observed.now());
         requests.request(
-                seen,
-                origin(seen.ownership().orElseThrow()),
+                observed,
+                origin(observed.ownership().orElseThrow()),
                 due.stream()
                         .filter(
                                 command ->
@@ -104,10 +106,10 @@ final class ReplicaRepairs {
                                                 || !command.action()
                                                         .equals(Optional.of(DrbdAction.RECONNECT)))
                         .toList());
-        return Optional.of(seen.now().plus(RETRY_INTERVAL));
+        return Optional.of(observed.now().plus(RETRY_INTERVAL));
     }
 
-    private ActionOrigin origin(OwnershipSeen current) {
+    private ActionOrigin origin(ObservedOwnership current) {
         return current.ownership()
                 .lock()
                 .flatMap(

@@ -7,7 +7,7 @@ import io.siterecovery.failover.adapter.OwnershipStore;
 import io.siterecovery.failover.adapter.ResponseFacts;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.Decisions;
-import io.siterecovery.failover.core.group.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.runtime.Ports;
@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Releases a group's DRBD resources on nodes that returned after the loss of their site. Until then
- * the node agents keep these nodes closed to new pods, because the VMs run at the other site.
+ * Releases a group's DRBD resources on nodes that came back after a site loss. Until then, the node
+ * agents keep these nodes tainted, because the VMs run at the other site.
  *
  * <p>The Node also names resources of other groups and deployments. These are never kept, shown or
  * logged.
@@ -45,58 +45,58 @@ final class ReturnedNodes {
     private static final Logger LOG = LoggerFactory.getLogger(ReturnedNodes.class);
 
     /**
-     * Interval of the checks. A release is lost if the agent starts again, or if a user overwrites
-     * the annotation.
+     * Recheck interval. A release is lost if the agent restarts or a user overwrites the
+     * annotation.
      */
-    private static final Duration AGAIN = Duration.ofSeconds(5);
+    private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(5);
 
     /**
-     * Interval at which closed nodes are read for further resources. A node agent names more of
-     * them as it sees their peers, and no fact tells that: annotations of Nodes are not passed on.
+     * Polling interval for tainted nodes. An agent lists more resources as it discovers their
+     * peers, and facts do not include Node annotations.
      */
-    private static final Duration LOOK_FOR_MORE = Duration.ofSeconds(15);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(15);
 
-    private final Ports tenant;
+    private final Ports ports;
     private final TenantRuntime runtime;
     private final GroupViews views;
     private final OwnershipStore ownerships;
     private final Decisions decisions;
     private final TenantView view;
     private final ReconcileQueue<GroupAt> releases;
-    private final ReconcileQueue<ClusterId> closedNodes;
+    private final ReconcileQueue<ClusterId> taintedNodes;
 
     /** The deployment's resources that the nodes of a site wait for, as {@code node/resource}. */
     private final Map<ClusterId, Set<String>> awaited = new HashMap<>();
 
     ReturnedNodes(DeploymentServices services) {
-        this.tenant = services.ports();
+        this.ports = services.ports();
         this.runtime = services.runtime();
         this.views = services.views();
         this.ownerships = services.ownerships();
         this.decisions = services.decisions();
         this.view = services.view();
         this.releases = runtime.queue(at -> views.urgency(at.group()), this::release);
-        this.closedNodes = runtime.queue(_ -> Urgency.NORMAL, this::lookForMore);
+        this.taintedNodes = runtime.queue(_ -> Urgency.NORMAL, this::pollNodes);
     }
 
-    void lookAt(GroupId group) {
+    void enqueue(GroupId group) {
         for (ClusterId site : views.sites()) {
             if (!views.unreleasedNodes(site).isEmpty()) {
-                releases.wake(new GroupAt(group, Optional.of(site)));
-                closedNodes.wake(site);
+                releases.enqueue(new GroupAt(group, Optional.of(site)));
+                taintedNodes.enqueue(site);
             }
         }
     }
 
     void close() {
         releases.close();
-        closedNodes.close();
+        taintedNodes.close();
     }
 
-    private Optional<Instant> lookForMore(ClusterId site) {
+    private Optional<Instant> pollNodes(ClusterId site) {
         Set<String> nodes =
                 view.drbdOf(site.name()).stream()
-                        .map(said -> said.state().node())
+                        .map(report -> report.state().node())
                         .collect(Collectors.toCollection(TreeSet::new));
         nodes.retainAll(views.unreleasedNodes(site));
         if (nodes.isEmpty() || !views.known(site)) {
@@ -105,7 +105,7 @@ final class ReturnedNodes {
         }
         Set<String> now = new TreeSet<>();
         for (String name : nodes) {
-            await(tenant.cluster(site.name()).get(ResourceKind.NODE, "", name))
+            await(ports.cluster(site.name()).get(ResourceKind.NODE, "", name))
                     .map(node -> names(node, ApiGroups.DRBD_UNRELEASED))
                     .orElse(Set.of())
                     .stream()
@@ -113,9 +113,10 @@ final class ReturnedNodes {
                     .forEach(resource -> now.add(name + "/" + resource));
         }
         if (!now.equals(awaited.put(site, now))) {
-            views.groups().forEach(group -> releases.wake(new GroupAt(group, Optional.of(site))));
+            views.groups()
+                    .forEach(group -> releases.enqueue(new GroupAt(group, Optional.of(site))));
         }
-        return Optional.of(runtime.now().plus(LOOK_FOR_MORE));
+        return Optional.of(runtime.now().plus(POLL_INTERVAL));
     }
 
     private Optional<Instant> release(GroupAt at) {
@@ -124,7 +125,7 @@ final class ReturnedNodes {
         for (String node : views.unreleasedNodes(site)) {
             isAwaited |= release(at.group(), site, node);
         }
-        return isAwaited ? Optional.of(runtime.now().plus(AGAIN)) : Optional.empty();
+        return isAwaited ? Optional.of(runtime.now().plus(RECHECK_INTERVAL)) : Optional.empty();
     }
 
     /**
@@ -134,18 +135,18 @@ final class ReturnedNodes {
      * @return whether the node waits for a resource of the group
      */
     private boolean release(GroupId group, ClusterId site, String name) {
-        KubernetesApi cluster = tenant.cluster(site.name());
+        KubernetesApi cluster = ports.cluster(site.name());
         Optional<GenericKubernetesResource> node = await(cluster.get(ResourceKind.NODE, "", name));
         Set<String> awaited = node.map(n -> names(n, ApiGroups.DRBD_UNRELEASED)).orElse(Set.of());
-        GroupObservation seen = views.observe(group, runtime.instanceId(), runtime.now());
-        awaited.removeIf(resource -> seen.replication().vmsOf(resource).isEmpty());
-        if (awaited.isEmpty() || !runtime.mayActFor(group, seen.ownership())) {
+        GroupObservation observed = views.observe(group, runtime.instanceId(), runtime.now());
+        awaited.removeIf(resource -> observed.replication().vmsOf(resource).isEmpty());
+        if (awaited.isEmpty() || !runtime.mayActFor(group, observed.ownership())) {
             return false;
         }
         Set<String> released = names(node.get(), ApiGroups.DRBD_RELEASE);
         awaited.removeAll(released);
-        Map<String, Set<String>> possible = decisions.release(seen, site, awaited);
-        if (possible.isEmpty() || !await(ownerships.read(group)).equals(seen.ownership())) {
+        Map<String, Set<String>> possible = decisions.release(observed, site, awaited);
+        if (possible.isEmpty() || !await(ownerships.read(group)).equals(observed.ownership())) {
             return true;
         }
         Set<String> alive = alive(cluster, group, possible);
@@ -169,14 +170,14 @@ final class ReturnedNodes {
                     .addKeyValue("group", group)
                     .addKeyValue("node", name)
                     .addKeyValue("resources", now)
-                    .log("released on a node that returned");
+                    .log("released DRBD resources on recovered node");
         }
         return true;
     }
 
     /**
-     * VMs that are alive on the site, read from its API server. The view may be older than the loss
-     * of the site.
+     * The VMs that are running at the site, read from its API server because the view may predate
+     * the site loss.
      */
     private static Set<String> alive(
             KubernetesApi cluster, GroupId group, Map<String, Set<String>> possible) {

@@ -9,12 +9,12 @@ import io.siterecovery.failover.adapter.Deletions;
 import io.siterecovery.failover.adapter.Fallbacks;
 import io.siterecovery.failover.adapter.ResponseFacts;
 import io.siterecovery.failover.adapter.StartRequests;
-import io.siterecovery.failover.core.group.Fallback;
-import io.siterecovery.failover.core.group.GroupEffect;
-import io.siterecovery.failover.core.group.GroupEffect.Means;
-import io.siterecovery.failover.core.group.GroupEffect.PatchVm;
-import io.siterecovery.failover.core.group.GroupEffect.Power;
-import io.siterecovery.failover.core.group.PowerSwitch;
+import io.siterecovery.failover.core.group.model.GroupEffect;
+import io.siterecovery.failover.core.group.model.GroupEffect.Means;
+import io.siterecovery.failover.core.group.model.GroupEffect.PatchVm;
+import io.siterecovery.failover.core.group.model.GroupEffect.Power;
+import io.siterecovery.failover.core.group.model.PowerSwitch;
+import io.siterecovery.failover.core.group.power.Fallback;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.runtime.Ports;
@@ -29,21 +29,19 @@ import io.vertx.core.Future;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/**
- * Carries out the writes to the VMs of a group. Each fails if the VM has changed since it was seen.
- */
+/** Writes to the VMs of a group. Each write fails if the VM has changed since it was observed. */
 final class VmWrites {
 
-    private final Ports tenant;
+    private final Ports ports;
     private final TenantView view;
     private final Fallbacks fallbacks;
     private final Deletions deletions;
 
-    VmWrites(Ports tenant, TenantView view) {
-        this.tenant = tenant;
+    VmWrites(Ports ports, TenantView view) {
+        this.ports = ports;
         this.view = view;
-        this.fallbacks = new Fallbacks(tenant);
-        this.deletions = new Deletions(tenant);
+        this.fallbacks = new Fallbacks(ports);
+        this.deletions = new Deletions(ports);
     }
 
     Future<?> patch(GroupId group, PatchVm e) {
@@ -77,7 +75,7 @@ final class VmWrites {
         return recorded.compose(
                         vm ->
                                 StartRequests.cancel(
-                                        tenant.cluster(e.cluster().name()),
+                                        ports.cluster(e.cluster().name()),
                                         group.namespace(),
                                         e.name(),
                                         vm,
@@ -86,8 +84,8 @@ final class VmWrites {
     }
 
     /**
-     * KubeVirt's own restart is no conflict with another tool. But if the request stays, the halt
-     * is counted as one: that ends the loop in which KubeVirt undoes each halt.
+     * A restart by KubeVirt is not a conflict with another tool. But if the request could not be
+     * cancelled, the halt counts as one, which breaks the loop in which KubeVirt reverts each halt.
      */
     private static PatchVm afterCancel(PatchVm e, VirtualMachineFact vm) {
         if (vm.halted()) {
@@ -105,15 +103,15 @@ final class VmWrites {
                 e.means());
     }
 
-    private static PatchVm with(PatchVm e, VirtualMachineFact seen, Power power) {
-        return new PatchVm(e.cluster(), e.name(), seen, e.claim(), power);
+    private static PatchVm with(PatchVm e, VirtualMachineFact observed, Power power) {
+        return new PatchVm(e.cluster(), e.name(), observed, e.claim(), power);
     }
 
     private Future<?> patchOrQuiesce(GroupId group, PatchVm e) {
         return e.means() == Means.QUIESCE
                 ? QuiescedGuests.stop(
                         deletions,
-                        tenant.cluster(e.cluster().name()),
+                        ports.cluster(e.cluster().name()),
                         group.namespace(),
                         e.name(),
                         view.launcherUids(e.cluster().name(), group.namespace(), e.name()),
@@ -137,7 +135,10 @@ final class VmWrites {
     private Future<Void> startAgain(GroupId group, PatchVm e) {
         return migrationOf(group, e)
                 .compose(
-                        by -> by.isEmpty() ? patchVm(group, e).mapEmpty() : noteAway(group, e, by));
+                        by ->
+                                by.isEmpty()
+                                        ? patchVm(group, e).mapEmpty()
+                                        : recordMigration(group, e, by));
     }
 
     /**
@@ -145,7 +146,7 @@ final class VmWrites {
      * KubeVirt then switches the VM off here, and that must not count as a user's decision.
      */
     private Future<String> migrationOf(GroupId group, PatchVm e) {
-        return tenant.cluster(e.cluster().name())
+        return ports.cluster(e.cluster().name())
                 .find(
                         ResourceKind.LIVE_MIGRATION,
                         group.namespace(),
@@ -175,10 +176,8 @@ final class VmWrites {
                         });
     }
 
-    /**
-     * Notes the migration on the VM instead of starting it. The start is decided again after that.
-     */
-    private Future<Void> noteAway(GroupId group, PatchVm e, String migration) {
+    /** Records the migration on the VM instead of starting it, then forces a new decision. */
+    private Future<Void> recordMigration(GroupId group, PatchVm e, String migration) {
         ObjectNode patch = JsonNodeFactory.instance.objectNode();
         ObjectNode metadata = patch.putObject("metadata");
         metadata.put("resourceVersion", e.seen().meta().resourceVersion());
@@ -192,13 +191,13 @@ final class VmWrites {
     }
 
     /**
-     * Writes a merge patch that carries the resourceVersion and the previous claim. It fails if the
-     * VM has changed since. (A JSON patch could not add the first annotation.)
+     * Writes the fencing token and power state, with a resourceVersion precondition. A merge patch
+     * is used because a JSON patch cannot add the first annotation.
      */
     private Future<?> patchVm(GroupId group, PatchVm e) {
         return e.tolerates().isEmpty()
                 ? patchVm(group, e, Optional.empty())
-                : tenant.cluster(e.cluster().name())
+                : ports.cluster(e.cluster().name())
                         .get(ResourceKind.VIRTUAL_MACHINE, group.namespace(), e.name())
                         .compose(
                                 vm ->
@@ -214,15 +213,15 @@ final class VmWrites {
 
     private Future<VirtualMachineFact> patchVm(
             GroupId group, PatchVm e, Optional<ArrayNode> tolerations) {
-        VirtualMachineFact seen = e.seen();
+        VirtualMachineFact observed = e.seen();
         ObjectNode patch = JsonNodeFactory.instance.objectNode();
         ObjectNode metadata = patch.putObject("metadata");
-        metadata.put("resourceVersion", seen.meta().resourceVersion());
+        metadata.put("resourceVersion", observed.meta().resourceVersion());
         metadata.putObject("annotations").put(ApiGroups.CLAIM, e.claim().toString());
         if (e.means() == Means.START_REQUEST) {
             PowerSwitch.prepareRequest(patch);
         } else {
-            PowerSwitch.write(patch, seen, e.power());
+            PowerSwitch.write(patch, observed, e.power());
         }
         if (!e.switchedBack().isEmpty()) {
             patch.withObject("/metadata/annotations")
@@ -230,7 +229,7 @@ final class VmWrites {
         }
         tolerations.ifPresent(
                 all -> patch.withObject("/spec/template/spec").set("tolerations", all));
-        Future<VirtualMachineFact> written = write(e.cluster(), group, e.name(), seen, patch);
+        Future<VirtualMachineFact> written = write(e.cluster(), group, e.name(), observed, patch);
         return e.means() == Means.START_REQUEST
                 ? written.compose(vm -> requestStart(group, e, vm).map(vm))
                 : written;
@@ -238,7 +237,7 @@ final class VmWrites {
 
     private Future<Void> requestStart(GroupId group, PatchVm e, VirtualMachineFact prepared) {
         return StartRequests.send(
-                tenant.cluster(e.cluster().name()),
+                ports.cluster(e.cluster().name()),
                 group.namespace(),
                 e.name(),
                 () -> patchVm(group, with(e, prepared, Power.START)).mapEmpty(),
@@ -249,19 +248,19 @@ final class VmWrites {
             ClusterId cluster,
             GroupId group,
             String name,
-            VirtualMachineFact seen,
+            VirtualMachineFact observed,
             ObjectNode patch) {
         FactKey key = key(cluster, ResourceKind.VIRTUAL_MACHINE, group.namespace(), name);
-        return ResponseFacts.forgetMissing(
+        return ResponseFacts.evictIfNotFound(
                         view,
                         key,
-                        tenant.cluster(cluster.name())
+                        ports.cluster(cluster.name())
                                 .mergePatch(
                                         ResourceKind.VIRTUAL_MACHINE,
                                         group.namespace(),
                                         name,
                                         patch))
-                .map(answer -> ResponseFacts.patched(seen, answer))
+                .map(response -> ResponseFacts.patched(observed, response))
                 .onSuccess(vm -> view.patched(key, vm));
     }
 

@@ -1,4 +1,7 @@
-/** ProtectionGroups: keeps the VMs of each site as ownership and desired state say. */
+/**
+ * Reconciles ProtectionGroups: starts, stops and fences VMs according to ownership and desired
+ * state.
+ */
 @NullMarked
 package io.siterecovery.failover.groups;
 

@@ -12,16 +12,17 @@ import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.deletion.DeletionReason;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
 import io.siterecovery.failover.core.request.HistoryPolicy;
 import io.siterecovery.failover.core.request.HistoryPolicy.Entry;
 import io.siterecovery.failover.core.request.HistoryPolicy.Stored;
-import io.siterecovery.failover.core.request.RequestPolicy.Place;
+import io.siterecovery.failover.core.request.RequestPolicy.ObjectRef;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantExecutor;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.model.CustomKind.Trait;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.KubernetesFailure;
@@ -42,7 +43,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes what {@link HistoryPolicy} finds beyond the zone's {@code historyLimit}, if it has one.
+ * Deletes finished operations beyond the zone's {@code historyLimit}, as selected by {@link
+ * HistoryPolicy}.
  */
 public final class History implements Capability {
 
@@ -84,15 +86,14 @@ public final class History implements Capability {
                                     DELAY,
                                     () -> {
                                         timer = null;
-                                        queue.wake(limit);
+                                        queue.enqueue(limit);
                                     });
         }
     }
 
     private static boolean addsHistory(Change change) {
         return change instanceof Change.Operation
-                || change instanceof Change.Test
-                || change instanceof Change.Edge;
+                || (change instanceof Change.Resource resource && resource.has(Trait.REQUEST));
     }
 
     @Override
@@ -139,13 +140,14 @@ public final class History implements Capability {
                     .addKeyValue("tenant", services.tenant().name())
                     .addKeyValue("cluster", entry.original().cluster())
                     .addKeyValue("reason", failure.message())
-                    .log("history limit not applied; apply the current roles");
+                    .log(
+                            "not permitted to delete history beyond historyLimit; apply the current RBAC roles");
         }
     }
 
     /** Facts lack the labels and field managers that show who manages an object, so it is read. */
     private boolean deleteIfDisposable(Entry entry) {
-        Place at = entry.original();
+        ObjectRef at = entry.original();
         KubernetesApi cluster = services.ports().cluster(at.cluster());
         JsonNode metadata =
                 await(cluster.get(at.kind(), at.namespace(), at.name()))
@@ -155,25 +157,26 @@ public final class History implements Capability {
         if (metadata == null || !HistoryPolicy.isDisposable(entry, metadata, remembered())) {
             return false;
         }
-        // The copy is first: without its request, nobody could tell that it may be deleted.
+        // Delete the copy first: without its request, nothing would show that it is disposable.
         entry.copy()
                 .ifPresent(
                         copy ->
                                 delete(
-                                        copy.place(),
+                                        copy.ref(),
                                         copy.uid(),
                                         copy.fact().meta().resourceVersion()));
         delete(at, entry.originalUid(), metadata.path("resourceVersion").asText());
         return true;
     }
 
-    private void delete(Place at, String uid, String version) {
+    private void delete(ObjectRef at, String uid, String version) {
         FactKey key = new FactKey(at.cluster(), at.kind().qualified(), at.namespace(), at.name());
         await(
                 deletions
                         .deleteUnchanged(
                                 services.ports().cluster(at.cluster()),
-                                new Events.About(at.kind(), at.namespace(), at.name(), uid),
+                                new Events.InvolvedObject(
+                                        at.kind(), at.namespace(), at.name(), uid),
                                 version,
                                 DeletionReason.HISTORY_LIMIT)
                         .recover(
@@ -191,13 +194,13 @@ public final class History implements Capability {
         for (String cluster : clusters) {
             for (ResourceKind kind : List.of(ResourceKind.FAILOVER, ResourceKind.TEST_FAILOVER)) {
                 for (String namespace : view.namespaces(cluster, kind)) {
-                    view.shelf(cluster, kind, namespace)
+                    view.list(cluster, kind, namespace)
                             .forEach(
                                     (name, fact) -> {
                                         if (fact instanceof CustomResourceFact object) {
                                             all.add(
                                                     new Stored(
-                                                            new Place(
+                                                            new ObjectRef(
                                                                     cluster, kind, namespace, name),
                                                             object));
                                         }
@@ -211,13 +214,13 @@ public final class History implements Capability {
     private Stream<Ownership> ownerships() {
         return services.views().groups().stream()
                 .flatMap(group -> services.views().ownership(group).stream())
-                .map(OwnershipSeen::ownership);
+                .map(ObservedOwnership::ownership);
     }
 
     private Set<String> remembered() {
         return ownerships()
                 .flatMap(ownership -> ownership.history().stream())
-                .map(Ownership.Past::uid)
+                .map(Ownership.HistoryEntry::uid)
                 .collect(Collectors.toSet());
     }
 

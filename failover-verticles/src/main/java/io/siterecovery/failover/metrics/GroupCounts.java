@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param version of the data that was counted
  * @param riskUnknown groups whose data at risk has no known upper bound
  * @param since the earliest time since which a group is not in sync; absent if all are in sync
- * @param proofs results of test failovers, with their counts
- * @param provenAt the oldest of the groups' last successful tests; absent if there is none
+ * @param testResults number of groups by test failover result
+ * @param lastTestedAt the oldest of the groups' last successful tests; absent if there is none
  */
 record GroupCounts(
         long version,
@@ -28,8 +28,8 @@ record GroupCounts(
         int riskUnknown,
         long bytes,
         @Nullable Instant since,
-        Map<String, Integer> proofs,
-        @Nullable Instant provenAt) {
+        Map<String, Integer> testResults,
+        @Nullable Instant lastTestedAt) {
 
     static final GroupCounts NONE = of(0, List.of(), Set.of());
 
@@ -56,13 +56,13 @@ record GroupCounts(
         for (GroupMetrics group : groups.values()) {
             states.merge(group.state(), 1, Integer::sum);
             healths.merge(group.health(), 1, Integer::sum);
-            proofs.merge(group.proof(), 1, Integer::sum);
+            proofs.merge(group.testResult(), 1, Integer::sum);
             readiness.merge(group.readiness(), 1, Integer::sum);
             standbyLoss.merge(group.standbyLoss(), 1, Integer::sum);
             riskUnknown += group.riskUnknown() ? 1 : 0;
             bytes += group.bytes();
             since = earlier(since, group.since());
-            provenAt = earlier(provenAt, group.provenAt());
+            provenAt = earlier(provenAt, group.lastTestedAt());
         }
         return new GroupCounts(
                 version,
@@ -77,7 +77,7 @@ record GroupCounts(
                 provenAt);
     }
 
-    /** Zero would say that nothing is at risk, so it is reported only if that is known. */
+    /** Zero means that nothing is at risk, so it is reported only if that is known. */
     static double unlessUnknown(long figure, int riskUnknown) {
         return figure == 0 && riskUnknown > 0 ? Double.NaN : (double) figure;
     }

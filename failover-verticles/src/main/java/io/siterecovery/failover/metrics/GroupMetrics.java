@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param standbyLoss reason of ToleratesStandbyLoss
  * @param bytes at risk
  * @param since when all data was last in sync; absent if it is
- * @param proof result of the test failovers
- * @param provenAt when a test last succeeded; absent if none did
+ * @param testResult result of the test failovers
+ * @param lastTestedAt when a test last succeeded; absent if none did
  */
 record GroupMetrics(
         String group,
@@ -26,5 +26,5 @@ record GroupMetrics(
         boolean riskUnknown,
         long bytes,
         @Nullable Instant since,
-        String proof,
-        @Nullable Instant provenAt) {}
+        String testResult,
+        @Nullable Instant lastTestedAt) {}

@@ -17,7 +17,7 @@ public final class InstanceMetrics {
     private @Nullable Meters meters;
 
     /** Registers the sums, once for all deployments. */
-    public synchronized void shownIn(MeterRegistry registry) {
+    public synchronized void register(MeterRegistry registry) {
         if (meters != null) {
             return;
         }
@@ -39,10 +39,10 @@ public final class InstanceMetrics {
         all.gauge(
                 Metric.ALL_PROOF_AGE,
                 Map.of(),
-                () -> running.stream().mapToLong(TenantMetrics::proofAge).max().orElse(0));
-        words(all, Metric.ALL_GROUPS_TESTED, Label.PROOF, GroupCounts::proofs);
-        words(all, Metric.ALL_GROUPS, Label.STATE, GroupCounts::states);
-        words(all, Metric.ALL_GROUPS_HEALTH, Label.HEALTH, GroupCounts::healths);
+                () -> running.stream().mapToLong(TenantMetrics::lastTestAge).max().orElse(0));
+        gaugesByLabel(all, Metric.ALL_GROUPS_TESTED, Label.PROOF, GroupCounts::testResults);
+        gaugesByLabel(all, Metric.ALL_GROUPS, Label.STATE, GroupCounts::states);
+        gaugesByLabel(all, Metric.ALL_GROUPS_HEALTH, Label.HEALTH, GroupCounts::healths);
     }
 
     private double unlessUnknown(long figure) {
@@ -50,11 +50,11 @@ public final class InstanceMetrics {
                 figure, running.stream().mapToInt(one -> one.sums().riskUnknown()).sum());
     }
 
-    void begins(TenantMetrics figures) {
+    void add(TenantMetrics figures) {
         running.add(figures);
     }
 
-    void ends(TenantMetrics figures) {
+    void remove(TenantMetrics figures) {
         running.remove(figures);
     }
 
@@ -70,18 +70,19 @@ public final class InstanceMetrics {
         }
     }
 
-    private void words(
+    private void gaugesByLabel(
             Meters all,
             Metric metric,
             Label label,
             Function<GroupCounts, Map<String, Integer>> counts) {
-        for (String word : label.words()) {
+        for (String value : label.words()) {
             all.gauge(
                     metric,
-                    Map.of(label, word),
+                    Map.of(label, value),
                     () ->
                             running.stream()
-                                    .mapToInt(one -> counts.apply(one.sums()).getOrDefault(word, 0))
+                                    .mapToInt(
+                                            one -> counts.apply(one.sums()).getOrDefault(value, 0))
                                     .sum());
         }
     }

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TenantMetrics {
 
-    /** The number of ended failovers that are remembered as counted. */
-    private static final int REMEMBERED = 1_000;
+    /** How many finished failovers are remembered, to avoid counting them twice. */
+    private static final int MAX_REMEMBERED = 1_000;
 
     private static final String GROUP = ResourceKind.PROTECTION_GROUP.qualified();
     private static final String FAILOVER = ResourceKind.FAILOVER.qualified();
@@ -41,7 +41,7 @@ public final class TenantMetrics {
     private final Clock clock;
     private final Meters meters;
     private final InstanceMetrics totals;
-    private final Instant begun;
+    private final Instant startedAt;
     private final Map<Key, GroupMetrics> groups = new ConcurrentHashMap<>();
     private final Set<String> rejecting = ConcurrentHashMap.newKeySet();
     private final Set<String> unreachable = ConcurrentHashMap.newKeySet();
@@ -54,13 +54,13 @@ public final class TenantMetrics {
         this.clock = clock;
         this.meters = meters;
         this.totals = totals;
-        this.begun = clock.instant();
-        words(Metric.GROUPS, Label.STATE, GroupCounts::states);
-        words(Metric.GROUPS_HEALTH, Label.HEALTH, GroupCounts::healths);
-        words(Metric.GROUPS_TESTED, Label.PROOF, GroupCounts::proofs);
-        words(Metric.GROUPS_EMERGENCY, Label.READINESS, GroupCounts::readiness);
-        words(Metric.GROUPS_STANDBY_LOSS, Label.OUTCOME, GroupCounts::standbyLoss);
-        meters.gauge(Metric.PROOF_AGE, Map.of(), this::proofAge);
+        this.startedAt = clock.instant();
+        gaugesByLabel(Metric.GROUPS, Label.STATE, GroupCounts::states);
+        gaugesByLabel(Metric.GROUPS_HEALTH, Label.HEALTH, GroupCounts::healths);
+        gaugesByLabel(Metric.GROUPS_TESTED, Label.PROOF, GroupCounts::testResults);
+        gaugesByLabel(Metric.GROUPS_EMERGENCY, Label.READINESS, GroupCounts::readiness);
+        gaugesByLabel(Metric.GROUPS_STANDBY_LOSS, Label.OUTCOME, GroupCounts::standbyLoss);
+        meters.gauge(Metric.PROOF_AGE, Map.of(), this::lastTestAge);
         meters.gauge(Metric.GROUPS_RISK_UNKNOWN, Map.of(), () -> sums().riskUnknown());
         meters.gauge(
                 Metric.DATA_AT_RISK_BYTES,
@@ -77,14 +77,16 @@ public final class TenantMetrics {
                                         Metric.CREDENTIAL_REJECTED,
                                         Map.of(Label.SITE, role),
                                         () -> rejecting.contains(cluster) ? 1 : 0));
-        totals.begins(this);
+        totals.add(this);
     }
 
-    private void words(
+    private void gaugesByLabel(
             Metric metric, Label label, Function<GroupCounts, Map<String, Integer>> counts) {
-        for (String word : label.words()) {
+        for (String value : label.words()) {
             meters.gauge(
-                    metric, Map.of(label, word), () -> counts.apply(sums()).getOrDefault(word, 0));
+                    metric,
+                    Map.of(label, value),
+                    () -> counts.apply(sums()).getOrDefault(value, 0));
         }
     }
 
@@ -112,7 +114,7 @@ public final class TenantMetrics {
     }
 
     public void close() {
-        totals.ends(this);
+        totals.remove(this);
         meters.close();
     }
 
@@ -131,8 +133,8 @@ public final class TenantMetrics {
         return secondsSince(sums().since());
     }
 
-    long proofAge() {
-        return secondsSince(sums().provenAt());
+    long lastTestAge() {
+        return secondsSince(sums().lastTestedAt());
     }
 
     private long secondsSince(@Nullable Instant since) {
@@ -144,7 +146,7 @@ public final class TenantMetrics {
     private void group(FactKey key, @Nullable ClusterFact fact) {
         Key place = new Key(key.cluster(), key.namespace(), key.name());
         if (fact instanceof CustomResourceFact group) {
-            groups.put(place, figures(key, group.status()));
+            groups.put(place, groupMetrics(key, group.status()));
         } else {
             groups.remove(place);
         }
@@ -152,13 +154,13 @@ public final class TenantMetrics {
     }
 
     /**
-     * The metrics in one copy of a group. The copy at the holder has the highest rank, then that at
-     * the primary site.
+     * The metrics from one copy of a group. The copy at the active site ranks highest, then the one
+     * at the primary site.
      */
-    private GroupMetrics figures(FactKey key, JsonNode status) {
-        String holder = status.path("activeCluster").asText();
+    private GroupMetrics groupMetrics(FactKey key, JsonNode status) {
+        String active = status.path("activeCluster").asText();
         int rank =
-                key.cluster().equals(holder) ? 2 : key.cluster().equals(tenant.primary()) ? 1 : 0;
+                key.cluster().equals(active) ? 2 : key.cluster().equals(tenant.primary()) ? 1 : 0;
         JsonNode atRisk = status.path("dataAtRisk");
         return new GroupMetrics(
                 key.namespace() + "/" + key.name(),
@@ -171,7 +173,7 @@ public final class TenantMetrics {
                 atRisk.path("unknown").asBoolean(),
                 atRisk.path("bytes").asLong(),
                 instant(atRisk.path("since")),
-                proof(status),
+                testResult(status),
                 instant(status.at("/lastTest/provenAt")));
     }
 
@@ -185,7 +187,7 @@ public final class TenantMetrics {
                 .orElse("Unknown");
     }
 
-    private static String proof(JsonNode status) {
+    private static String testResult(JsonNode status) {
         return status.path("conditions")
                 .valueStream()
                 .filter(condition -> condition.path("type").asText().equals("Tested"))
@@ -197,12 +199,14 @@ public final class TenantMetrics {
     private void failover(CustomResourceFact failover) {
         JsonNode status = failover.status();
         Instant finished = instant(status.path("finishedAt"));
-        // Failovers that ended before this start were counted by an earlier run. An end may be
-        // reported more than once.
-        if (finished == null || finished.isBefore(begun) || !counted.add(failover.meta().uid())) {
+        // Failovers that finished before startup were counted by an earlier instance, and
+        // completion may be reported more than once.
+        if (finished == null
+                || finished.isBefore(startedAt)
+                || !counted.add(failover.meta().uid())) {
             return;
         }
-        if (counted.size() > REMEMBERED) {
+        if (counted.size() > MAX_REMEMBERED) {
             counted.remove(counted.iterator().next());
         }
         JsonNode spec = failover.spec();

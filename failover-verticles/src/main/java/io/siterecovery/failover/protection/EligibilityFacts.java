@@ -7,7 +7,7 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
-import io.siterecovery.failover.core.ownership.Claim;
+import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.protection.Eligibility;
 import io.siterecovery.failover.core.protection.Eligibility.Policy;
 import io.siterecovery.failover.core.protection.Eligibility.Subject;
@@ -47,7 +47,7 @@ final class EligibilityFacts {
     /** All policies, with the clusters named as in the ProtectionZone. */
     List<Policy> policies() {
         List<Policy> policies = new ArrayList<>();
-        view.shelf(FactKey.QUORUM, ResourceKind.DRBD_REPLICATION_POLICY, tenant.namespace())
+        view.list(FactKey.QUORUM, ResourceKind.DRBD_REPLICATION_POLICY, tenant.namespace())
                 .forEach(
                         (name, fact) -> {
                             if (fact instanceof CustomResourceFact f && !f.meta().deleting()) {
@@ -76,22 +76,22 @@ final class EligibilityFacts {
         return new Site(tenant.siteOf(site.name()).orElse(site.name()), site.replicationEndpoint());
     }
 
-    Eligibility.Answer judge(Request request, List<Request> all) {
+    Eligibility.Result validate(Request request, List<Request> all) {
         if (request.hasLostItsStatus()) {
             String fault =
-                    "restored from a backup without its status, so VM %s may be protected already; if its disks are not replicated, create another ProtectionRequest"
+                    "this request was restored from a backup without its status, so VM %s may already be protected. If its disks are not replicated, create a new ProtectionRequest"
                             .formatted(request.spec().vmName());
-            return new Eligibility.Answer(List.of(fault), Map.of());
+            return new Eligibility.Result(List.of(fault), Map.of());
         }
-        // The other request may have changed the disks: nothing else that is found there counts.
+        // The other request may have replaced the disks, so further checks would be misleading.
         return all.stream()
-                .filter(request::givesWayTo)
+                .filter(request::yieldsTo)
                 .findFirst()
                 .map(
                         other ->
-                                "ProtectionRequest %s protects VM %s already; delete one of them"
+                                "ProtectionRequest %s already protects VM %s; delete one of the two requests"
                                         .formatted(other.name(), request.spec().vmName()))
-                .map(fault -> new Eligibility.Answer(List.of(fault), Map.of()))
+                .map(fault -> new Eligibility.Result(List.of(fault), Map.of()))
                 .orElseGet(() -> Eligibility.of(subject(request), policies()));
     }
 
@@ -112,7 +112,7 @@ final class EligibilityFacts {
                                                                 namespace,
                                                                 request.spec().vmName())))
                         .map(KubernetesJson::tree);
-        Map<String, Eligibility.Claim> claims = new LinkedHashMap<>();
+        Map<String, Eligibility.Pvc> claims = new LinkedHashMap<>();
         if (vm.isPresent()) {
             Set<String> names =
                     new TreeSet<>(
@@ -123,7 +123,7 @@ final class EligibilityFacts {
                     .forEach(volume -> names.add(DefinitionCopy.claimOf(volume)));
             names.remove("");
             for (String name : names) {
-                claim(source.orElseThrow(), request, name).ifPresent(c -> claims.put(name, c));
+                pvc(source.orElseThrow(), request, name).ifPresent(c -> claims.put(name, c));
             }
         }
         return new Subject(
@@ -131,40 +131,40 @@ final class EligibilityFacts {
                 source,
                 target,
                 ours,
-                taken(request, vm),
+                groupConflict(request, vm),
                 vm,
                 claims,
-                view.shelf(target, ResourceKind.STORAGE_CLASS, "").keySet());
+                view.list(target, ResourceKind.STORAGE_CLASS, "").keySet());
     }
 
-    private Optional<Eligibility.Claim> claim(String cluster, Request request, String name) {
+    private Optional<Eligibility.Pvc> pvc(String cluster, Request request, String name) {
         String namespace = request.spec().vmNamespace();
         KubernetesApi api = ports.cluster(cluster);
         return await(api.get(ResourceKind.PERSISTENT_VOLUME_CLAIM, namespace, name))
                 .map(KubernetesJson::tree)
                 .map(
-                        claim ->
-                                new Eligibility.Claim(
-                                        claim.at("/status/phase").asText("Pending"),
-                                        claim.at("/spec/storageClassName").asText(null),
-                                        claim.at("/spec/volumeMode").asText("Filesystem"),
-                                        bytes(claim),
+                        pvc ->
+                                new Eligibility.Pvc(
+                                        pvc.at("/status/phase").asText("Pending"),
+                                        pvc.at("/spec/storageClassName").asText(null),
+                                        pvc.at("/spec/volumeMode").asText("Filesystem"),
+                                        bytes(pvc),
                                         view.stateDisks(cluster, namespace, request.spec().vmName())
                                                 .contains(name),
                                         otherUser(cluster, request, name)));
     }
 
-    private static long bytes(JsonNode claim) {
+    private static long bytes(JsonNode pvc) {
         String size =
-                claim.at("/status/capacity/storage")
-                        .asText(claim.at("/spec/resources/requests/storage").asText("1Gi"));
+                pvc.at("/status/capacity/storage")
+                        .asText(pvc.at("/spec/resources/requests/storage").asText("1Gi"));
         return Quantity.getAmountInBytes(new Quantity(size)).longValue();
     }
 
     /** Another VM that writes to the disk. A VM that is off does not count. */
-    private Optional<String> otherUser(String cluster, Request request, String claim) {
+    private Optional<String> otherUser(String cluster, Request request, String pvc) {
         String namespace = request.spec().vmNamespace();
-        return view.users(cluster, namespace, claim).stream()
+        return view.users(cluster, namespace, pvc).stream()
                 .filter(vm -> !vm.equals(request.spec().vmName()))
                 .filter(
                         vm ->
@@ -178,12 +178,12 @@ final class EligibilityFacts {
                 .findFirst();
     }
 
-    private static Optional<String> taken(Request request, Optional<JsonNode> vm) {
+    private static Optional<String> groupConflict(Request request, Optional<JsonNode> vm) {
         return vm.map(v -> v.at("/metadata/annotations").path(ApiGroups.CLAIM).asText())
-                .flatMap(Claim::parse)
+                .flatMap(FencingToken::parse)
                 .map(
-                        claim ->
-                                "VM %s belongs to protection group %s, which may not change its disks; take it out of the group first"
-                                        .formatted(request.spec().vmName(), claim.group()));
+                        pvc ->
+                                "VM %s belongs to protection group %s, so its disks cannot be replaced; remove it from the group first"
+                                        .formatted(request.spec().vmName(), pvc.group()));
     }
 }

@@ -32,7 +32,7 @@ final class PolicyReports {
         this.subjects = subjects;
     }
 
-    void tell(Instant now) {
+    void report(Instant now) {
         String namespace = ports.tenant().namespace();
         for (Policy policy : subjects.policies()) {
             Optional<CustomResourceFact> fact =
@@ -43,18 +43,18 @@ final class PolicyReports {
                             namespace,
                             policy.name());
             if (fact.isPresent()) {
-                tell(policy, fact.get(), now);
+                report(policy, fact.get(), now);
             }
         }
     }
 
-    private void tell(Policy policy, CustomResourceFact fact, Instant now) {
+    private void report(Policy policy, CustomResourceFact fact, Instant now) {
         List<String> faults =
                 Eligibility.faults(policy, List.of(ports.tenant().primary(), ports.tenant().dr()));
         String state = faults.isEmpty() ? "Active" : "Failed";
         String message = String.join("; ", faults);
         long generation = fact.meta().generation();
-        if (isTold(fact, state, message, generation)) {
+        if (isReported(fact, state, message, generation)) {
             return;
         }
         Condition condition =
@@ -80,7 +80,7 @@ final class PolicyReports {
                                         new DrbdReplicationPolicyStatus(
                                                 state, generation, List.of(condition))));
         await(
-                ResponseFacts.learn(
+                ResponseFacts.storeResponse(
                         view,
                         key,
                         ports.quorum()
@@ -91,16 +91,16 @@ final class PolicyReports {
                                         patch)));
     }
 
-    private static boolean isTold(
+    private static boolean isReported(
             CustomResourceFact fact, String state, String message, long generation) {
         try {
-            DrbdReplicationPolicyStatus told =
+            DrbdReplicationPolicyStatus stored =
                     ResourceJson.read("status", fact.status(), DrbdReplicationPolicyStatus.class);
-            return state.equals(told.state())
-                    && told.observedGeneration() != null
-                    && told.observedGeneration() == generation
-                    && told.conditions() != null
-                    && told.conditions().stream().anyMatch(c -> c.message().equals(message));
+            return state.equals(stored.state())
+                    && stored.observedGeneration() != null
+                    && stored.observedGeneration() == generation
+                    && stored.conditions() != null
+                    && stored.conditions().stream().anyMatch(c -> c.message().equals(message));
         } catch (MalformedResource unreadable) {
             return false;
         }

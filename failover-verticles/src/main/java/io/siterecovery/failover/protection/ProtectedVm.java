@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.events.cluster.VirtualMachineFact;
-import io.siterecovery.failover.core.group.GroupEffect.Power;
-import io.siterecovery.failover.core.group.PowerSwitch;
+import io.siterecovery.failover.core.group.model.GroupEffect.Power;
+import io.siterecovery.failover.core.group.model.PowerSwitch;
 import io.siterecovery.failover.core.protection.ProtectionObservation.Use;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.definition.DefinitionCopy;
@@ -32,19 +32,19 @@ record ProtectedVm(JsonNode object, VirtualMachineFact fact, boolean isUp) {
         return fact.meta().generation();
     }
 
-    /** Whether the VM is switched on, or was until we stopped it. */
-    boolean meantToRun() {
-        return isMeantToRun(fact, isUp);
+    /** Whether the VM is powered on, or was until we stopped it. */
+    boolean shouldRun() {
+        return shouldRun(fact, isUp);
     }
 
-    static boolean isMeantToRun(VirtualMachineFact vm, boolean isUp) {
+    static boolean shouldRun(VirtualMachineFact vm, boolean isUp) {
         if (vm.halted()) {
             return "on".equals(vm.meta().annotations().get(ApiGroups.POWER));
         }
         return isUp || !(PowerSwitch.isLeftOff(vm) || PowerSwitch.hasRunOnce(vm));
     }
 
-    Set<String> claims() {
+    Set<String> pvcs() {
         Set<String> claims = new HashSet<>();
         object.at(VOLUMES).forEach(volume -> claims.add(DefinitionCopy.claimOf(volume)));
         return claims;
@@ -64,7 +64,7 @@ record ProtectedVm(JsonNode object, VirtualMachineFact fact, boolean isUp) {
     ObjectNode stopped() {
         ObjectNode patch = guarded();
         PowerSwitch.write(patch, fact, Power.STOP);
-        if (!meantToRun()) {
+        if (!shouldRun()) {
             patch.withObject("/metadata/annotations").put(ApiGroups.POWER, OFF);
         }
         return patch;
@@ -72,19 +72,19 @@ record ProtectedVm(JsonNode object, VirtualMachineFact fact, boolean isUp) {
 
     ObjectNode startedAsBefore() {
         ObjectNode patch = guarded();
-        if (meantToRun()) {
+        if (shouldRun()) {
             PowerSwitch.write(patch, fact, Power.START);
-            // From Halted, KubeVirt starts the VM under this strategy. No group has to restore
-            // another one later.
-            if (fact.halted() && RunStrategy.RERUN_ON_FAILURE.equals(notedStrategy())) {
+            // With this strategy, KubeVirt starts a halted VM, so no group has to restore the
+            // original strategy later.
+            if (fact.halted() && RunStrategy.RERUN_ON_FAILURE.equals(savedStrategy())) {
                 patch.withObject("/spec").put("runStrategy", RunStrategy.RERUN_ON_FAILURE);
                 patch.withObject("/metadata/annotations").putNull(ApiGroups.RUN_STRATEGY);
             }
         } else if (OFF.equals(fact.meta().annotations().get(ApiGroups.POWER))) {
             ObjectNode annotations = patch.withObject("/metadata/annotations");
-            String noted = notedStrategy();
+            String noted = savedStrategy();
             if (noted != null && RunStrategy.starts(noted)) {
-                // With its own strategy KubeVirt would start it.
+                // Restoring its own strategy would make KubeVirt start it.
                 return patch;
             }
             if (noted != null) {
@@ -96,14 +96,14 @@ record ProtectedVm(JsonNode object, VirtualMachineFact fact, boolean isUp) {
         return patch;
     }
 
-    private @Nullable String notedStrategy() {
+    private @Nullable String savedStrategy() {
         return fact.meta().annotations().get(ApiGroups.RUN_STRATEGY);
     }
 
     /**
-     * A patch that replaces the claims, and starts the VM if it ran before.
+     * A patch that replaces the PVCs, and starts the VM if it was running before.
      *
-     * @param claims the new claim for each old one
+     * @param pvcs the new PVC for each old one
      */
     ObjectNode startedOn(Map<String, String> claims) {
         ObjectNode patch = startedAsBefore();

@@ -9,15 +9,15 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Limits how many VMs of a deployment are copied and restarted at a time; the oldest request is
- * first. A copy reads production disks and uses the link between the sites.
+ * Limits how many VMs of a deployment are synced and restarted concurrently, oldest request first.
+ * An initial sync reads production disks and uses the inter-site link.
  *
- * @param isStarting whether the VM of a request that gave it other disks does not run yet
+ * @param isStarting whether a request's VM has its new disks but is not running yet
  */
 record ProtectionLimiter(List<Request> requests, Predicate<Request> isStarting, Instant now) {
 
-    private static final int MOST_COPIES = 4;
-    private static final Duration LONGEST_START = Duration.ofMinutes(10);
+    private static final int MAX_COPIES = 4;
+    private static final Duration MAX_START = Duration.ofMinutes(10);
     private static final Set<String> COPYING =
             Set.of("Pending", "Validating", "CreatingDRBD", "Syncing");
 
@@ -25,7 +25,7 @@ record ProtectionLimiter(List<Request> requests, Predicate<Request> isStarting, 
     private static final Set<String> DOWN =
             Set.of("StoppingVM", "CuttingOver", "Undoing", "Releasing", "Returning");
 
-    /** Whether a request that enters this step takes a VM down that was up until then. */
+    /** Whether entering this step stops a running VM. */
     static boolean takesDown(String before, String next) {
         return next.equals("StoppingVM") && !DOWN.contains(before);
     }
@@ -33,11 +33,11 @@ record ProtectionLimiter(List<Request> requests, Predicate<Request> isStarting, 
     Optional<String> copyWaits(Request own) {
         List<Request> before =
                 older(own).stream().filter(r -> COPYING.contains(r.phase())).toList();
-        return before.size() < MOST_COPIES
+        return before.size() < MAX_COPIES
                 ? Optional.empty()
                 : Optional.of(
-                        "checked; the copy begins after those of %d older requests, %d at a time"
-                                .formatted(before.size(), MOST_COPIES));
+                        "validated; queued behind %d older requests (%d sync at a time)"
+                                .formatted(before.size(), MAX_COPIES));
     }
 
     /**
@@ -49,7 +49,7 @@ record ProtectionLimiter(List<Request> requests, Predicate<Request> isStarting, 
                 .filter(r -> !r.name().equals(own.name()) && isNear(r, own))
                 .filter(r -> isDown(r) || isBefore(r, own))
                 .findFirst()
-                .map(r -> "the VM is restarted after that of " + r.name());
+                .map(r -> "waiting for request " + r.name() + " to restart its VM first");
     }
 
     private static boolean isNear(Request other, Request own) {
@@ -62,15 +62,15 @@ record ProtectionLimiter(List<Request> requests, Predicate<Request> isStarting, 
     }
 
     /**
-     * Whether the VM was told to start. A deleted request may wait for days for a lost cluster; if
-     * its VM does not run then, that has another cause.
+     * Whether the VM was started recently. A deleted request may wait days for a lost cluster; if
+     * its VM is not running then, the cause lies elsewhere.
      */
     private boolean isStarted(Request request) {
         Instant since = request.status().since();
         return request.step().equals("StartingVM")
                 || (request.step().equals("Removing")
                         && since != null
-                        && now.isBefore(since.plus(LONGEST_START)));
+                        && now.isBefore(since.plus(MAX_START)));
     }
 
     private static boolean isBefore(Request other, Request own) {

@@ -36,7 +36,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Puts together the observation of a request's VM and of its DRBDVolumes. */
+/** Builds the observation of a request's VM and its DRBDVolumes. */
 final class ProtectionObserver {
 
     private final Ports ports;
@@ -142,7 +142,7 @@ final class ProtectionObserver {
     /**
      * The VM from the view. This is sufficient unless a decision depends on the VM being stopped.
      */
-    Machine seen(Request request, List<Volume> volumes) {
+    Machine cachedMachine(Request request, List<Volume> volumes) {
         String here = here(request);
         Optional<ReachabilityFact> api =
                 view.reachability(here).filter(ReachabilityFact::reachable);
@@ -163,37 +163,35 @@ final class ProtectionObserver {
                 elsewhere(request));
     }
 
-    /** Whether its VM was given other disks, and does not run yet. */
+    /** Whether the VM has its new disks but is not running yet. */
     boolean isStarting(Request request) {
-        // It may still be halted here: the watch may not have shown yet that it was started.
+        // The view may still show it as halted if the watch lags.
         return fact(here(request), request)
-                .filter(vm -> !runs(here(request), request) && ProtectedVm.isMeantToRun(vm, false))
+                .filter(vm -> !runs(here(request), request) && ProtectedVm.shouldRun(vm, false))
                 .isPresent();
     }
 
     /**
-     * The other cluster, if the VM runs there because its group has moved. After an emergency, the
-     * silent cluster may still show the VM as running.
+     * The other cluster, if the VM's group has failed over to it. After an emergency failover, the
+     * unreachable cluster may still show the VM as running.
      */
     Optional<String> elsewhere(Request request) {
         String there = there(request);
         boolean moved =
-                runs(there, request) && (!runs(here(request), request) || isHeld(there, request));
+                runs(there, request)
+                        && (!runs(here(request), request) || isActiveSite(there, request));
         return moved ? Optional.of(there) : Optional.empty();
     }
 
-    private boolean isHeld(String cluster, Request request) {
+    private boolean isActiveSite(String cluster, Request request) {
         return views.memberOf(request.spec().vmNamespace(), request.spec().vmName())
                 .flatMap(views::ownership)
-                .filter(o -> o.ownership().holder().isAt(new ClusterId(cluster)))
+                .filter(o -> o.ownership().owner().isAt(new ClusterId(cluster)))
                 .isPresent();
     }
 
-    /**
-     * The cluster of the request that does not answer. If both answer by now, this is the request's
-     * own.
-     */
-    String silent(Request request) {
+    /** The request's unreachable cluster, or its own cluster if both are reachable again. */
+    String unreachableCluster(Request request) {
         return Stream.of(here(request), there(request))
                 .filter(
                         cluster ->
@@ -243,12 +241,12 @@ final class ProtectionObserver {
 
     Machine machine(Request request, List<Volume> volumes, ProtectedVm vm) {
         return new Machine.Seen(
-                use(vm.claims(), volumes),
+                use(vm.pvcs(), volumes),
                 vm.generation(),
-                vm.fact().halted() && isDown(request, vm.claims()),
+                vm.fact().halted() && isDown(request, vm.pvcs()),
                 vm.isUp(),
                 vm.fact().halted(),
-                vm.meantToRun(),
+                vm.shouldRun(),
                 fact(here(request), request).map(VirtualMachineFact::problem),
                 elsewhere(request));
     }
@@ -256,14 +254,14 @@ final class ProtectionObserver {
     private boolean isDown(Request request, Set<String> claims) {
         String here = here(request);
         Map<String, String> volumes = new HashMap<>();
-        for (String claim : claims) {
+        for (String pvc : claims) {
             Optional<String> volume =
                     view.get(
                                     PersistentVolumeClaimFact.class,
                                     here,
                                     ResourceKind.PERSISTENT_VOLUME_CLAIM,
                                     request.spec().vmNamespace(),
-                                    claim)
+                                    pvc)
                             .map(PersistentVolumeClaimFact::volumeName);
             if (volume.isEmpty()) {
                 // Without this, it is unknown whether the disk is attached.
@@ -290,9 +288,8 @@ final class ProtectionObserver {
     }
 
     /** Empty if one of them is not known. */
-    private static List<String> all(
-            List<Volume> volumes, Function<Volume, Optional<String>> claim) {
-        List<String> known = volumes.stream().flatMap(v -> claim.apply(v).stream()).toList();
+    private static List<String> all(List<Volume> volumes, Function<Volume, Optional<String>> pvc) {
+        List<String> known = volumes.stream().flatMap(v -> pvc.apply(v).stream()).toList();
         return known.size() == volumes.size() ? known : List.of();
     }
 

@@ -7,7 +7,7 @@ import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.adapter.Events;
 import io.siterecovery.failover.adapter.Fallbacks;
-import io.siterecovery.failover.adapter.OrderStatusWriter;
+import io.siterecovery.failover.adapter.RequestStatusWriter;
 import io.siterecovery.failover.adapter.StartRequests;
 import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
@@ -27,6 +27,7 @@ import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.model.CustomKind.Trait;
 import io.siterecovery.model.ProtectionRequestStatus;
 import io.siterecovery.model.ProtectionRequestStatus.Disk;
 import io.siterecovery.model.ResourceJson;
@@ -44,60 +45,60 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Carries out the ProtectionRequests of a deployment. */
+/** Reconciles the ProtectionRequests of a deployment. */
 public final class ProtectionRequests implements Capability {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProtectionRequests.class);
-    private static final Duration UNANSWERED = Duration.ofSeconds(2);
+    private static final Duration UNREACHABLE_RETRY = Duration.ofSeconds(2);
     private static final Duration RETRY = Duration.ofSeconds(10);
     private static final String LINSTOR =
-            "this deployment has LINSTOR disks, which are replicated already; protect the VM with a"
-                    + " ProtectionGroup, and delete this request";
+            "this deployment uses LINSTOR disks, which are already replicated. Delete this request and add"
+                    + " the VM to a ProtectionGroup instead";
 
     private final Ports ports;
     private final Fallbacks fallbacks;
     private final TenantRuntime runtime;
-    private final OrderStatusWriter objects;
+    private final RequestStatusWriter objects;
     private final RequestList requests;
     private final EligibilityFacts subjects;
     private final ProtectionObserver observer;
     private final VolumeWrites volumes;
     private final VolumeMirror mirror;
-    private final CopyPace pace = new CopyPace();
+    private final SyncRateEstimator pace = new SyncRateEstimator();
     private final RestartLock restarts = new RestartLock();
     private final Events events;
     private final ReconcileQueue<String> queue;
     private final ReconcileLoop policies;
 
-    /** When this instance last judged a request. */
-    private final Map<String, Instant> judged = new HashMap<>();
+    /** When this instance last validated each request. */
+    private final Map<String, Instant> validatedAt = new HashMap<>();
 
     public ProtectionRequests(DeploymentServices services) {
         this.ports = services.ports();
         this.fallbacks = new Fallbacks(ports);
         this.runtime = services.runtime();
         TenantView view = services.view();
-        this.objects = new OrderStatusWriter(ports, view, ResourceKind.PROTECTION_REQUEST);
+        this.objects = new RequestStatusWriter(ports, view, ResourceKind.PROTECTION_REQUEST);
         this.requests = new RequestList(ports, view);
         this.subjects = new EligibilityFacts(ports, view);
         this.observer = new ProtectionObserver(ports, view, services.views());
         this.volumes = new VolumeWrites(ports, view, observer);
         this.mirror = new VolumeMirror(ports, view, observer);
         this.events = new Events(ports);
-        this.queue = runtime.queue(_ -> Urgency.NORMAL, this::look);
+        this.queue = runtime.queue(_ -> Urgency.NORMAL, this::reconcile);
         PolicyReports reports = new PolicyReports(ports, view, subjects);
         this.policies =
                 runtime.loop(
                         "replication policies",
                         () -> {
-                            reports.tell(runtime.now());
+                            reports.report(runtime.now());
                             return Optional.empty();
                         });
     }
 
     /**
-     * Wakes all requests, because one may wait for its VM, its disks, its policy or another
-     * request.
+     * Enqueues all requests, because any of them may be waiting for its VM, disks, policy or
+     * another request.
      */
     @Override
     public void changed(ChangeBatch batch) {
@@ -106,29 +107,27 @@ public final class ProtectionRequests implements Capability {
                         || batch.changes().stream().anyMatch(ProtectionRequests::mayConcern);
         if (any) {
             if (ports.tenant().usesDrbdOperator()) {
-                policies.wake();
+                policies.enqueue();
             }
-            requests.facts().keySet().forEach(queue::wake);
+            requests.facts().keySet().forEach(queue::enqueue);
         }
     }
 
     private static boolean mayConcern(Change change) {
         return switch (change) {
+            case Change.Resource resource -> resource.has(Trait.DRBD_OPERATOR);
             case Change.Everything _,
-                    Change.Protection _,
                     Change.Machines _,
                     Change.Running _,
                     Change.Namespace _,
-                    Change.Wish _ ->
+                    Change.GroupSpec _ ->
                     true;
             case Change.Rewritten _,
                     Change.Group _,
-                    Change.Told _,
+                    Change.GroupStatus _,
                     Change.Operation _,
                     Change.Overtaken _,
-                    Change.Beats _,
-                    Change.Test _,
-                    Change.Edge _ ->
+                    Change.HeartbeatsReceived _ ->
                     false;
         };
     }
@@ -147,12 +146,12 @@ public final class ProtectionRequests implements Capability {
                 name);
     }
 
-    private Optional<Instant> look(String name) {
+    private Optional<Instant> reconcile(String name) {
         Optional<Request> found =
-                objects.seen(key(name)).flatMap(fact -> RequestList.read(name, fact));
+                objects.cached(key(name)).flatMap(fact -> RequestList.read(name, fact));
         if (found.isEmpty() || runtime.isClosed()) {
             pace.forget(name);
-            judged.remove(name);
+            validatedAt.remove(name);
             return Optional.empty();
         }
         Request request = found.get();
@@ -161,8 +160,8 @@ public final class ProtectionRequests implements Capability {
             refuse(request, now);
             return Optional.empty();
         }
-        Optional<Instant> showAgain = mirror.show(request, now);
-        Optional<Instant> next = look(request, now);
+        Optional<Instant> showAgain = mirror.mirror(request, now);
+        Optional<Instant> next = reconcile(request, now);
         return Stream.concat(showAgain.stream(), next.stream()).min(Instant::compareTo);
     }
 
@@ -174,37 +173,37 @@ public final class ProtectionRequests implements Capability {
         }
     }
 
-    private Optional<Instant> look(Request request, Instant now) {
+    private Optional<Instant> reconcile(Request request, Instant now) {
         try {
-            return lookAt(request, now);
+            return reconcileStep(request, now);
         } catch (KubernetesFailure failure) {
             if (failure.reason() != KubernetesFailure.Reason.UNREACHABLE) {
                 throw failure;
             }
-            String words = observer.silent(request) + " does not answer";
-            if (!words.equals(request.status().message())) {
-                store(request, request.status().saying(words));
+            String message = observer.unreachableCluster(request) + " is unreachable";
+            if (!message.equals(request.status().message())) {
+                store(request, request.status().saying(message));
             }
-            return Optional.of(now.plus(UNANSWERED));
+            return Optional.of(now.plus(UNREACHABLE_RETRY));
         }
     }
 
-    private Optional<Instant> lookAt(Request request, Instant now) {
+    private Optional<Instant> reconcileStep(Request request, Instant now) {
         String name = request.name();
-        List<Request> all = requests.seen();
+        List<Request> all = requests.cached();
         ProtectionLimiter turns = new ProtectionLimiter(all, observer::isStarting, now);
-        if (waits(request, turns, now)) {
+        if (skipsValidation(request, turns, now)) {
             return Optional.of(now.plus(RETRY));
         }
         boolean needsAnswer =
                 ProtectionPolicy.needsValidation(request.status(), request.deleting());
         if (needsAnswer) {
-            judged.put(name, now);
+            validatedAt.put(name, now);
         }
-        Eligibility.Answer answer =
+        Eligibility.Result answer =
                 needsAnswer
-                        ? subjects.judge(request, all)
-                        : new Eligibility.Answer(List.of(), Map.of());
+                        ? subjects.validate(request, all)
+                        : new Eligibility.Result(List.of(), Map.of());
         List<Volume> disks = observer.volumes(request);
         boolean hasMoved = request.deleting() && observer.elsewhere(request).isPresent();
         Optional<ProtectedVm> vm =
@@ -213,8 +212,8 @@ public final class ProtectionRequests implements Capability {
                         : Optional.empty();
         Machine machine =
                 vm.map(present -> observer.machine(request, disks, present))
-                        .orElseGet(() -> observer.seen(request, disks));
-        ProtectionObservation seen =
+                        .orElseGet(() -> observer.cachedMachine(request, disks));
+        ProtectionObservation observed =
                 new ProtectionObservation(
                         now,
                         request.deleting(),
@@ -230,23 +229,24 @@ public final class ProtectionRequests implements Capability {
                         machine,
                         disks,
                         pace.timeLeft(name, CopyProgress.of(disks), now));
-        return carryOut(request, answer, vm, seen, ProtectionPolicy.next(request.status(), seen));
+        return execute(
+                request, answer, vm, observed, ProtectionPolicy.next(request.status(), observed));
     }
 
     /**
-     * Whether a request is not judged now. A judgement reads the VM and its claims. A request that
-     * waits for its turn, or has just failed, is therefore not judged at every change.
+     * Whether to skip validation for now. It reads the VM and its PVCs, so it is not repeated on
+     * every change for a request that is queued or has just failed.
      */
-    private boolean waits(Request request, ProtectionLimiter turns, Instant now) {
+    private boolean skipsValidation(Request request, ProtectionLimiter turns, Instant now) {
         if (request.deleting()) {
             return false;
         }
         boolean queued =
                 request.phase().equals("Validating")
                         && turns.copyWaits(request)
-                                .filter(words -> words.equals(request.status().message()))
+                                .filter(text -> text.equals(request.status().message()))
                                 .isPresent();
-        Instant last = judged.get(request.name());
+        Instant last = validatedAt.get(request.name());
         boolean justJudged =
                 request.phase().equals("Failed")
                         && ProtectionPolicy.needsValidation(request.status(), false)
@@ -255,44 +255,47 @@ public final class ProtectionRequests implements Capability {
         return queued || justJudged;
     }
 
-    private Optional<Instant> carryOut(
+    private Optional<Instant> execute(
             Request request,
-            Eligibility.Answer answer,
+            Eligibility.Result answer,
             Optional<ProtectedVm> vm,
-            ProtectionObservation seen,
+            ProtectionObservation observed,
             ProtectionStep step) {
         return switch (step) {
-            case ProtectionStep.Enter(ProtectionRequestStatus next) -> enter(request, next, seen);
-            case ProtectionStep.CreateVolumes() -> create(request, answer, seen);
+            case ProtectionStep.Enter(ProtectionRequestStatus next) ->
+                    enter(request, next, observed);
+            case ProtectionStep.CreateVolumes() -> create(request, answer, observed);
             case ProtectionStep.SetCutover(boolean open) -> {
                 volumes.cutover(request, open);
-                yield again(request);
+                yield requeue(request);
             }
             case ProtectionStep.AdoptFrontends() -> {
                 volumes.adopt(request);
-                yield again(request);
+                yield requeue(request);
             }
             case ProtectionStep.StopVm() -> stop(request, vm.orElseThrow());
             case ProtectionStep.StartAsBefore() ->
                     patch(request, vm.orElseThrow().startedAsBefore());
             case ProtectionStep.StartOn(Disks disks) ->
-                    patch(request, vm.orElseThrow().startedOn(claims(seen.volumes(), disks)));
+                    patch(
+                            request,
+                            vm.orElseThrow().startedOn(pvcMapping(observed.volumes(), disks)));
             case ProtectionStep.DeleteVolumes() -> {
                 volumes.delete(request);
-                yield Optional.of(seen.now().plusSeconds(1));
+                yield Optional.of(observed.now().plusSeconds(1));
             }
             case ProtectionStep.RemoveFinalizer() -> {
-                mirror.show(request, seen.now());
+                mirror.mirror(request, observed.now());
                 objects.removeFinalizer(key(request.name()), request.fact());
                 pace.forget(request.name());
                 yield Optional.empty();
             }
-            case ProtectionStep.Rest(Instant until) -> Optional.of(until);
+            case ProtectionStep.Wait(Instant until) -> Optional.of(until);
         };
     }
 
-    /** Maps each old claim that the VM may have to its new one. */
-    private static Map<String, String> claims(List<Volume> volumes, Disks disks) {
+    /** Maps each old PVC that the VM may have to its replacement. */
+    private static Map<String, String> pvcMapping(List<Volume> volumes, Disks disks) {
         Map<String, String> claims = new HashMap<>();
         for (Volume volume : volumes) {
             String frontend = ProtectionObserver.frontend(volume).orElseThrow();
@@ -307,8 +310,8 @@ public final class ProtectionRequests implements Capability {
         return claims;
     }
 
-    private Optional<Instant> again(Request request) {
-        queue.wake(request.name());
+    private Optional<Instant> requeue(Request request) {
+        queue.enqueue(request.name());
         return Optional.empty();
     }
 
@@ -344,40 +347,40 @@ public final class ProtectionRequests implements Capability {
                                 request.spec().vmNamespace(),
                                 request.spec().vmName(),
                                 patch));
-        return again(request);
+        return requeue(request);
     }
 
     private Optional<Instant> create(
-            Request request, Eligibility.Answer answer, ProtectionObservation seen) {
+            Request request, Eligibility.Result answer, ProtectionObservation observed) {
         Optional<String> refusal =
                 answer.faults().isEmpty()
                         ? volumes.create(request, answer.volumes())
                         : Optional.of(String.join("; ", answer.faults()));
         if (refusal.isEmpty()) {
-            return again(request);
+            return requeue(request);
         }
-        enter(request, request.status().saying(refusal.get()), seen);
-        return Optional.of(seen.now().plus(RETRY));
+        enter(request, request.status().saying(refusal.get()), observed);
+        return Optional.of(observed.now().plus(RETRY));
     }
 
     private Optional<Instant> enter(
-            Request request, ProtectionRequestStatus next, ProtectionObservation seen) {
+            Request request, ProtectionRequestStatus next, ProtectionObservation observed) {
         ProtectionRequestStatus before = request.status();
         if (next.equals(before)) {
-            return Optional.of(seen.now().plus(RETRY));
+            return Optional.of(observed.now().plus(RETRY));
         }
         boolean stops = ProtectionLimiter.takesDown(request.step(), String.valueOf(next.step()));
         if (stops && !restarts.tryStore(() -> mayRestart(request), () -> store(request, next))) {
-            return Optional.of(seen.now().plusSeconds(1));
+            return Optional.of(observed.now().plusSeconds(1));
         }
         if (!stops) {
             store(request, next);
         }
         if (!Objects.equals(before.phase(), next.phase())
                 || !Objects.equals(before.step(), next.step())) {
-            tell(request, next, seen.now());
+            report(request, next, observed.now());
         }
-        return again(request);
+        return requeue(request);
     }
 
     private boolean mayRestart(Request request) {
@@ -393,7 +396,7 @@ public final class ProtectionRequests implements Capability {
                 ResourceJson.write(next.observing(request.fact().meta().generation())));
     }
 
-    private void tell(Request request, ProtectionRequestStatus next, Instant now) {
+    private void report(Request request, ProtectionRequestStatus next, Instant now) {
         LOG.atInfo()
                 .addKeyValue("tenant", runtime.tenant())
                 .addKeyValue("request", request.name())
@@ -405,7 +408,7 @@ public final class ProtectionRequests implements Capability {
                 .log("protection request step");
         events.write(
                 ports.quorum(),
-                new Events.About(
+                new Events.InvolvedObject(
                         ResourceKind.PROTECTION_REQUEST,
                         ports.tenant().namespace(),
                         request.name(),

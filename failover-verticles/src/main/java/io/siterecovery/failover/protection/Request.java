@@ -8,14 +8,14 @@ import io.siterecovery.model.ResourceJson;
 import java.util.Comparator;
 import java.util.Objects;
 
-/** A ProtectionRequest as it was seen. */
+/** An observed ProtectionRequest. */
 record Request(
         String name,
         CustomResourceFact fact,
         ProtectionRequestSpec spec,
         ProtectionRequestStatus status) {
 
-    /** The order in which requests are carried out. */
+    /** The order in which requests are processed. */
     static final Comparator<Request> BY_AGE =
             Comparator.comparing((Request r) -> r.fact().meta().createdAt())
                     .thenComparing(Request::name);
@@ -41,26 +41,28 @@ record Request(
     }
 
     /**
-     * Whether the VM that both requests name is left to the other one: it has begun, or it is
-     * older. An older one that was refused does not count until it may begin. If both have begun at
-     * the same moment, the older one creates the DRBDVolumes.
+     * Whether this request yields to another one for the same VM, because that one has started or
+     * is older. An older request that was rejected does not count until it can start. If both
+     * started at once, the older one creates the DRBDVolumes.
      */
-    boolean givesWayTo(Request other) {
+    boolean yieldsTo(Request other) {
         if (other.name.equals(name) || !other.isFor(spec.vmNamespace(), spec.vmName())) {
             return false;
         }
         boolean isYounger = BY_AGE.compare(other, this) < 0;
-        return other.hasBegun()
-                ? isYounger || !hasBegun() || !other.phase().equals("CreatingDRBD")
+        return other.hasStarted()
+                ? isYounger || !hasStarted() || !other.phase().equals("CreatingDRBD")
                 : isYounger && !other.phase().equals("Failed");
     }
 
-    /** Whether a backup brought it back without its status, so that its VM may be protected. */
+    /**
+     * Whether it was restored from a backup without its status, so its VM may already be protected.
+     */
     boolean hasLostItsStatus() {
-        return RequestPolicy.isRestored(fact) && !hasBegun();
+        return RequestPolicy.isRestored(fact) && !hasStarted();
     }
 
-    private boolean hasBegun() {
+    private boolean hasStarted() {
         return status.disks() != null && !status.disks().isEmpty();
     }
 

@@ -18,18 +18,18 @@ import java.util.Optional;
 record RequestList(Ports ports, TenantView view) {
 
     Map<String, ClusterFact> facts() {
-        return view.shelf(
+        return view.list(
                 FactKey.QUORUM, ResourceKind.PROTECTION_REQUEST, ports.tenant().namespace());
     }
 
-    List<Request> seen() {
+    List<Request> cached() {
         return facts().entrySet().stream()
                 .filter(each -> each.getValue() instanceof CustomResourceFact)
                 .flatMap(each -> read(each.getKey(), (CustomResourceFact) each.getValue()).stream())
                 .toList();
     }
 
-    /** As the API server has them now. */
+    /** Reads the requests from the API server, bypassing the view. */
     List<Request> stored() {
         return await(
                         ports.quorum()

@@ -3,19 +3,19 @@ package io.siterecovery.failover.protection;
 import java.util.function.BooleanSupplier;
 
 /**
- * Lets one request at a time decide that its VM goes down.
+ * Serializes the decisions to stop a VM.
  *
- * <p>Requests are looked at side by side. While one waits for the write of its decision, another
- * would not see that a VM is about to go down, and would stop a second one.
+ * <p>Requests are reconciled concurrently. While one waits for its decision to be stored, another
+ * would not see that a VM is about to stop, and would stop a second one.
  */
 final class RestartLock {
 
     private boolean held;
 
     /**
-     * @param isFree whether no other VM is down, by the stored requests
-     * @param store the decision
-     * @return false: not now
+     * @param isFree whether no other VM is stopped, according to the stored requests
+     * @param store stores the decision
+     * @return false if the caller must retry later
      */
     boolean tryStore(BooleanSupplier isFree, Runnable store) {
         if (held) {

@@ -25,8 +25,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Copies the DRBDVolumes of both clusters to {@code dr-<d>}, as {@code
- * <cluster>.<namespace>.<name>}, for users. No program reads these copies.
+ * Mirrors the DRBDVolumes of both clusters to {@code dr-<d>} as {@code
+ * <cluster>.<namespace>.<name>}. The copies are informational.
  */
 final class VolumeMirror {
 
@@ -44,22 +44,22 @@ final class VolumeMirror {
     }
 
     /** Updates the copies. Returns when an omitted update is due; empty if there is none. */
-    Optional<Instant> show(Request request, Instant now) {
+    Optional<Instant> mirror(Request request, Instant now) {
         if (ports.tenant().granted().platformSite()) {
-            // The operator of that cluster would carry out the copies as orders. Users see the
+            // That cluster's DRBD Operator would act on the copies, and users can see the
             // originals there.
             return Optional.empty();
         }
         boolean all = true;
         for (String cluster : List.of(observer.here(request), observer.there(request))) {
             for (Disk disk : ProtectionObserver.disks(request)) {
-                all &= show(cluster, request, disk, now);
+                all &= mirror(cluster, request, disk, now);
             }
         }
         return all ? Optional.empty() : Optional.of(now.plus(PROGRESS));
     }
 
-    private boolean show(String cluster, Request request, Disk disk, Instant now) {
+    private boolean mirror(String cluster, Request request, Disk disk, Instant now) {
         String name = cluster + "." + request.spec().vmNamespace() + "." + disk.volume();
         Optional<CustomResourceFact> original = observer.fact(cluster, request, disk.volume());
         Optional<CustomResourceFact> shown =
@@ -82,7 +82,7 @@ final class VolumeMirror {
         if (!isDue(name, copy, original.get(), now)) {
             return false;
         }
-        told(
+        updateView(
                 name,
                 ports.quorum()
                         .patchStatus(
@@ -93,10 +93,7 @@ final class VolumeMirror {
         return true;
     }
 
-    /**
-     * Whether a copy is updated now. While disks are being copied, one update every few seconds is
-     * enough.
-     */
+    /** Throttles status updates within a phase to one every few seconds. */
     private boolean isDue(
             String name, CustomResourceFact copy, CustomResourceFact original, Instant now) {
         boolean samePhase = copy.status().path("phase").equals(original.status().path("phase"));
@@ -114,7 +111,7 @@ final class VolumeMirror {
             CustomResourceFact original,
             Optional<CustomResourceFact> shown) {
         if (shown.isPresent()) {
-            return told(
+            return updateView(
                     name,
                     ports.quorum()
                             .patch(
@@ -126,7 +123,7 @@ final class VolumeMirror {
         GenericKubernetesResource copy =
                 VolumeObjects.volume(namespace(), name, request, original.spec());
         copy.getMetadata().getAnnotations().put(ApiGroups.COPY_OF, original.meta().uid());
-        return told(name, ports.quorum().create(ResourceKind.DRBD_VOLUME, copy));
+        return updateView(name, ports.quorum().create(ResourceKind.DRBD_VOLUME, copy));
     }
 
     private void remove(String name, CustomResourceFact copy) {
@@ -149,9 +146,9 @@ final class VolumeMirror {
         view.deleted(VolumeObjects.key(FactKey.QUORUM, namespace(), name));
     }
 
-    private CustomResourceFact told(String name, Future<GenericKubernetesResource> write) {
+    private CustomResourceFact updateView(String name, Future<GenericKubernetesResource> write) {
         FactKey key = VolumeObjects.key(FactKey.QUORUM, namespace(), name);
-        return ResponseFacts.customResource(await(ResponseFacts.learn(view, key, write)));
+        return ResponseFacts.customResource(await(ResponseFacts.storeResponse(view, key, write)));
     }
 
     private String namespace() {

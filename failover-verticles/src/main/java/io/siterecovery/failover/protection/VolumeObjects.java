@@ -11,7 +11,7 @@ import java.util.Map;
 /** Creates DRBDVolume objects. */
 final class VolumeObjects {
 
-    private static final int LONGEST_LABEL = 63;
+    private static final int MAX_LABEL = 63;
 
     static GenericKubernetesResource volume(
             String namespace, String name, Request request, JsonNode spec) {
@@ -28,9 +28,9 @@ final class VolumeObjects {
 
     static String label(Request request) {
         String vm = request.spec().vmName();
-        return vm.length() <= LONGEST_LABEL
+        return vm.length() <= MAX_LABEL
                 ? vm
-                : vm.substring(0, LONGEST_LABEL).replaceFirst("[^a-z0-9]+$", "");
+                : vm.substring(0, MAX_LABEL).replaceFirst("[^a-z0-9]+$", "");
     }
 
     static FactKey key(String cluster, String namespace, String name) {

@@ -47,7 +47,7 @@ final class VolumeWrites {
         for (Disk disk : ProtectionObserver.disks(request)) {
             Planned plan = planned.get(disk.claim());
             if (plan == null) {
-                return Optional.of("PVC " + disk.claim() + " is no disk of the VM any more");
+                return Optional.of("PVC " + disk.claim() + " is no longer a disk of the VM");
             }
             Optional<String> refusal =
                     create(observer.here(request), request, disk, plan.here())
@@ -68,14 +68,16 @@ final class VolumeWrites {
         GenericKubernetesResource volume =
                 VolumeObjects.volume(namespace, disk.volume(), request, ResourceJson.write(spec));
         try {
-            told(cluster, await(ports.cluster(cluster).create(ResourceKind.DRBD_VOLUME, volume)));
+            updateView(
+                    cluster,
+                    await(ports.cluster(cluster).create(ResourceKind.DRBD_VOLUME, volume)));
             return Optional.empty();
         } catch (KubernetesFailure failure) {
             return switch (failure.reason()) {
                 case ALREADY_EXISTS -> takeOver(cluster, request, disk);
                 case NOT_FOUND ->
                         Optional.of(
-                                "%s has no DRBDVolumes or no namespace %s; install the DRBD Operator and create the namespace there"
+                                "%s lacks the DRBDVolume CRD or namespace %s; install the DRBD Operator and create the namespace on that cluster"
                                         .formatted(cluster, namespace));
                 case FORBIDDEN, INVALID -> Optional.of(cluster + ": " + failure.message());
                 case CONFLICT, UNREACHABLE, EXPIRED, WRONG_CLUSTER, OTHER -> throw failure;
@@ -83,7 +85,9 @@ final class VolumeWrites {
         }
     }
 
-    /** A DRBDVolume of another request may have other data. */
+    /**
+     * Adopts only this request's own DRBDVolume, because another request's may contain other data.
+     */
     private Optional<String> takeOver(String cluster, Request request, Disk disk) {
         Optional<GenericKubernetesResource> there =
                 await(
@@ -97,24 +101,24 @@ final class VolumeWrites {
         }
         CustomResourceFact fact = ResponseFacts.customResource(there.get());
         if (request.uid().equals(fact.meta().annotations().get(ApiGroups.ORIGIN_UID))) {
-            told(cluster, there.get());
+            updateView(cluster, there.get());
             return Optional.empty();
         }
         return Optional.of(
-                "DRBDVolume %s exists on %s and is not of this request; delete it there"
+                "DRBDVolume %s already exists on %s and does not belong to this request; delete it on that cluster"
                         .formatted(disk.volume(), cluster));
     }
 
-    /** Opens or closes the cutover. The VM's own cluster is first, because its answer decides. */
+    /** Sets or clears the cutover. The VM's own cluster goes first, because it is authoritative. */
     void cutover(Request request, boolean open) {
         UnaryOperator<DrbdVolumeSpec> change = s -> with(s, s.sourcePVC(), s.role(), open);
         change(observer.here(request), request, change);
-        unlessSilent(() -> change(observer.there(request), request, change));
+        unlessUnreachable(() -> change(observer.there(request), request, change));
     }
 
     void adopt(Request request) {
         change(observer.here(request), request, s -> with(s, null, "Primary", s.isCutOver()));
-        unlessSilent(
+        unlessUnreachable(
                 () ->
                         change(
                                 observer.there(request),
@@ -135,8 +139,8 @@ final class VolumeWrites {
                 cutover);
     }
 
-    /** Ignores a silent cluster, which may be lost. The write is repeated when it answers. */
-    private static void unlessSilent(Runnable write) {
+    /** Ignores an unreachable cluster, which may be lost. The write is retried when it recovers. */
+    private static void unlessUnreachable(Runnable write) {
         try {
             write.run();
         } catch (KubernetesFailure failure) {
@@ -162,7 +166,7 @@ final class VolumeWrites {
                                 .testVersion(fact.get().meta().resourceVersion())
                                 .replace("/spec", ResourceJson.write(after));
                 await(
-                        ResponseFacts.learn(
+                        ResponseFacts.storeResponse(
                                 view,
                                 VolumeObjects.key(cluster, namespace, disk.volume()),
                                 ports.cluster(cluster)
@@ -181,7 +185,9 @@ final class VolumeWrites {
                 observer.fact(cluster, request, disk.volume())
                         .filter(fact -> !fact.meta().deleting())
                         .ifPresent(
-                                fact -> unlessSilent(() -> delete(cluster, request, disk, fact)));
+                                fact ->
+                                        unlessUnreachable(
+                                                () -> delete(cluster, request, disk, fact)));
             }
         }
     }
@@ -206,12 +212,12 @@ final class VolumeWrites {
         }
     }
 
-    private void told(String cluster, GenericKubernetesResource answer) {
+    private void updateView(String cluster, GenericKubernetesResource response) {
         FactKey key =
                 VolumeObjects.key(
                         cluster,
-                        answer.getMetadata().getNamespace(),
-                        answer.getMetadata().getName());
-        view.answered(key, ResponseFacts.customResource(answer));
+                        response.getMetadata().getNamespace(),
+                        response.getMetadata().getName());
+        view.applyResponse(key, ResponseFacts.customResource(response));
     }
 }

@@ -1,4 +1,6 @@
-/** Carries out ProtectionRequests: takes VMs onto disks of the DRBD Operator, and back. */
+/**
+ * Reconciles ProtectionRequests: migrates VMs to and from disks replicated by the DRBD Operator.
+ */
 @NullMarked
 package io.siterecovery.failover.protection;
 

@@ -8,10 +8,10 @@ import io.siterecovery.failover.adapter.Events;
 import io.siterecovery.failover.adapter.Finalizers;
 import io.siterecovery.failover.adapter.ResponseFacts;
 import io.siterecovery.failover.adapter.Seals;
-import io.siterecovery.failover.adapter.SignedOrders;
+import io.siterecovery.failover.adapter.SignedRequests;
 import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.core.request.RequestPolicy;
-import io.siterecovery.failover.core.request.RequestPolicy.Place;
+import io.siterecovery.failover.core.request.RequestPolicy.ObjectRef;
 import io.siterecovery.failover.core.request.RequestPolicy.Step;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.facts.TenantView;
@@ -27,34 +27,34 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 
-/** Creates the objects that follow a request, and writes their status back to it. */
+/** Creates the objects that are derived from a request, and mirrors their status back to it. */
 public final class RequestEffects {
 
-    private final Ports tenant;
+    private final Ports ports;
     private final TenantView view;
     private final Deletions deletions;
 
-    public RequestEffects(Ports tenant, TenantView view) {
-        this.tenant = tenant;
+    public RequestEffects(Ports ports, TenantView view) {
+        this.ports = ports;
         this.view = view;
-        this.deletions = new Deletions(tenant);
+        this.deletions = new Deletions(ports);
     }
 
-    public Future<?> carryOut(Step step) {
+    public Future<?> execute(Step step) {
         return switch (step) {
             case Step.Nothing() -> Future.succeededFuture();
-            case Step.Make(var at, var spec, var annotations) ->
-                    SignedOrders.create(
+            case Step.Create(var at, var spec, var annotations) ->
+                    SignedRequests.create(
                                     cluster(at),
                                     at.kind(),
                                     at.namespace(),
                                     at.name(),
                                     annotations,
                                     Map.of("spec", spec))
-                            .onSuccess(answer -> isNow(at, answer))
+                            .onSuccess(response -> updateView(at, response))
                             .<Void>mapEmpty()
-                            .recover(e -> unmade(e).mapEmpty());
-            case Step.Respec(var at, var version, var spec, var generation) ->
+                            .recover(e -> ignoreAlreadyExists(e).mapEmpty());
+            case Step.UpdateSpec(var at, var version, var spec, var generation) ->
                     cluster(at)
                             .patch(
                                     at.kind(),
@@ -69,21 +69,21 @@ public final class RequestEffects {
                                                                     RequestPolicy
                                                                             .FOLLOWS_GENERATION),
                                                     Long.toString(generation)))
-                            .onSuccess(answer -> isNow(at, answer));
+                            .onSuccess(response -> updateView(at, response));
             case Step.Mirror(var at, var version, var status) ->
                     status(at, JsonPatch.create().testVersion(version).add("/status", status));
             case Step.Refuse(var at, var reason, var message) -> refuse(at, reason, message);
-            case Step.Hold(var at, var seen) ->
-                    kept(
+            case Step.AddFinalizer(var at, var observed) ->
+                    withViewUpdate(
                             at,
                             cluster(at)
                                     .mergePatch(
                                             at.kind(),
                                             at.namespace(),
                                             at.name(),
-                                            Finalizers.hold(seen)));
-            case Step.RemoveFinalizer(var at, var seen) ->
-                    kept(
+                                            Finalizers.addPatch(observed)));
+            case Step.RemoveFinalizer(var at, var observed) ->
+                    withViewUpdate(
                             at,
                             cluster(at)
                                     .patch(
@@ -91,8 +91,8 @@ public final class RequestEffects {
                                             at.namespace(),
                                             at.name(),
                                             Finalizers.patch(
-                                                    seen.meta().resourceVersion(),
-                                                    Finalizers.without(seen.finalizers()))));
+                                                    observed.meta().resourceVersion(),
+                                                    Finalizers.without(observed.finalizers()))));
             case Step.Cancel(var at, var version) ->
                     cluster(at)
                             .patch(
@@ -102,15 +102,16 @@ public final class RequestEffects {
                                     JsonPatch.create()
                                             .testVersion(version)
                                             .add("/spec/cancel", true))
-                            .onSuccess(answer -> isNow(at, answer))
+                            .onSuccess(response -> updateView(at, response))
                             .<Void>mapEmpty()
-                            .recover(e -> lookAgain(at, e));
+                            .recover(e -> refreshIfNotFound(at, e));
             case Step.Seal(var at, var uid) ->
-                    kept(
+                    withViewUpdate(
                             at,
                             Seals.write(
                                     cluster(at),
-                                    new Events.About(at.kind(), at.namespace(), at.name(), uid),
+                                    new Events.InvolvedObject(
+                                            at.kind(), at.namespace(), at.name(), uid),
                                     uid));
             case Step.Delete(var at, var uid, var reason) -> delete(at, uid, reason);
             case Step.DeleteTwin(var alias, var at, var uid) ->
@@ -118,7 +119,7 @@ public final class RequestEffects {
                             .get(alias.kind(), alias.namespace(), alias.name())
                             .compose(
                                     found -> {
-                                        found.ifPresent(object -> isNow(alias, object));
+                                        found.ifPresent(object -> updateView(alias, object));
                                         return found.isPresent()
                                                 ? Future.succeededFuture()
                                                 : delete(at, uid, DeletionReason.ALIAS_DELETED);
@@ -126,20 +127,20 @@ public final class RequestEffects {
         };
     }
 
-    private Future<Void> delete(Place at, String uid, DeletionReason reason) {
+    private Future<Void> delete(ObjectRef at, String uid, DeletionReason reason) {
         return deletions
                 .delete(cluster(at), at.kind(), at.namespace(), at.name(), uid, reason)
                 .onSuccess(_ -> view.deleted(key(at)))
-                .recover(e -> lookAgain(at, e));
+                .recover(e -> refreshIfNotFound(at, e));
     }
 
-    private Future<?> kept(Place at, Future<GenericKubernetesResource> write) {
-        return write.onSuccess(answer -> isNow(at, answer))
+    private Future<?> withViewUpdate(ObjectRef at, Future<GenericKubernetesResource> write) {
+        return write.onSuccess(response -> updateView(at, response))
                 .<Void>mapEmpty()
-                .recover(e -> lookAgain(at, e));
+                .recover(e -> refreshIfNotFound(at, e));
     }
 
-    private Future<?> refuse(Place at, String reason, String message) {
+    private Future<?> refuse(ObjectRef at, String reason, String message) {
         boolean failover = at.kind().kind().equals(ResourceKind.FAILOVER.kind());
         Condition condition =
                 new Condition(
@@ -147,7 +148,7 @@ public final class RequestEffects {
                         failover ? "False" : "True",
                         reason,
                         message,
-                        tenant.clock().instant().truncatedTo(ChronoUnit.MILLIS),
+                        ports.clock().instant().truncatedTo(ChronoUnit.MILLIS),
                         null);
         ObjectNode status = ResourceJson.mapper().createObjectNode();
         status.set("conditions", ResourceJson.mapper().valueToTree(List.of(condition)));
@@ -165,30 +166,30 @@ public final class RequestEffects {
         return status(at, JsonPatch.create().add("/status", status));
     }
 
-    private Future<?> status(Place at, JsonPatch patch) {
+    private Future<?> status(ObjectRef at, JsonPatch patch) {
         return cluster(at)
                 .patchStatus(at.kind(), at.namespace(), at.name(), patch)
-                .onSuccess(answer -> isNow(at, answer))
+                .onSuccess(response -> updateView(at, response))
                 .<Void>mapEmpty()
-                .recover(e -> lookAgain(at, e));
+                .recover(e -> refreshIfNotFound(at, e));
     }
 
     /** If a write found no object, reads it again for the view. */
-    private Future<Void> lookAgain(Place at, Throwable failed) {
+    private Future<Void> refreshIfNotFound(ObjectRef at, Throwable failed) {
         return isFailure(failed, Reason.NOT_FOUND)
                 ? cluster(at)
                         .get(at.kind(), at.namespace(), at.name())
                         .onSuccess(
                                 found ->
                                         found.ifPresentOrElse(
-                                                object -> isNow(at, object),
+                                                object -> updateView(at, object),
                                                 () -> view.deleted(key(at))))
                         .mapEmpty()
                 : Future.failedFuture(failed);
     }
 
-    /** Ignores an object that exists already. The watch reports it soon. */
-    private static Future<?> unmade(Throwable e) {
+    /** Ignores AlreadyExists; the watch will report the object. */
+    private static Future<?> ignoreAlreadyExists(Throwable e) {
         return isFailure(e, Reason.ALREADY_EXISTS)
                 ? Future.succeededFuture()
                 : Future.failedFuture(e);
@@ -198,15 +199,15 @@ public final class RequestEffects {
         return e instanceof KubernetesFailure f && f.reason() == reason;
     }
 
-    private void isNow(Place at, GenericKubernetesResource answer) {
-        ResponseFacts.take(view, key(at), answer);
+    private void updateView(ObjectRef at, GenericKubernetesResource response) {
+        ResponseFacts.store(view, key(at), response);
     }
 
-    private static FactKey key(Place at) {
+    private static FactKey key(ObjectRef at) {
         return new FactKey(at.cluster(), at.kind().qualified(), at.namespace(), at.name());
     }
 
-    private KubernetesApi cluster(Place at) {
-        return tenant.cluster(at.cluster());
+    private KubernetesApi cluster(ObjectRef at) {
+        return ports.cluster(at.cluster());
     }
 }

@@ -11,7 +11,7 @@ import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.request.RequestPolicy;
-import io.siterecovery.failover.core.request.RequestPolicy.Place;
+import io.siterecovery.failover.core.request.RequestPolicy.ObjectRef;
 import io.siterecovery.failover.core.request.RequestPolicy.Step;
 import io.siterecovery.failover.runtime.ReconcileLoop;
 import io.siterecovery.failover.runtime.TenantRuntime;
@@ -31,8 +31,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Copies objects between clusters: aliases to their canonical twins, and Failovers from workload
- * clusters to the operations in {@code dr-<d>}. Statuses go the other way.
+ * Mirrors objects: aliases to their canonical kinds, and Failovers on workload clusters to
+ * operations in {@code dr-<d>}. Statuses are mirrored back.
  */
 public final class Requests implements Capability {
 
@@ -51,22 +51,19 @@ public final class Requests implements Capability {
     private final RequestEffects effects;
     private final TenantRuntime runtime;
 
-    /** One queue for each cluster, so that orders of one site never wait for another site. */
+    /** One queue per cluster, so that requests from one site never wait for another site. */
     private final Map<String, Cluster> clusters = new HashMap<>();
 
     private final class Cluster {
         private final ReconcileLoop loop;
 
-        /**
-         * Canonical objects to look at next. After a change that may concern any object, these are
-         * all.
-         */
-        private final Set<Place> due = new LinkedHashSet<>();
+        /** Canonical objects to reconcile next, unless {@link #all} is set. */
+        private final Set<ObjectRef> due = new LinkedHashSet<>();
 
         private boolean all;
 
         Cluster(String name) {
-            loop = runtime.loop("requests on " + name, () -> look(name, this));
+            loop = runtime.loop("requests on " + name, () -> reconcile(name, this));
         }
     }
 
@@ -81,12 +78,12 @@ public final class Requests implements Capability {
     @Override
     public void changed(ChangeBatch batch) {
         if (batch.everything()) {
-            noteAll();
+            enqueueAll();
         }
         batch.changes().forEach(this::note);
         for (Cluster cluster : clusters.values()) {
             if (cluster.all || !cluster.due.isEmpty()) {
-                cluster.loop.wake();
+                cluster.loop.enqueue();
             }
         }
     }
@@ -98,30 +95,28 @@ public final class Requests implements Capability {
 
     private void note(Change change) {
         switch (change) {
-            case Change.Everything _, Change.Namespace _ -> noteAll();
-            case Change.Wish(var group, _) -> note(group);
+            case Change.Everything _, Change.Namespace _ -> enqueueAll();
+            case Change.GroupSpec(var group, _) -> note(group);
             case Change.Group(var group) -> note(group);
-            case Change.Told(var group) -> note(group);
+            case Change.GroupStatus(var group) -> note(group);
             case Change.Operation(var name, _) -> {
-                note(new Place(FactKey.QUORUM, ResourceKind.FAILOVER, namespace, name));
-                views.sites().forEach(site -> noteRequest(site.name(), name));
+                note(new ObjectRef(FactKey.QUORUM, ResourceKind.FAILOVER, namespace, name));
+                views.sites().forEach(site -> enqueueRequest(site.name(), name));
             }
-            case Change.Edge(var key) -> noteEdge(key);
-            case Change.Protection(var key) -> noteEdge(key);
+            case Change.Resource(var key, _) -> enqueueAliased(key);
             case Change.Machines _,
                     Change.Running _,
                     Change.Rewritten _,
                     Change.Overtaken _,
-                    Change.Beats _,
-                    Change.Test _ -> {}
+                    Change.HeartbeatsReceived _ -> {}
         }
     }
 
-    private void noteAll() {
+    private void enqueueAll() {
         clusters().forEach(name -> cluster(name).all = true);
     }
 
-    private void note(Place place) {
+    private void note(ObjectRef place) {
         cluster(place.cluster()).due.add(place);
     }
 
@@ -130,10 +125,10 @@ public final class Requests implements Capability {
     }
 
     private void note(GroupId group) {
-        note(new Place(FactKey.QUORUM, ResourceKind.PROTECTION_GROUP, namespace, group.name()));
+        note(new ObjectRef(FactKey.QUORUM, ResourceKind.PROTECTION_GROUP, namespace, group.name()));
         for (ClusterId site : views.sites()) {
             note(
-                    new Place(
+                    new ObjectRef(
                             site.name(),
                             ResourceKind.PROTECTION_GROUP,
                             group.namespace(),
@@ -141,33 +136,33 @@ public final class Requests implements Capability {
         }
     }
 
-    /** Notes a request by the name of its operation, which contains the place of the request. */
-    private void noteRequest(String site, String operation) {
+    /** Enqueues a request by the name of its operation, which encodes the request's location. */
+    private void enqueueRequest(String site, String operation) {
         if (operation.startsWith(site + ".")) {
             String[] in = operation.substring(site.length() + 1).split("\\.", 2);
             if (in.length == 2) {
-                note(new Place(site, ResourceKind.FAILOVER, in[0], in[1]));
+                note(new ObjectRef(site, ResourceKind.FAILOVER, in[0], in[1]));
             }
         }
     }
 
-    private void noteEdge(FactKey key) {
+    private void enqueueAliased(FactKey key) {
         ALIASES.forEach(
                 (alias, kind) -> {
                     if (key.kind().equals(alias.qualified())
                             || key.kind().equals(kind.qualified())) {
-                        note(new Place(key.cluster(), kind, key.namespace(), key.name()));
+                        note(new ObjectRef(key.cluster(), kind, key.namespace(), key.name()));
                     }
                 });
     }
 
-    private Optional<Instant> look(String name, Cluster cluster) {
-        Set<Place> places = cluster.all ? all(name) : new LinkedHashSet<>(cluster.due);
+    private Optional<Instant> reconcile(String name, Cluster cluster) {
+        Set<ObjectRef> places = cluster.all ? all(name) : new LinkedHashSet<>(cluster.due);
         boolean everything = cluster.all;
         cluster.all = false;
         cluster.due.clear();
         List<Step> steps = new ArrayList<>();
-        for (Place place : places) {
+        for (ObjectRef place : places) {
             alias(place, steps);
             if (place.kind().equals(ResourceKind.FAILOVER)
                     && !place.cluster().equals(FactKey.QUORUM)) {
@@ -176,7 +171,7 @@ public final class Requests implements Capability {
         }
         boolean done = false;
         try {
-            await(Future.join(steps.stream().map(effects::carryOut).toList()));
+            await(Future.join(steps.stream().map(effects::execute).toList()));
             done = true;
         } finally {
             if (!done) {
@@ -187,8 +182,8 @@ public final class Requests implements Capability {
         return Optional.empty();
     }
 
-    private Set<Place> all(String cluster) {
-        Set<Place> places = new LinkedHashSet<>();
+    private Set<ObjectRef> all(String cluster) {
+        Set<ObjectRef> places = new LinkedHashSet<>();
         ALIASES.forEach((alias, kind) -> note(cluster, alias, kind, places));
         return places;
     }
@@ -199,37 +194,38 @@ public final class Requests implements Capability {
     }
 
     private void note(
-            String cluster, ResourceKind aliasKind, ResourceKind kind, Set<Place> places) {
+            String cluster, ResourceKind aliasKind, ResourceKind kind, Set<ObjectRef> places) {
         for (ResourceKind either : List.of(aliasKind, kind)) {
             for (String in : view.namespaces(cluster, either)) {
-                view.shelf(cluster, either, in)
+                view.list(cluster, either, in)
                         .keySet()
-                        .forEach(name -> places.add(new Place(cluster, kind, in, name)));
+                        .forEach(name -> places.add(new ObjectRef(cluster, kind, in, name)));
             }
         }
     }
 
-    private void alias(Place place, List<Step> steps) {
+    private void alias(ObjectRef place, List<Step> steps) {
         ResourceKind aliasKind =
                 ALIASES.entrySet().stream()
                         .filter(entry -> entry.getValue().equals(place.kind()))
                         .map(Map.Entry::getKey)
                         .findFirst()
                         .orElseThrow();
-        Place alias = new Place(place.cluster(), aliasKind, place.namespace(), place.name());
+        ObjectRef alias =
+                new ObjectRef(place.cluster(), aliasKind, place.namespace(), place.name());
         add(
                 steps,
                 RequestPolicy.alias(
                         alias, fact(alias), place, fact(place), listed(place.cluster())));
     }
 
-    private void request(Place place, List<Step> steps) {
+    private void request(ObjectRef place, List<Step> steps) {
         Optional<CustomResourceFact> request = fact(place);
         if (request.isEmpty()) {
             return;
         }
-        Place operation =
-                new Place(
+        ObjectRef operation =
+                new ObjectRef(
                         FactKey.QUORUM,
                         ResourceKind.FAILOVER,
                         namespace,
@@ -244,7 +240,7 @@ public final class Requests implements Capability {
                         listed(place.cluster()) && listed(FactKey.QUORUM)));
     }
 
-    private Optional<CustomResourceFact> fact(Place at) {
+    private Optional<CustomResourceFact> fact(ObjectRef at) {
         return view.get(
                 CustomResourceFact.class, at.cluster(), at.kind(), at.namespace(), at.name());
     }

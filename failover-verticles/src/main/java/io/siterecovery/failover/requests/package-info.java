@@ -1,6 +1,4 @@
-/**
- * Requests from workload clusters and alias objects: copies them to the quorum cluster and back.
- */
+/** Mirrors alias objects and requests from workload clusters, and their statuses. */
 @NullMarked
 package io.siterecovery.failover.requests;
 

@@ -8,8 +8,9 @@ import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.view.facts.Change;
+import io.siterecovery.failover.view.facts.CollectionKey;
 import io.siterecovery.failover.view.facts.OvertakenRecord;
-import io.siterecovery.failover.view.facts.Shelf;
+import io.siterecovery.model.CustomKind;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.Urgency;
 import java.time.Instant;
@@ -23,63 +24,52 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds facts that a restore of etcd has undone. Restored objects have the resourceVersions of the
- * snapshot, also with {@code --bump-revision}, so the view takes their records for late ones. Only
- * the API server can tell the two cases apart.
+ * Detects facts that an etcd restore has reverted. Restored objects keep the resourceVersions of
+ * the snapshot, even with {@code --bump-revision}, so the view mistakes their records for delayed
+ * ones. Only the API server can distinguish the two cases.
  */
 public final class RestoredClusters implements Capability {
 
     /** The kinds whose facts have a resourceVersion, by their names in keys. */
     public static final Map<String, ResourceKind> VERSIONED =
-            Stream.concat(
+            Stream.of(
                             ResourceKind.CONFIGURATION.stream(),
+                            CustomKind.ALL.stream().map(CustomKind::resource),
                             Stream.of(
                                     ResourceKind.VIRTUAL_MACHINE,
                                     ResourceKind.PERSISTENT_VOLUME_CLAIM,
                                     ResourceKind.PERSISTENT_VOLUME,
-                                    ResourceKind.STORAGE_CLASS,
-                                    ResourceKind.PROTECTION_GROUP,
-                                    ResourceKind.FAILOVER,
-                                    ResourceKind.TEST_FAILOVER,
-                                    ResourceKind.GROUP_OWNERSHIP,
-                                    ResourceKind.PROTECTION_ZONE,
-                                    ResourceKind.PROTECTION_REQUEST,
-                                    ResourceKind.DRBD_REPLICATION_POLICY,
-                                    ResourceKind.DRBD_VOLUME,
-                                    ResourceKind.ALIAS_PROTECTION_GROUP,
-                                    ResourceKind.ALIAS_FAILOVER,
-                                    ResourceKind.ALIAS_PROTECTION_REQUEST,
-                                    ResourceKind.ALIAS_DRBD_REPLICATION_POLICY))
+                                    ResourceKind.STORAGE_CLASS))
+                    .flatMap(kinds -> kinds)
                     .collect(Collectors.toUnmodifiableMap(ResourceKind::qualified, kind -> kind));
 
     private static final Logger LOG = LoggerFactory.getLogger(RestoredClusters.class);
 
     private final DeploymentServices services;
-    private final ReconcileQueue<Shelf> queue;
+    private final ReconcileQueue<CollectionKey> queue;
 
     public RestoredClusters(DeploymentServices services) {
         this.services = services;
-        queue = services.runtime().queue(_ -> Urgency.NORMAL, this::compare);
+        queue = services.runtime().queue(_ -> Urgency.NORMAL, this::reconcile);
     }
 
     @Override
     public void changed(ChangeBatch batch) {
         for (Change change : batch.changes()) {
-            if (change instanceof Change.Overtaken(Shelf shelf)) {
-                queue.wake(shelf);
+            if (change instanceof Change.Overtaken(CollectionKey collection)) {
+                queue.enqueue(collection);
             }
         }
     }
 
-    private Optional<Instant> compare(Shelf shelf) {
-        // Taken before the list is asked for: no object in the list can be older, unless it was
-        // restored.
-        List<OvertakenRecord> overtaken = services.view().overtaken(shelf);
-        ResourceKind kind = VERSIONED.get(shelf.kind());
+    private Optional<Instant> reconcile(CollectionKey collection) {
+        // Captured before listing, so an older object in the list must have been restored.
+        List<OvertakenRecord> overtaken = services.view().overtaken(collection);
+        ResourceKind kind = VERSIONED.get(collection.kind());
         if (overtaken.isEmpty() || kind == null) {
             return Optional.empty();
         }
-        Map<String, String> versions = versions(shelf, kind);
+        Map<String, String> versions = versions(collection, kind);
         List<OvertakenRecord> undone =
                 overtaken.stream()
                         .filter(record -> record.countsAgain(versions.get(record.key().name())))
@@ -88,21 +78,21 @@ public final class RestoredClusters implements Capability {
         if (!undone.isEmpty()) {
             LOG.atWarn()
                     .addKeyValue("tenant", services.tenant().name())
-                    .addKeyValue("cluster", shelf.cluster())
-                    .addKeyValue("kind", shelf.kind())
-                    .addKeyValue("namespace", shelf.namespace())
+                    .addKeyValue("cluster", collection.cluster())
+                    .addKeyValue("kind", collection.kind())
+                    .addKeyValue("namespace", collection.namespace())
                     .addKeyValue("objects", undone.size())
-                    .log("objects went back to an earlier state, as after a restore of etcd");
+                    .log("objects reverted to older versions; etcd may have been restored");
         }
         return Optional.empty();
     }
 
     /** Lists the objects, because the roles do not allow {@code get} for every kind. */
-    private Map<String, String> versions(Shelf shelf, ResourceKind kind) {
-        String namespace = kind.namespaced() ? shelf.namespace() : null;
+    private Map<String, String> versions(CollectionKey collection, ResourceKind kind) {
+        String namespace = kind.namespaced() ? collection.namespace() : null;
         Map<String, String> versions = new HashMap<>();
         for (GenericKubernetesResource object :
-                await(services.ports().cluster(shelf.cluster()).list(kind, namespace, null))) {
+                await(services.ports().cluster(collection.cluster()).list(kind, namespace, null))) {
             versions.put(object.getMetadata().getName(), object.getMetadata().getResourceVersion());
         }
         return versions;

@@ -1,8 +1,8 @@
 package io.siterecovery.failover.runtime;
 
 /**
- * Delays writes that only inform users. A quick failover has ended by then, and has not shared the
- * processors and API servers with them.
+ * Defers informational writes, so that a fast failover does not compete with them for CPU time and
+ * API calls.
  */
 public interface DeferredWork {
     void run(Runnable work);

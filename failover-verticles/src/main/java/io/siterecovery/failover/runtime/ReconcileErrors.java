@@ -1,6 +1,7 @@
 package io.siterecovery.failover.runtime;
 
 import io.siterecovery.platform.KubernetesFailure;
+import io.siterecovery.platform.KubernetesFailure.Reason;
 import io.siterecovery.platform.Metric;
 import io.siterecovery.platform.Metric.Label;
 import java.time.Duration;
@@ -12,7 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Counts and logs the failed reconciliations of one deployment. A failed API call is explained by
- * its message. Any other exception may be a bug, so it is logged with its stack trace.
+ * its message. Any other exception may be a bug, so it is logged with its stack trace. Write
+ * conflicts are normal with optimistic concurrency, and are reported only if they persist.
  */
 final class ReconcileErrors {
 
@@ -21,12 +23,17 @@ final class ReconcileErrors {
     /** An error that repeats is logged again after this time. */
     static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
 
+    /** A conflict resolves once the view has the other write, normally within milliseconds. */
+    static final Duration CONFLICT_GRACE = Duration.ofSeconds(10);
+
     /**
      * Consecutive failures of one loop.
      *
+     * @param since time of the first failure
      * @param reason of the last failure
+     * @param nextLogAt when a failure with the same reason is logged again
      */
-    record Streak(int failures, String reason, Instant loggedAt) {}
+    record Streak(int failures, Instant since, String reason, Instant nextLogAt) {}
 
     private final String tenant;
     private final Counters counters;
@@ -43,17 +50,24 @@ final class ReconcileErrors {
      */
     Streak report(String subject, Exception error, @Nullable Streak before, Instant now) {
         boolean isApi = error instanceof KubernetesFailure;
-        if (!(error instanceof KubernetesFailure f
-                && f.reason() == KubernetesFailure.Reason.CONFLICT)) {
+        String reason = isApi ? String.valueOf(error.getMessage()) : error.toString();
+        int failures = before == null ? 1 : before.failures() + 1;
+        Instant since = before == null ? now : before.since();
+        boolean lostRace = is(error, Reason.CONFLICT) || is(error, Reason.ALREADY_EXISTS);
+        if (lostRace && now.isBefore(since.plus(CONFLICT_GRACE))) {
+            LOG.atDebug()
+                    .addKeyValue("tenant", tenant)
+                    .addKeyValue("subject", subject)
+                    .addKeyValue("reason", reason)
+                    .log("write conflict; retrying");
+            return new Streak(failures, since, reason, now);
+        }
+        if (!is(error, Reason.CONFLICT)) {
             counters.count(
                     Metric.RECONCILE_ERRORS, Map.of(Label.CAUSE, isApi ? "api" : "internal"));
         }
-        String reason = isApi ? String.valueOf(error.getMessage()) : error.toString();
-        int failures = before == null ? 1 : before.failures() + 1;
-        if (before != null
-                && before.reason().equals(reason)
-                && now.isBefore(before.loggedAt().plus(LOG_INTERVAL))) {
-            return new Streak(failures, reason, before.loggedAt());
+        if (before != null && before.reason().equals(reason) && now.isBefore(before.nextLogAt())) {
+            return new Streak(failures, since, reason, before.nextLogAt());
         }
         LOG.atWarn()
                 .addKeyValue("tenant", tenant)
@@ -62,6 +76,10 @@ final class ReconcileErrors {
                 .addKeyValue("failures", failures)
                 .setCause(isApi ? null : error)
                 .log("reconciliation failed; retrying later");
-        return new Streak(failures, reason, now);
+        return new Streak(failures, since, reason, now.plus(LOG_INTERVAL));
+    }
+
+    private static boolean is(Exception error, Reason reason) {
+        return error instanceof KubernetesFailure failure && failure.reason() == reason;
     }
 }

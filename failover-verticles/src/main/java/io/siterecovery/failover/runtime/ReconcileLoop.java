@@ -8,21 +8,21 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reconciles one subject. Only one step runs at a time, and another one follows if the loop was
- * woken meanwhile. A failed step is repeated with exponential back-off; no other class repeats it.
+ * Reconciles one subject. Only one reconcile runs at a time, and another follows if the loop was
+ * enqueued in the meantime. Failures are retried with exponential backoff, here and nowhere else.
  *
- * <p>While a step awaits an answer, other loops run.
+ * <p>While a reconcile awaits a response, other loops run.
  */
 public final class ReconcileLoop {
 
-    /** One step of the loop. */
+    /** One reconcile of the subject. */
     public interface Step {
-        /** Returns when to run again if nothing wakes the loop before; empty: never. */
+        /** Returns when to requeue; empty to wait for the next change. */
         Optional<Instant> run() throws Exception;
     }
 
-    private static final Duration FIRST_RETRY = Duration.ofMillis(20);
-    private static final Duration LAST_RETRY = Duration.ofSeconds(5);
+    private static final Duration MIN_BACKOFF = Duration.ofMillis(20);
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
     private static final int ROUNDS_BEFORE_YIELD = 64;
 
     private final TenantExecutor executor;
@@ -32,7 +32,7 @@ public final class ReconcileLoop {
     private final RandomGenerator jitter;
     private final Step step;
     private boolean running;
-    private boolean woken;
+    private boolean enqueued;
     private boolean closed;
     private TenantExecutor.@Nullable Timer timer;
     private ReconcileErrors.@Nullable Streak streak;
@@ -52,17 +52,17 @@ public final class ReconcileLoop {
         this.step = step;
     }
 
-    public void wake() {
-        woken = true;
+    public void enqueue() {
+        enqueued = true;
         if (!running && !closed) {
             running = true;
-            executor.take(this::rounds);
+            executor.execute(this::drain);
         }
     }
 
-    /** Whether the loop does nothing until it is woken. */
+    /** Whether the loop has nothing to do until it is enqueued. */
     boolean isIdle() {
-        return !running && !woken && timer == null;
+        return !running && !enqueued && timer == null;
     }
 
     public void close() {
@@ -70,23 +70,23 @@ public final class ReconcileLoop {
         cancelTimer();
     }
 
-    private void rounds() {
+    private void drain() {
         int rounds = 0;
         try {
-            while (woken && !closed && rounds++ < ROUNDS_BEFORE_YIELD) {
-                woken = false;
+            while (enqueued && !closed && rounds++ < ROUNDS_BEFORE_YIELD) {
+                enqueued = false;
                 cancelTimer();
                 Optional<Instant> next = step.run();
                 streak = null;
-                next.ifPresent(at -> wakeIn(Duration.between(clock.instant(), at)));
+                next.ifPresent(at -> requeueAfter(Duration.between(clock.instant(), at)));
             }
         } catch (Exception e) {
             failed(e);
         } finally {
             running = false;
         }
-        if (woken && streak == null && !closed) {
-            wake();
+        if (enqueued && streak == null && !closed) {
+            enqueue();
         }
     }
 
@@ -96,17 +96,17 @@ public final class ReconcileLoop {
         }
         streak = errors.report(subject, e, streak, clock.instant());
         int failures = streak.failures();
-        long most =
+        long limit =
                 Math.min(
-                        LAST_RETRY.toMillis(),
-                        FIRST_RETRY.toMillis() << Math.min(failures - 1, 10));
-        wakeIn(Duration.ofMillis(most / 2 + jitter.nextLong(most / 2 + 1)));
+                        MAX_BACKOFF.toMillis(),
+                        MIN_BACKOFF.toMillis() << Math.min(failures - 1, 10));
+        requeueAfter(Duration.ofMillis(limit / 2 + jitter.nextLong(limit / 2 + 1)));
     }
 
-    private void wakeIn(Duration delay) {
+    private void requeueAfter(Duration delay) {
         cancelTimer();
         if (!closed) {
-            timer = executor.after(delay, this::wake);
+            timer = executor.after(delay, this::enqueue);
         }
     }
 

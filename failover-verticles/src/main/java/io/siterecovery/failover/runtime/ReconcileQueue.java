@@ -9,24 +9,21 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/**
- * Has a reconcile loop for each subject of one kind. A loop is created when its subject is woken
- * first.
- */
+/** A work queue with one reconcile loop per key, created on first use. */
 public final class ReconcileQueue<K> {
 
-    /** One step for one subject. */
+    /** One reconcile of one key. */
     public interface Step<K> {
         Optional<Instant> run(K key) throws Exception;
     }
 
-    private static final int FEWEST_TO_SWEEP = 64;
+    private static final int MIN_SWEEP_SIZE = 64;
 
     private final Map<K, ReconcileLoop> queue = new LinkedHashMap<>();
     private final BiFunction<String, ReconcileLoop.Step, ReconcileLoop> newLoop;
     private final Function<K, Urgency> urgency;
     private final Step<K> step;
-    private int sweepAt = FEWEST_TO_SWEEP;
+    private int sweepAt = MIN_SWEEP_SIZE;
     private boolean closed;
 
     /**
@@ -42,31 +39,31 @@ public final class ReconcileQueue<K> {
         this.step = step;
     }
 
-    public void wake(K key) {
+    public void enqueue(K key) {
         if (closed) {
             return;
         }
         if (queue.size() >= sweepAt && !queue.containsKey(key)) {
             removeIdle();
         }
-        queue.computeIfAbsent(key, k -> newLoop.apply(k.toString(), () -> look(k))).wake();
+        queue.computeIfAbsent(key, k -> newLoop.apply(k.toString(), () -> reconcile(k))).enqueue();
     }
 
     /**
-     * Removes loops without work, which are created again when they are woken. The loops of deleted
-     * subjects would otherwise stay as long as the process.
+     * Evicts idle loops, which are recreated on demand. Loops of deleted objects would otherwise
+     * leak.
      */
     private void removeIdle() {
         queue.values().removeIf(ReconcileLoop::isIdle);
-        sweepAt = Math.max(FEWEST_TO_SWEEP, 2 * queue.size());
+        sweepAt = Math.max(MIN_SWEEP_SIZE, 2 * queue.size());
     }
 
-    private Optional<Instant> look(K key) throws Exception {
+    private Optional<Instant> reconcile(K key) throws Exception {
         return urgency.apply(key).during(() -> step.run(key));
     }
 
     /** Removes the loops of all other subjects. */
-    public void keepOnly(Set<K> keys) {
+    public void retainOnly(Set<K> keys) {
         queue.entrySet()
                 .removeIf(
                         e -> {
@@ -81,6 +78,6 @@ public final class ReconcileQueue<K> {
     /** Stops all loops. Steps that still run cannot create new ones. */
     public void close() {
         closed = true;
-        keepOnly(Set.of());
+        retainOnly(Set.of());
     }
 }

@@ -1,7 +1,7 @@
 package io.siterecovery.failover.runtime;
 
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.platform.Urgency;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -28,7 +28,7 @@ public final class TenantRuntime {
     private final RandomGenerator jitter;
     private final ReconcileErrors errors;
     private final Map<GroupId, Long> terms = new HashMap<>();
-    private boolean begun;
+    private boolean started;
     private boolean closed;
 
     public TenantRuntime(Ports ports, TenantExecutor executor, RandomGenerator jitter) {
@@ -61,16 +61,26 @@ public final class TenantRuntime {
         return new ReconcileQueue<>(this::loop, urgency, step);
     }
 
+    /** A queue for steps that only compute, and that all other work may overtake. */
+    public <K> ReconcileQueue<K> backgroundQueue(ReconcileQueue.Step<K> step) {
+        TenantExecutor background = executor.background();
+        return new ReconcileQueue<>(
+                (subject, each) -> loop(background, subject, each), _ -> Urgency.TELLS, step);
+    }
+
     public ReconcileLoop loop(String subject, ReconcileLoop.Step step) {
-        return new ReconcileLoop(executor, ports.clock(), jitter, errors, subject, step);
+        return loop(executor, subject, step);
+    }
+
+    private ReconcileLoop loop(TenantExecutor on, String subject, ReconcileLoop.Step step) {
+        return new ReconcileLoop(on, ports.clock(), jitter, errors, subject, step);
     }
 
     /**
-     * Runs a write that only informs users after the current task, which sends its own requests
-     * first.
+     * Runs an informational write after the current task, so that the task's own requests go first.
      */
-    public void tell(Runnable words) {
-        executor.take(words);
+    public void report(Runnable task) {
+        executor.execute(task);
     }
 
     /**
@@ -89,26 +99,26 @@ public final class TenantRuntime {
      *
      * @param groups the ownerships as they were read at the start
      */
-    public void begin(Map<GroupId, OwnershipSeen> groups) {
-        groups.forEach((group, seen) -> terms.put(group, seen.ownership().term()));
-        begun = true;
+    public void start(Map<GroupId, ObservedOwnership> groups) {
+        groups.forEach((group, observed) -> terms.put(group, observed.ownership().term()));
+        started = true;
     }
 
-    /** Whether this instance may act for a group, by the ownership in the view. */
-    public boolean mayActFor(GroupId group, Optional<OwnershipSeen> seen) {
-        if (closed || !begun) {
+    /** Whether this instance may act on a group, according to the ownership in the view. */
+    public boolean mayActFor(GroupId group, Optional<ObservedOwnership> observed) {
+        if (closed || !started) {
             return false;
         }
         boolean may =
-                seen.isEmpty()
-                        || seen.get()
+                observed.isEmpty()
+                        || observed.get()
                                 .ownership()
                                 .isLeftTo(instanceId(), terms.getOrDefault(group, NEVER_SEEN));
         if (!may) {
             LOG.atDebug()
                     .addKeyValue("tenant", tenant())
                     .addKeyValue("group", group)
-                    .log("another instance acts for this group");
+                    .log("group is managed by another instance");
         }
         return may;
     }

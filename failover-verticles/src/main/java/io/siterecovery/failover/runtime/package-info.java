@@ -1,4 +1,4 @@
-/** Runs the work of a deployment: ports, clock, serial executor, reconcile loops. */
+/** The runtime of a deployment: ports, clock, serial executor and reconcile loops. */
 @NullMarked
 package io.siterecovery.failover.runtime;
 

@@ -15,31 +15,31 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * VolumeGroupSnapshots, which copy several disks at one moment. Not every cluster and driver has
- * them, and each release of Kubernetes serves them in another version.
+ * VolumeGroupSnapshots, which capture several disks at the same instant. Not every cluster or
+ * driver supports them, and their API version depends on the Kubernetes release.
  */
 final class GroupSnapshots {
 
     private static final List<String> VERSIONS = List.of("v1", "v1beta2", "v1beta1");
 
-    /** The API version and class with which a cluster takes them for a driver. */
-    record Way(String version, String snapshotClass) {}
+    /** The API version and snapshot class to use for a driver. */
+    record Support(String version, String snapshotClass) {}
 
     /**
-     * Finds out how a cluster takes them; empty if the cluster or the driver cannot, or if the
-     * account may not read that.
+     * Discovers the API version and class; empty if the cluster or driver lacks support, or if
+     * reading the classes is forbidden.
      */
-    static Optional<Way> of(KubernetesApi cluster, String driver) {
+    static Optional<Support> of(KubernetesApi cluster, String driver) {
         for (String version : VERSIONS) {
             try {
                 ResourceKind kind = ResourceKind.VOLUME_GROUP_SNAPSHOT_CLASS.at(version);
                 List<SnapshotClass> classes =
                         await(cluster.list(kind, null, null)).stream()
                                 .map(KubernetesJson::tree)
-                                .map(ReplicaClaims::snapshotClass)
+                                .map(ReplicaPvcs::snapshotClass)
                                 .toList();
                 return ReplicaPreflight.choose(classes, driver, null)
-                        .map(found -> new Way(version, found.name()));
+                        .map(found -> new Support(version, found.name()));
             } catch (KubernetesFailure failure) {
                 if (!isAbsence(failure)) {
                     throw failure;
@@ -52,13 +52,19 @@ final class GroupSnapshots {
     /**
      * Takes a snapshot of all replicas of some VMs at the same moment.
      *
-     * @param vms as the operator labels the replicas' claims
+     * @param vms the values of the operator's VM label on the replicas' PVCs
      */
-    static void take(TestObjects objects, Way way, String namespace, String name, Set<String> vms) {
-        ResourceKind kind = ResourceKind.VOLUME_GROUP_SNAPSHOT.at(way.version());
+    static void take(
+            TestObjects objects,
+            Support direction,
+            String namespace,
+            String name,
+            Set<String> vms) {
+        ResourceKind kind = ResourceKind.VOLUME_GROUP_SNAPSHOT.at(direction.version());
         ObjectNode snapshot = objects.object(kind, namespace, name);
         ObjectNode spec =
-                snapshot.putObject("spec").put("volumeGroupSnapshotClassName", way.snapshotClass());
+                snapshot.putObject("spec")
+                        .put("volumeGroupSnapshotClassName", direction.snapshotClass());
         ObjectNode wanted =
                 spec.putObject("source")
                         .putObject("selector")

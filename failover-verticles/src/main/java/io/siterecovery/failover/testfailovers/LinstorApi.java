@@ -24,17 +24,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of LINSTOR's REST API that a test failover needs. They are synchronous there and may
- * take minutes; a caller that gives up does not stop them.
+ * The LINSTOR REST calls that a test failover needs. They are synchronous and may take minutes; a
+ * client timeout does not cancel them.
  */
 final class LinstorApi {
 
     static final Duration DEADLINE = Duration.ofSeconds(150);
 
-    private static final Duration TO_READ = Duration.ofSeconds(20);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(20);
 
     private static final String DEFINITIONS = "/v1/resource-definitions/";
-    private static final String CLAIM = "Aux/csi.storage.k8s.io/pvc/name";
+    private static final String PVC_NAME = "Aux/csi.storage.k8s.io/pvc/name";
     private static final String NAMESPACE = "Aux/csi.storage.k8s.io/pvc/namespace";
     private static final String RESUMED = "Aux/siterecovery/resume";
     private static final String TEST = "Aux/siterecovery/test-failover";
@@ -74,10 +74,10 @@ final class LinstorApi {
     }
 
     /** Reads everything that a preflight needs. */
-    Linstor look(Collection<String> resources) {
+    Linstor inspect(Collection<String> resources) {
         await(route.refresh());
         return new Linstor(
-                await(askOnline()),
+                await(onlineNodesAsync()),
                 replicas(resources),
                 pools(),
                 unfinished(resources),
@@ -85,8 +85,8 @@ final class LinstorApi {
     }
 
     /** Names of the nodes that are online. */
-    Future<Set<String>> askOnline() {
-        return ask("/v1/nodes")
+    Future<Set<String>> onlineNodesAsync() {
+        return readAsync("/v1/nodes")
                 .map(
                         nodes ->
                                 nodes.valueStream()
@@ -160,26 +160,26 @@ final class LinstorApi {
                 .collect(Collectors.toSet());
     }
 
-    /** The claims that LINSTOR's CSI driver made these resources for. */
+    /** The PVCs that the LINSTOR CSI driver provisioned these resources for. */
     private Map<String, String> owners(Collection<String> resources) {
         Map<String, String> owners = new HashMap<>();
         for (String resource : resources) {
             JsonNode props = read(DEFINITIONS + resource).path("props");
-            if (props.has(CLAIM) && props.has(NAMESPACE)) {
+            if (props.has(PVC_NAME) && props.has(NAMESPACE)) {
                 owners.put(
                         resource,
-                        props.path(NAMESPACE).asText() + "/" + props.path(CLAIM).asText());
+                        props.path(NAMESPACE).asText() + "/" + props.path(PVC_NAME).asText());
             }
         }
         return owners;
     }
 
     List<Snapshot> snapshots(Collection<String> resources) {
-        return await(askSnapshots(resources));
+        return await(snapshotsAsync(resources));
     }
 
-    Future<List<Snapshot>> askSnapshots(Collection<String> resources) {
-        return ask("/v1/view/snapshots" + selecting(resources))
+    Future<List<Snapshot>> snapshotsAsync(Collection<String> resources) {
+        return readAsync("/v1/view/snapshots" + selecting(resources))
                 .map(
                         all ->
                                 all.valueStream()
@@ -236,10 +236,10 @@ final class LinstorApi {
         body.putObject("override_props").put(RESUMED, mark);
         return route.call("PUT", DEFINITIONS + resource, body, deadline)
                 .compose(
-                        answer ->
-                                answer.code() == 404
+                        response ->
+                                response.code() == 404
                                         ? Future.succeededFuture()
-                                        : LinstorAnswers.ok(answer));
+                                        : LinstorResponses.ok(response));
     }
 
     /** Removes the property that {@link #resumeWrites} has set. */
@@ -289,11 +289,11 @@ final class LinstorApi {
                             DEFINITIONS + resource + "/snapshot-restore-resource/" + snapshot,
                             place));
         }
-        // The new resource inherits the original's properties, including the name of its claim.
+        // The new resource inherits the original's properties, including its PVC name.
         ObjectNode props = JSON.objectNode();
         ObjectNode override =
                 props.putObject("override_props").put(TEST, test).put(BALANCE, "false");
-        override.put(NAMESPACE, claim.get("namespace")).put(CLAIM, claim.get("name"));
+        override.put(NAMESPACE, claim.get("namespace")).put(PVC_NAME, claim.get("name"));
         await(change("PUT", DEFINITIONS + copy, props));
     }
 
@@ -308,9 +308,9 @@ final class LinstorApi {
     }
 
     private boolean delete(String path) {
-        ServiceAnswer answer = await(route.call("DELETE", path, null, DEADLINE));
-        await(LinstorAnswers.ok(answer));
-        return !LinstorAnswers.hasOnlyWarnings(answer);
+        ServiceAnswer response = await(route.call("DELETE", path, null, DEADLINE));
+        await(LinstorResponses.ok(response));
+        return !LinstorResponses.hasOnlyWarnings(response);
     }
 
     private static String selecting(Collection<String> resources) {
@@ -318,24 +318,24 @@ final class LinstorApi {
     }
 
     private JsonNode read(String path) {
-        return await(ask(path));
+        return await(readAsync(path));
     }
 
-    private Future<JsonNode> ask(String path) {
-        return route.call("GET", path, null, TO_READ).map(LinstorAnswers::body);
+    private Future<JsonNode> readAsync(String path) {
+        return route.call("GET", path, null, READ_TIMEOUT).map(LinstorResponses::body);
     }
 
     /** Reads a path; a missing node if LINSTOR does not have it. */
     private JsonNode readIfThere(String path) {
-        ServiceAnswer answer = await(route.call("GET", path, null, TO_READ));
-        if (answer.code() == 404) {
+        ServiceAnswer response = await(route.call("GET", path, null, READ_TIMEOUT));
+        if (response.code() == 404) {
             return JSON.missingNode();
         }
-        return LinstorAnswers.body(answer);
+        return LinstorResponses.body(response);
     }
 
     private Future<Void> change(String method, String path, @Nullable ObjectNode body) {
-        return route.call(method, path, body, DEADLINE).compose(LinstorAnswers::ok);
+        return route.call(method, path, body, DEADLINE).compose(LinstorResponses::ok);
     }
 
     private static Set<String> texts(JsonNode list) {

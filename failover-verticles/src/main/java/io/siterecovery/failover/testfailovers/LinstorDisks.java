@@ -2,8 +2,8 @@ package io.siterecovery.failover.testfailovers;
 
 import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.events.drbd.Role;
-import io.siterecovery.failover.core.group.GroupObservation.Site;
-import io.siterecovery.failover.core.group.Member;
+import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.proof.VolumeHandle;
 import io.siterecovery.failover.core.testfailover.CopySpace;
@@ -12,7 +12,7 @@ import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Verdict;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Wanted;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.GroupViews;
-import io.siterecovery.failover.view.SiteLiveness.Speaker;
+import io.siterecovery.failover.view.SiteLiveness.ReportingAgent;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ProtectionZoneSpec.LinstorService;
 import io.siterecovery.model.ResourceKind;
@@ -33,8 +33,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Copies disks with LINSTOR: snapshots, and volumes made from them. Production's writes are
- * suspended while the snapshots are taken.
+ * Clones disks from LINSTOR snapshots. Production writes are paused while the snapshots are taken.
  */
 final class LinstorDisks implements TestDisks {
 
@@ -65,30 +64,32 @@ final class LinstorDisks implements TestDisks {
     }
 
     @Override
-    public Optional<String> silence(Site site, Instant now) {
+    public Optional<String> missingReports(Site site, Instant now) {
         return wanted(site, new ArrayList<>()).stream()
                 .map(Wanted::resource)
                 .distinct()
-                .flatMap(resource -> witness(resource, now).stream())
+                .flatMap(resource -> unreportedPrimary(resource, now).stream())
                 .findFirst();
     }
 
-    /** The node whose agent must confirm that writes go on: the one that writes to the disk. */
-    private Optional<String> witness(String resource, Instant now) {
+    /** The agent on the Primary must be reporting, because it confirms that writes have resumed. */
+    private Optional<String> unreportedPrimary(String resource, Instant now) {
         if (view.drbd(resource).isEmpty()) {
             return Optional.of("no node agent reports " + resource);
         }
-        Set<String> speaking =
-                views.speaking(now).stream().map(Speaker::node).collect(Collectors.toSet());
+        Set<String> reporting =
+                views.reportingAgents(now).stream()
+                        .map(ReportingAgent::node)
+                        .collect(Collectors.toSet());
         return view.drbd(resource).stream()
                 .filter(said -> said.state().role().is(Role.PRIMARY))
                 .filter(said -> views.known(new ClusterId(said.cluster())))
                 .map(said -> said.state().node())
-                .filter(node -> !speaking.contains(node))
+                .filter(node -> !reporting.contains(node))
                 .findFirst()
                 .map(
                         node ->
-                                "%s is in use on %s, whose node agent is silent"
+                                "%s is in use on %s, but the node agent there is not reporting"
                                         .formatted(resource, node));
     }
 
@@ -99,7 +100,7 @@ final class LinstorDisks implements TestDisks {
             for (Member.Disk disk : member.disks()) {
                 if (disk.isReleased()) {
                     faults.add(
-                            "disk %s of VM %s: its volume on %s is Released and may hold the data of an earlier PVC. See the group's condition Synced"
+                            "disk %s of VM %s: its PV on %s is Released and may contain data from an earlier PVC. See the group's Synced condition"
                                     .formatted(disk.claim(), member.name(), site.cluster().name()));
                     continue;
                 }
@@ -135,7 +136,7 @@ final class LinstorDisks implements TestDisks {
         Set<String> resources = new LinkedHashSet<>();
         disks.forEach(disk -> resources.add(disk.resource()));
         List<PersistentVolumeFact> active =
-                test.seen().sites().stream()
+                test.observed().sites().stream()
                         .filter(other -> !other.cluster().equals(site.cluster()))
                         .flatMap(other -> other.members().stream())
                         .flatMap(member -> member.disks().stream())
@@ -146,12 +147,12 @@ final class LinstorDisks implements TestDisks {
                         disks.stream()
                                 .map(d -> d.boundBy(active, test.group().namespace()))
                                 .toList(),
-                        view.shelf(site.cluster().name(), ResourceKind.NODE, "").keySet(),
+                        view.list(site.cluster().name(), ResourceKind.NODE, "").keySet(),
                         test.group().namespace(),
-                        linstor.look(resources),
+                        linstor.inspect(resources),
                         copySpace());
         if (!verdict.refusals().isEmpty()) {
-            faults.add("no snapshot was asked for: " + String.join("; ", verdict.refusals()));
+            faults.add("no snapshot was requested: " + String.join("; ", verdict.refusals()));
         }
         return copies(test, disks, verdict);
     }
@@ -183,23 +184,23 @@ final class LinstorDisks implements TestDisks {
     }
 
     @Override
-    public String announcement() {
-        return "LINSTOR takes a snapshot of all disks; writes in production wait meanwhile";
+    public String progressMessage() {
+        return "taking LINSTOR snapshots of all disks; production writes are paused until they complete";
     }
 
     @Override
-    public String cannotPlan(KubernetesFailure failure) {
-        return "LINSTOR's API cannot be called (%s). Check spec.linstor of the ProtectionZone and, with a URL, the Secret %s"
+    public String planFailureMessage(KubernetesFailure failure) {
+        return "failed to call the LINSTOR API (%s). Check spec.linstor in the ProtectionZone and, if it sets a URL, the Secret %s"
                 .formatted(failure.message(), LinstorSecret.NAME);
     }
 
     @Override
-    public void order(TestContext test, TestFailoverStatus planned, Runnable then) {
+    public void requestSnapshots(TestContext test, TestFailoverStatus planned, Runnable then) {
         request(test).send(linstor, planned, then);
     }
 
     @Override
-    public Snapshots look(TestContext test) {
+    public Snapshots observe(TestContext test) {
         SnapshotRequest request = request(test);
         return new Snapshots(
                 request.state(),
@@ -219,7 +220,7 @@ final class LinstorDisks implements TestDisks {
     }
 
     /**
-     * Deletes the snapshots. A remaining snapshot would prevent the deletion of production's
+     * Deletes the clones and snapshots. A leftover snapshot would block deleting the production
      * volume.
      */
     @Override
@@ -248,7 +249,7 @@ final class LinstorDisks implements TestDisks {
     }
 
     @Override
-    public Optional<String> shortage(TestContext test) {
+    public Optional<String> spaceShortage(TestContext test) {
         return space.shortage(test, linstor, copySpace());
     }
 

@@ -11,13 +11,13 @@ import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The way to LINSTOR's controller: through an API server's proxy, or directly to a URL. */
+/** How to reach the LINSTOR controller: through an API server proxy, or directly at a URL. */
 interface LinstorRoute {
 
     Future<ServiceAnswer> call(
             String method, String path, @Nullable JsonNode body, Duration deadline);
 
-    /** Reads the credentials again, so that a new test uses the present ones. */
+    /** Reloads the credentials, so that a new test uses the current ones. */
     default Future<Void> refresh() {
         return Future.succeededFuture();
     }

@@ -35,12 +35,12 @@ final class LinstorSecret {
         }
         if (!withoutSlash(value(secret, "url")).equals(address.toString())) {
             throw invalid(
-                    "is not for %s. If its credentials are for that controller, set its key url to that address"
+                    "is not for %s. If its credentials belong to that controller, set its url key to that address"
                             .formatted(address));
         }
         Credential credential = credential(secret);
         if (credential != null && !address.getScheme().equals("https")) {
-            throw invalid("has credentials, which are not sent without TLS. Use an https URL");
+            throw invalid("contains credentials, which are only sent over TLS. Use an https URL");
         }
         return new Endpoint(address, value(secret, "ca.crt"), credential);
     }
@@ -55,13 +55,14 @@ final class LinstorSecret {
             // Reported below.
         }
         throw new LinstorRefusal(
-                "spec.linstor.url of the ProtectionZone has an invalid host or port: " + url);
+                "spec.linstor.url in the ProtectionZone has an invalid host or port: " + url);
     }
 
     private static @Nullable Credential credential(JsonNode secret) {
         String text = value(secret, "token");
         if (!text.matches("\\p{Graph}*")) {
-            throw invalid("has a token with spaces or control characters. Store the token alone");
+            throw invalid(
+                    "has a token with spaces or control characters. Store only the token itself");
         }
         SecretText token = text.isEmpty() ? null : SecretText.of(text);
         String certificate = value(secret, "tls.crt");

@@ -26,7 +26,7 @@ final class LinstorUrl implements LinstorRoute {
     private final KubernetesApi quorum;
     private final String namespace;
     private final ServiceClient.Factory clients;
-    private @Nullable Connection present;
+    private @Nullable Connection current;
     private @Nullable Future<ServiceClient> reading;
 
     /**
@@ -42,15 +42,15 @@ final class LinstorUrl implements LinstorRoute {
     @Override
     public Future<ServiceAnswer> call(
             String method, String path, @Nullable JsonNode body, Duration deadline) {
-        return (present == null ? read(false) : Future.succeededFuture(present.client()))
+        return (current == null ? read(false) : Future.succeededFuture(current.client()))
                 .compose(
                         client ->
                                 client.call(method, path, body, deadline)
                                         .andThen(
-                                                answer -> {
-                                                    if (answer.failed()
-                                                            || LinstorAnswers.isRejected(
-                                                                    answer.result())) {
+                                                response -> {
+                                                    if (response.failed()
+                                                            || LinstorResponses.isRejected(
+                                                                    response.result())) {
                                                         read(true);
                                                     }
                                                 }));
@@ -62,7 +62,8 @@ final class LinstorUrl implements LinstorRoute {
     }
 
     /**
-     * @param midTest keeps the present credentials if the Secret is gone: writes may be suspended
+     * @param midTest keeps the current credentials if the Secret was deleted, since writes may be
+     *     paused
      */
     private Future<ServiceClient> read(boolean midTest) {
         if (reading == null || reading.isComplete()) {
@@ -75,8 +76,8 @@ final class LinstorUrl implements LinstorRoute {
                                                     .orElse(MissingNode.getInstance()))
                             .map(
                                     secret ->
-                                            midTest && secret.isMissingNode() && present != null
-                                                    ? present.client()
+                                            midTest && secret.isMissingNode() && current != null
+                                                    ? current.client()
                                                     : use(LinstorSecret.endpoint(url, secret)));
         }
         return reading;
@@ -87,25 +88,25 @@ final class LinstorUrl implements LinstorRoute {
                 failure instanceof KubernetesFailure refused
                                 && refused.reason() == KubernetesFailure.Reason.FORBIDDEN
                         ? new LinstorRefusal(
-                                "the control plane may not read the Secret %s. Apply the current rbac-quorum.yaml and rbac-dedicated.yaml"
+                                "the control plane is not permitted to read the Secret %s. Apply the current rbac-quorum.yaml and rbac-dedicated.yaml"
                                         .formatted(LinstorSecret.NAME))
                         : failure);
     }
 
     private ServiceClient use(Endpoint endpoint) {
-        if (present == null || !present.endpoint().equals(endpoint)) {
+        if (current == null || !current.endpoint().equals(endpoint)) {
             Connection next = new Connection(endpoint, clients.connect(endpoint));
             close();
-            present = next;
+            current = next;
         }
-        return present.client();
+        return current.client();
     }
 
     @Override
     public void close() {
-        if (present != null) {
-            present.client().close();
-            present = null;
+        if (current != null) {
+            current.client().close();
+            current = null;
         }
     }
 }

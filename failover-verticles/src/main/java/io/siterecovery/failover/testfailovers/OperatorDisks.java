@@ -1,15 +1,15 @@
 package io.siterecovery.failover.testfailovers;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.siterecovery.failover.core.group.GroupObservation.Site;
-import io.siterecovery.failover.core.group.Member;
+import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.testfailover.ReplicaPreflight;
 import io.siterecovery.failover.core.testfailover.ReplicaPreflight.SnapshotClass;
 import io.siterecovery.failover.core.testfailover.TestObservation.Request;
 import io.siterecovery.failover.core.testfailover.TestObservation.Writes;
 import io.siterecovery.failover.runtime.Ports;
-import io.siterecovery.failover.testfailovers.GroupSnapshots.Way;
-import io.siterecovery.failover.testfailovers.ReplicaClaims.Backing;
+import io.siterecovery.failover.testfailovers.GroupSnapshots.Support;
+import io.siterecovery.failover.testfailovers.ReplicaPvcs.Backing;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.DrbdVolumeStatus;
 import io.siterecovery.model.TestFailoverStatus;
@@ -31,24 +31,24 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies disks with VolumeSnapshots of the ordinary claims below the DRBD Operator's replicas.
- * Production's writes are not suspended, and any instance can read the progress from the cluster.
+ * Clones disks from VolumeSnapshots of the PVCs that back the DRBD Operator's replicas. Production
+ * writes are not paused, and any instance can read the progress from the cluster.
  */
 final class OperatorDisks implements TestDisks {
 
     /** Time limit for the storage to take all snapshots. */
-    private static final Duration LONGEST = Duration.ofMinutes(2);
+    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofMinutes(2);
 
-    /** The claim of which a snapshot is taken, and its class. */
+    /** The PVC to snapshot, and the snapshot class to use. */
     private record Source(Backing backing, SnapshotClass snapshotClass) {}
 
     private final Ports ports;
     private final TenantView view;
 
-    /** The sources by the name of the copy, from the plan to the order. */
+    /** Sources by clone name, kept from planning until the snapshots are requested. */
     private final Map<String, Source> sources = new HashMap<>();
 
-    private final Set<TestId> givenUp = new HashSet<>();
+    private final Set<TestId> abandoned = new HashSet<>();
 
     OperatorDisks(Ports ports, TenantView view) {
         this.ports = ports;
@@ -57,13 +57,13 @@ final class OperatorDisks implements TestDisks {
 
     /** Always empty, because no node agent has to confirm anything. */
     @Override
-    public Optional<String> silence(Site site, Instant now) {
+    public Optional<String> missingReports(Site site, Instant now) {
         return Optional.empty();
     }
 
     @Override
     public List<Disk> plan(TestContext test, Site site, List<String> faults) {
-        ReplicaClaims claims = claims(test, site.cluster().name());
+        ReplicaPvcs claims = pvcs(test, site.cluster().name());
         Map<String, DrbdVolumeStatus> replicas = claims.replicas();
         List<SnapshotClass> classes = claims.classes(faults);
         List<Disk> planned = new ArrayList<>();
@@ -96,9 +96,9 @@ final class OperatorDisks implements TestDisks {
 
     private static Optional<Source> source(
             TestContext test,
-            ReplicaClaims claims,
+            ReplicaPvcs claims,
             List<SnapshotClass> classes,
-            String claim,
+            String pvc,
             DrbdVolumeStatus replica,
             List<String> faults) {
         Backing backing = claims.backing(Objects.requireNonNull(replica.backingPVC()));
@@ -106,24 +106,24 @@ final class OperatorDisks implements TestDisks {
                 ReplicaPreflight.choose(classes, backing.driver(), test.spec().snapshotClassName());
         if (found.isEmpty()) {
             faults.add(
-                    "%s has no VolumeSnapshotClass with the driver %s and deletionPolicy Delete, which disk %s needs; create one"
-                            .formatted(claims.cluster().name(), backing.driver(), claim));
+                    "%s has no VolumeSnapshotClass with driver %s and deletionPolicy Delete, which is required to snapshot disk %s; create one"
+                            .formatted(claims.cluster().name(), backing.driver(), pvc));
         }
         return found.map(one -> new Source(backing, one));
     }
 
     @Override
-    public String announcement() {
-        return "the cluster takes a snapshot of each replica; production goes on";
+    public String progressMessage() {
+        return "taking a VolumeSnapshot of each replica; production writes are not paused";
     }
 
     @Override
-    public String cannotPlan(KubernetesFailure failure) {
-        return "the replicas cannot be looked at: " + failure.message();
+    public String planFailureMessage(KubernetesFailure failure) {
+        return "failed to read the replicas: " + failure.message();
     }
 
     @Override
-    public void order(TestContext test, TestFailoverStatus planned, Runnable then) {
+    public void requestSnapshots(TestContext test, TestFailoverStatus planned, Runnable then) {
         String cluster = Objects.requireNonNull(planned.cluster());
         List<Disk> disks = Objects.requireNonNull(planned.disks());
         Map<String, Source> ordered = new HashMap<>();
@@ -131,7 +131,7 @@ final class OperatorDisks implements TestDisks {
                 disk ->
                         ordered.put(
                                 disk.copy(), Objects.requireNonNull(sources.remove(disk.copy()))));
-        Optional<Way> together = together(ports.cluster(cluster), ordered);
+        Optional<Support> together = groupSnapshotSupport(ports.cluster(cluster), ordered);
         if (together.isPresent()) {
             Set<String> vms =
                     ordered.values().stream()
@@ -148,13 +148,14 @@ final class OperatorDisks implements TestDisks {
             ordered.forEach(
                     (copy, source) ->
                             snapshots.take(
-                                    copy, source.backing().claim(), source.snapshotClass().name()));
+                                    copy, source.backing().pvc(), source.snapshotClass().name()));
         }
         then.run();
     }
 
-    /** The way to copy several disks at the same moment, if their driver supports that. */
-    private static Optional<Way> together(KubernetesApi cluster, Map<String, Source> ordered) {
+    /** How to snapshot all disks at the same instant, if their driver supports it. */
+    private static Optional<Support> groupSnapshotSupport(
+            KubernetesApi cluster, Map<String, Source> ordered) {
         Set<String> drivers =
                 ordered.values().stream()
                         .map(s -> s.backing().driver())
@@ -165,8 +166,8 @@ final class OperatorDisks implements TestDisks {
                 : Optional.empty();
     }
 
-    private ReplicaClaims claims(TestContext test, String cluster) {
-        return new ReplicaClaims(view, ports.cluster(cluster), test.group().namespace());
+    private ReplicaPvcs pvcs(TestContext test, String cluster) {
+        return new ReplicaPvcs(view, ports.cluster(cluster), test.group().namespace());
     }
 
     private TestObjects objects(TestContext test, String cluster) {
@@ -179,7 +180,7 @@ final class OperatorDisks implements TestDisks {
     }
 
     @Override
-    public Snapshots look(TestContext test) {
+    public Snapshots observe(TestContext test) {
         return new Snapshots(request(test), Writes.RUNNING, null, Optional.empty());
     }
 
@@ -188,8 +189,8 @@ final class OperatorDisks implements TestDisks {
         if (pause == null || pause.until() != null) {
             return new Request.Unknown();
         }
-        if (givenUp.contains(test.id())) {
-            return new Request.Failed("the test gave way before the snapshots were complete");
+        if (abandoned.contains(test.id())) {
+            return new Request.Failed("the test was interrupted before the snapshots completed");
         }
         String cluster = Objects.requireNonNull(test.status().cluster());
         String missing;
@@ -208,36 +209,36 @@ final class OperatorDisks implements TestDisks {
             missing =
                     waiting.get().claim()
                             + (snapshot == null
-                                    ? " has none"
+                                    ? " has no snapshot"
                                     : ": "
                                             + snapshot.at("/status/error/message")
                                                     .asText("not ready"));
-        } catch (KubernetesFailure silent) {
-            missing = silent.message();
+        } catch (KubernetesFailure failure) {
+            missing = failure.message();
         }
-        return test.now().isBefore(pause.since().plus(LONGEST))
+        return test.now().isBefore(pause.since().plus(SNAPSHOT_TIMEOUT))
                 ? new Request.UnderWay()
                 : new Request.Failed(
-                        "%s has not taken all snapshots within %d minutes; %s"
-                                .formatted(cluster, LONGEST.toMinutes(), missing));
+                        "the snapshots on %s did not complete within %d minutes; %s"
+                                .formatted(cluster, SNAPSHOT_TIMEOUT.toMinutes(), missing));
     }
 
     private static boolean isReady(@Nullable JsonNode snapshot) {
         return snapshot != null && snapshot.at("/status/readyToUse").asBoolean();
     }
 
-    /** The snapshots by the claim of the VM. */
+    /** The snapshots by the VM's PVC name. */
     private Map<String, JsonNode> taken(TestContext test, String cluster) {
         Map<String, JsonNode> bySource =
                 snapshots(test, cluster).taken(ports.cluster(cluster), test.snapshot());
         Map<String, JsonNode> taken = new HashMap<>();
-        claims(test, cluster)
+        pvcs(test, cluster)
                 .replicas()
                 .forEach(
-                        (claim, replica) -> {
+                        (pvc, replica) -> {
                             JsonNode snapshot = bySource.get(replica.backingPVC());
                             if (snapshot != null) {
-                                taken.put(claim, snapshot);
+                                taken.put(pvc, snapshot);
                             }
                         });
         return taken;
@@ -245,7 +246,7 @@ final class OperatorDisks implements TestDisks {
 
     @Override
     public void resumeWrites(TestContext test) {
-        givenUp.add(test.id());
+        abandoned.add(test.id());
     }
 
     @Override
@@ -259,7 +260,7 @@ final class OperatorDisks implements TestDisks {
                 throw new KubernetesFailure(
                         KubernetesFailure.Reason.INVALID,
                         0,
-                        "the snapshot of disk %s is gone".formatted(disk.claim()));
+                        "the snapshot of disk %s no longer exists".formatted(disk.claim()));
             }
             snapshots(test, cluster).restore(disk.copy(), disk.claim(), snapshot);
         }
@@ -276,14 +277,14 @@ final class OperatorDisks implements TestDisks {
         return gone && GroupSnapshots.remove(cleanup, test.group().namespace(), test.snapshot());
     }
 
-    /** Always empty, because the storage class allocates room for the copies. */
+    /** Always empty, because the storage class allocates space for the clones. */
     @Override
-    public Optional<String> shortage(TestContext test) {
+    public Optional<String> spaceShortage(TestContext test) {
         return Optional.empty();
     }
 
     @Override
     public void forget(TestId test) {
-        givenUp.remove(test);
+        abandoned.remove(test);
     }
 }

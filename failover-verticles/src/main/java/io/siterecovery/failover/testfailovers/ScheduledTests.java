@@ -8,18 +8,18 @@ import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.failover.adapter.Deletions;
 import io.siterecovery.failover.adapter.Events;
 import io.siterecovery.failover.adapter.ResponseFacts;
-import io.siterecovery.failover.adapter.SignedOrders;
+import io.siterecovery.failover.adapter.SignedRequests;
 import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.deletion.DeletionReason;
-import io.siterecovery.failover.core.group.GroupObservation;
-import io.siterecovery.failover.core.group.GroupObservation.Definition;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.testfailover.CronSchedule;
 import io.siterecovery.failover.core.testfailover.ScheduledTestPolicy;
-import io.siterecovery.failover.core.testfailover.ScheduledTestPolicy.Made;
+import io.siterecovery.failover.core.testfailover.ScheduledTestPolicy.ScheduledTest;
 import io.siterecovery.failover.core.testfailover.ScheduledTestPolicy.Step;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.runtime.ReconcileQueue;
@@ -58,8 +58,8 @@ public final class ScheduledTests implements Capability {
     private final ReconcileQueue<GroupId> queue;
 
     /**
-     * The time of the last TestFailover that the API server refused. A refusal is reported once for
-     * each time.
+     * The scheduled time of the last TestFailover that the API server rejected, so that each
+     * rejection is reported once.
      */
     private final Map<GroupId, Instant> refused = new HashMap<>();
 
@@ -69,23 +69,23 @@ public final class ScheduledTests implements Capability {
         this.view = services.view();
         this.views = services.views();
         this.events = new Events(ports);
-        this.queue = runtime.queue(_ -> Urgency.TELLS, this::look);
+        this.queue = runtime.queue(_ -> Urgency.TELLS, this::reconcile);
     }
 
     @Override
     public void changed(ChangeBatch batch) {
-        batch.redefined().forEach(this::lookAt);
+        batch.redefined().forEach(this::enqueue);
         for (Change change : batch.changes()) {
-            if (change instanceof Change.Test(_, var group)) {
-                group.ifPresent(this::lookAt);
+            if (change instanceof Change.Resource test && test.is(ResourceKind.TEST_FAILOVER)) {
+                test.group().ifPresent(this::enqueue);
             }
         }
     }
 
     @Override
-    public void lookAt(GroupId group) {
+    public void enqueue(GroupId group) {
         if (views.testSchedule(group).isPresent()) {
-            queue.wake(group);
+            queue.enqueue(group);
         }
     }
 
@@ -94,20 +94,20 @@ public final class ScheduledTests implements Capability {
         queue.close();
     }
 
-    private Optional<Instant> look(GroupId group) {
-        GroupObservation seen = views.observe(group, runtime.instanceId(), runtime.now());
-        Optional<Definition> definition = seen.definition();
+    private Optional<Instant> reconcile(GroupId group) {
+        GroupObservation observed = views.observe(group, runtime.instanceId(), runtime.now());
+        Optional<Definition> definition = observed.definition();
         Optional<TestSchedule> schedule = views.testSchedule(group);
         if (definition.isEmpty()
                 || schedule.isEmpty()
                 || views.leaving(group)
-                || !runtime.mayActFor(group, seen.ownership())) {
+                || !runtime.mayActFor(group, observed.ownership())) {
             return Optional.empty();
         }
         CronSchedule times;
         try {
             times = ScheduledTestPolicy.times(schedule.get());
-        } catch (IllegalArgumentException toldByItsCondition) {
+        } catch (IllegalArgumentException reportedInCondition) {
             return Optional.empty();
         }
         Step step =
@@ -116,46 +116,49 @@ public final class ScheduledTests implements Capability {
                         schedule.get(),
                         times,
                         definition.get().meta().createdAt(),
-                        ended(seen),
-                        made(group),
-                        seen.now());
-        step.due().ifPresent(due -> make(seen, definition.get(), schedule.get(), due));
+                        ended(observed),
+                        existing(group),
+                        observed.now());
+        step.due().ifPresent(due -> create(observed, definition.get(), schedule.get(), due));
         step.surplus().forEach(this::delete);
         return Optional.of(step.until());
     }
 
-    /** Names of ended tests that the group's copies contain. */
-    private static Set<String> ended(GroupObservation seen) {
-        return seen.sites().stream()
+    /** Names of the finished tests recorded in the group's status at either site. */
+    private static Set<String> ended(GroupObservation observed) {
+        return observed.sites().stream()
                 .flatMap(site -> site.copy().stream())
                 .flatMap(copy -> Optional.ofNullable(copy.status().lastTest()).stream())
                 .map(test -> test.name().substring(test.name().lastIndexOf('/') + 1))
                 .collect(Collectors.toSet());
     }
 
-    private List<Made> made(GroupId group) {
-        List<Made> made = new ArrayList<>();
+    private List<ScheduledTest> existing(GroupId group) {
+        List<ScheduledTest> made = new ArrayList<>();
         for (var each :
-                view.shelf(FactKey.QUORUM, ResourceKind.TEST_FAILOVER, ports.tenant().namespace())
+                view.list(FactKey.QUORUM, ResourceKind.TEST_FAILOVER, ports.tenant().namespace())
                         .entrySet()) {
-            made(each.getKey(), each.getValue(), group).ifPresent(made::add);
+            existing(each.getKey(), each.getValue(), group).ifPresent(made::add);
         }
         return made;
     }
 
-    private static Optional<Made> made(String name, ClusterFact fact, GroupId group) {
+    private static Optional<ScheduledTest> existing(String name, ClusterFact fact, GroupId group) {
         return fact instanceof CustomResourceFact test
                         && name.startsWith(group.ownershipName() + "-")
                         && test.spec().at("/protectionGroupRef/name").asText().equals(group.name())
                 ? Optional.ofNullable(test.meta().annotations().get(ApiGroups.SCHEDULED_FOR))
                         .map(Instant::parse)
-                        .map(due -> new Made(name, due, test.status().hasNonNull("removedAt")))
+                        .map(
+                                due ->
+                                        new ScheduledTest(
+                                                name, due, test.status().hasNonNull("removedAt")))
                 : Optional.empty();
     }
 
-    private void make(
-            GroupObservation seen, Definition definition, TestSchedule schedule, Instant due) {
-        GroupId group = seen.group();
+    private void create(
+            GroupObservation observed, Definition definition, TestSchedule schedule, Instant due) {
+        GroupId group = observed.group();
         String namespace = ports.tenant().namespace();
         String name = ScheduledTestPolicy.name(group, due);
         TestFailoverSpec spec =
@@ -171,43 +174,46 @@ public final class ScheduledTests implements Capability {
             CustomResourceFact made =
                     ResponseFacts.customResource(
                             await(
-                                    SignedOrders.create(
+                                    SignedRequests.create(
                                             ports.quorum(),
                                             ResourceKind.TEST_FAILOVER,
                                             namespace,
                                             name,
                                             Map.of(ApiGroups.SCHEDULED_FOR, due.toString()),
                                             Map.of("spec", ResourceJson.write(spec)))));
-            view.answered(new TestId(FactKey.QUORUM, namespace, name).key(), made);
+            view.applyResponse(new TestId(FactKey.QUORUM, namespace, name).key(), made);
         } catch (KubernetesFailure failure) {
             switch (failure.reason()) {
                 case ALREADY_EXISTS -> {}
                 case FORBIDDEN, INVALID, NOT_FOUND ->
-                        notMade(seen, definition, due, failure.message());
+                        reportRejection(observed, definition, due, failure.message());
                 case CONFLICT, UNREACHABLE, EXPIRED, WRONG_CLUSTER, OTHER -> throw failure;
             }
         }
     }
 
-    private void notMade(GroupObservation seen, Definition definition, Instant due, String why) {
-        if (due.equals(refused.put(seen.group(), due))) {
+    private void reportRejection(
+            GroupObservation observed, Definition definition, Instant due, String why) {
+        if (due.equals(refused.put(observed.group(), due))) {
             return;
         }
         String cluster = definition.at().map(ClusterId::name).orElse(FactKey.QUORUM);
         String namespace =
-                definition.at().isPresent() ? seen.group().namespace() : ports.tenant().namespace();
+                definition.at().isPresent()
+                        ? observed.group().namespace()
+                        : ports.tenant().namespace();
         events.write(
                 ports.cluster(cluster),
-                new Events.About(
+                new Events.InvolvedObject(
                         ResourceKind.PROTECTION_GROUP,
                         namespace,
-                        seen.group().name(),
+                        observed.group().name(),
                         definition.meta().uid()),
                 "TestNotOrdered",
-                "the test due %s was not created in %s: %s. Apply the current CRDs and rbac-quorum.yaml"
+                "failed to create the test scheduled for %s in %s: %s. Apply the current CRDs and rbac-quorum.yaml"
                         .formatted(due, ports.tenant().namespace(), why),
                 true,
-                seen.now());
+                observed.now());
     }
 
     private void delete(String name) {
@@ -217,7 +223,7 @@ public final class ScheduledTests implements Capability {
             return;
         }
         await(
-                ResponseFacts.forgetMissing(
+                ResponseFacts.evictIfNotFound(
                                 view,
                                 key,
                                 new Deletions(ports)
@@ -228,6 +234,6 @@ public final class ScheduledTests implements Capability {
                                                 name,
                                                 test.meta().uid(),
                                                 DeletionReason.HISTORY_LIMIT))
-                        .recover(TestObjects::gone));
+                        .recover(TestObjects::ignoreNotFound));
     }
 }

@@ -12,8 +12,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The VolumeSnapshots of one test, and the claims made from them in its namespace. A claim can only
- * use a snapshot of its own namespace, so each snapshot gets a second object there.
+ * The VolumeSnapshots of one test, and the PVCs restored from them. A PVC can only use a snapshot
+ * in its own namespace, so each snapshot gets a second object in the test namespace.
  */
 final class SnapshotObjects {
 
@@ -31,15 +31,15 @@ final class SnapshotObjects {
         this.test = test;
     }
 
-    void take(String name, String claim, String snapshotClass) {
+    void take(String name, String pvc, String snapshotClass) {
         ObjectNode snapshot = objects.object(ResourceKind.VOLUME_SNAPSHOT, origin, name);
         ObjectNode spec = snapshot.putObject("spec").put("volumeSnapshotClassName", snapshotClass);
-        spec.putObject("source").put("persistentVolumeClaimName", claim);
+        spec.putObject("source").put("persistentVolumeClaimName", pvc);
         objects.create(ResourceKind.VOLUME_SNAPSHOT, snapshot);
     }
 
     /**
-     * The snapshots of this test, by the claim of which they were taken.
+     * The snapshots of this test, by source PVC.
      *
      * @param group the VolumeGroupSnapshot to which they may belong
      */
@@ -64,8 +64,8 @@ final class SnapshotObjects {
         return snapshot.at("/status/volumeGroupSnapshotName").asText().equals(group);
     }
 
-    /** Creates a claim with the content of a snapshot. */
-    void restore(String name, String claim, JsonNode snapshot) {
+    /** Restores a PVC from a snapshot. */
+    void restore(String name, String pvc, JsonNode snapshot) {
         JsonNode content =
                 objects.read(
                         ResourceKind.VOLUME_SNAPSHOT_CONTENT,
@@ -82,10 +82,9 @@ final class SnapshotObjects {
                         origin,
                         snapshot.at("/spec/source/persistentVolumeClaimName").asText());
         ObjectNode copy =
-                objects.claimLike(
-                        objects.read(ResourceKind.PERSISTENT_VOLUME_CLAIM, origin, claim));
+                objects.pvcLike(objects.read(ResourceKind.PERSISTENT_VOLUME_CLAIM, origin, pvc));
         ObjectNode spec = copy.putObject("spec");
-        TestObjects.form(source, spec);
+        TestObjects.copyModes(source, spec);
         spec.put("storageClassName", source.at("/spec/storageClassName").asText());
         spec.putObject("dataSource")
                 .put("apiGroup", ResourceKind.VOLUME_SNAPSHOT.group())
@@ -117,11 +116,11 @@ final class SnapshotObjects {
     }
 
     /**
-     * Deletes a claim and its snapshot. The claim is first, because a storage may keep a snapshot
+     * Deletes a PVC and its snapshot. The PVC goes first, because some storage keeps a snapshot
      * while volumes depend on it.
      */
-    boolean remove(TestCleanup cleanup, String name, String claim) {
-        return cleanup.remove(ResourceKind.PERSISTENT_VOLUME_CLAIM, test, claim)
+    boolean remove(TestCleanup cleanup, String name, String pvc) {
+        return cleanup.remove(ResourceKind.PERSISTENT_VOLUME_CLAIM, test, pvc)
                 && cleanup.remove(ResourceKind.VOLUME_SNAPSHOT, test, name)
                 && cleanup.remove(ResourceKind.VOLUME_SNAPSHOT_CONTENT, "", name)
                 && cleanup.remove(ResourceKind.VOLUME_SNAPSHOT, origin, name);

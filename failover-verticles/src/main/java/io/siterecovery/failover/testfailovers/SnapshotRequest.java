@@ -19,31 +19,31 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * The request for the snapshots of one test, and the writes that it suspends. Only the instance
- * that sent it has this object. Another instance knows only that there may have been a request.
+ * Tracks the snapshot request of one test, and the writes that it pauses. Only the sending instance
+ * has this state; after a takeover, the new one only knows that a request may have been sent.
  */
 final class SnapshotRequest {
 
-    /** A request of an instance that is gone ends within this time. */
-    private static final Duration LONGEST = LinstorApi.DEADLINE.plusSeconds(30);
+    /** A request from a terminated instance ends within this time. */
+    private static final Duration REQUEST_TIMEOUT = LinstorApi.DEADLINE.plusSeconds(30);
 
     /**
-     * LINSTOR has resumed the writes repeatedly for this long, and no agent has reported that they
-     * are suspended. Agents of a deleted disk never report anything.
+     * Writes are assumed to have resumed if LINSTOR confirmed it and no agent reports them as
+     * paused after this time. Agents never report on a deleted disk.
      */
-    private static final Duration LONGEST_SILENCE = Duration.ofMinutes(10);
+    private static final Duration CONFIRMATION_TIMEOUT = Duration.ofMinutes(10);
 
     private final WriteWatch watch;
     private final Supplier<Instant> clock;
     private final WriteResumption resumption;
     private Request state = new Request.Unknown();
     private boolean interrupted;
-    private Instant answered = Instant.MIN;
+    private Instant respondedAt = Instant.MIN;
 
     /** Whether LINSTOR may still work on the request, and suspend writes again. */
-    private boolean mayGoOn = true;
+    private boolean mayBeRunning = true;
 
-    private boolean asked;
+    private boolean queryInFlight;
 
     SnapshotRequest(WriteWatch watch, Supplier<Instant> clock) {
         this.watch = watch;
@@ -57,7 +57,7 @@ final class SnapshotRequest {
 
     /** When LINSTOR had resumed the writes of all disks. */
     Optional<Instant> resumed(TestFailoverStatus status) {
-        return resumption.answered(resources(status));
+        return resumption.resumedAt(resources(status));
     }
 
     long pausedMillis() {
@@ -74,36 +74,42 @@ final class SnapshotRequest {
         return Objects.requireNonNullElse(status.disks(), List.of());
     }
 
-    /** Whether disks take writes, by the agents' reports since LINSTOR's last answer. */
+    /**
+     * Whether the disks accept writes, according to agent reports since LINSTOR's last response.
+     */
     Writes writes(TestFailoverStatus status, Instant now) {
         Set<String> resources = resources(status);
-        Instant last = resumption.lastAnswer(resources);
-        Instant since = last.isAfter(answered) ? last : answered;
+        Instant last = resumption.lastResponse(resources);
+        Instant since = last.isAfter(respondedAt) ? last : respondedAt;
         TestFailoverStatus.WritePause pause = status.writePause();
         if (pause == null) {
-            return watch.look(resources, since, now);
+            return watch.observe(resources, since, now);
         }
         Instant begun = pause.since();
-        Writes seen = watch.look(resources, since.isAfter(begun) ? since : begun, now);
+        Writes observed = watch.observe(resources, since.isAfter(begun) ? since : begun, now);
         boolean isResumed = resumed(status).isPresent();
-        if (seen == Writes.UNKNOWN && isResumed && now.isAfter(begun.plus(LONGEST_SILENCE))) {
+        if (observed == Writes.UNKNOWN
+                && isResumed
+                && now.isAfter(begun.plus(CONFIRMATION_TIMEOUT))) {
             return Writes.RUNNING;
         }
         boolean unsure =
                 switch (state) {
                     case Request.Unknown() ->
-                            !isResumed || (mayGoOn && now.isBefore(begun.plus(LONGEST)));
-                    case Request.Failed _ -> mayGoOn && now.isBefore(begun.plus(LONGEST));
+                            !isResumed
+                                    || (mayBeRunning && now.isBefore(begun.plus(REQUEST_TIMEOUT)));
+                    case Request.Failed _ ->
+                            mayBeRunning && now.isBefore(begun.plus(REQUEST_TIMEOUT));
                     case Request.UnderWay(), Request.Answered(), Request.Succeeded() -> false;
                 };
-        return unsure && seen == Writes.RUNNING ? Writes.UNKNOWN : seen;
+        return unsure && observed == Writes.RUNNING ? Writes.UNKNOWN : observed;
     }
 
     /**
      * Sends the request and returns. If it fails, writes are resumed before anything else is
      * decided.
      *
-     * @param then called when there is an answer
+     * @param then called when LINSTOR responds
      */
     void send(LinstorApi linstor, TestFailoverStatus status, Runnable then) {
         Map<String, String> nodes = new TreeMap<>();
@@ -111,9 +117,9 @@ final class SnapshotRequest {
         state = new Request.UnderWay();
         linstor.takeSnapshots(Objects.requireNonNull(status.snapshot()), nodes)
                 .onComplete(
-                        answer -> {
-                            answered = clock.get();
-                            if (answer.succeeded() && !interrupted) {
+                        response -> {
+                            respondedAt = clock.get();
+                            if (response.succeeded() && !interrupted) {
                                 state = new Request.Answered();
                                 check(linstor, status, then);
                             } else {
@@ -121,9 +127,9 @@ final class SnapshotRequest {
                                         new Request.Failed(
                                                 interrupted
                                                         ? "writes had to be resumed before the"
-                                                                + " snapshots were complete"
+                                                                + " snapshots completed"
                                                         : String.valueOf(
-                                                                answer.cause().getMessage()));
+                                                                response.cause().getMessage()));
                                 resume(linstor, status);
                             }
                             then.run();
@@ -135,15 +141,15 @@ final class SnapshotRequest {
      * offline.
      */
     private void check(LinstorApi linstor, TestFailoverStatus status, Runnable then) {
-        Future<Set<String>> online = linstor.askOnline();
-        Future<List<Snapshot>> snapshots = linstor.askSnapshots(resources(status));
+        Future<Set<String>> online = linstor.onlineNodesAsync();
+        Future<List<Snapshot>> snapshots = linstor.snapshotsAsync(resources(status));
         Future.all(online, snapshots)
                 .map(_ -> faults(status, online.result(), snapshots.result()))
                 .otherwise(
-                        silence ->
+                        failure ->
                                 List.of(
-                                        "cannot see whether the snapshot is complete: "
-                                                + silence.getMessage()))
+                                        "could not verify that the snapshot is complete: "
+                                                + failure.getMessage()))
                 .onSuccess(
                         faults -> {
                             state =
@@ -168,7 +174,7 @@ final class SnapshotRequest {
                                                     && s.nodes().contains(disk.node())
                                                     && s.isSuccessful());
             if (!online.contains(disk.node())) {
-                faults.add("node " + disk.node() + " went offline while the snapshot was taken");
+                faults.add("node " + disk.node() + " went offline during the snapshot");
             } else if (!taken) {
                 faults.add("LINSTOR has no complete snapshot of " + disk.resource());
             }
@@ -176,20 +182,20 @@ final class SnapshotRequest {
         return faults;
     }
 
-    /** Sends the calls that resume writes, and returns. Call it again until writes go on. */
+    /** Sends the resume calls without waiting. Call repeatedly until writes have resumed. */
     void resume(LinstorApi linstor, TestFailoverStatus status) {
         interrupted |= state instanceof Request.UnderWay;
         Set<String> resources = resources(status);
         resumption.resume(linstor, resources, watch::isSuspended);
-        if (!asked) {
-            asked = true;
-            linstor.askSnapshots(resources)
+        if (!queryInFlight) {
+            queryInFlight = true;
+            linstor.snapshotsAsync(resources)
                     .onComplete(
-                            answer -> {
-                                asked = false;
-                                mayGoOn =
-                                        answer.failed()
-                                                || answer.result().stream()
+                            response -> {
+                                queryInFlight = false;
+                                mayBeRunning =
+                                        response.failed()
+                                                || response.result().stream()
                                                         .anyMatch(s -> isUnderWay(s, status));
                             });
         }

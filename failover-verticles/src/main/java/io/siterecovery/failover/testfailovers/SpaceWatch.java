@@ -13,16 +13,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Checks once a minute whether the copies leave room in the storage pools. Production's replicas
- * are in the same pools and fail when a pool is full.
+ * Checks once a minute that the clones leave enough space in the storage pools. Production replicas
+ * share these pools and fail when one is full.
  */
 final class SpaceWatch {
 
-    static final Duration EVERY = Duration.ofMinutes(1);
+    static final Duration INTERVAL = Duration.ofMinutes(1);
 
-    private record Look(Instant at, Optional<String> shortage) {}
+    private record Check(Instant at, Optional<String> shortage) {}
 
-    private final Map<TestId, Look> last = new HashMap<>();
+    private final Map<TestId, Check> last = new HashMap<>();
 
     /** Whether there are copies that could grow. */
     static boolean hasCopies(TestFailoverStatus status) {
@@ -32,18 +32,18 @@ final class SpaceWatch {
                 && !TestFailoverPolicy.CLEANING.equals(status.phase());
     }
 
-    /** The reason why the copies must be removed; empty also while LINSTOR does not answer. */
+    /** Why the clones must be removed; empty if there is enough space or LINSTOR is unreachable. */
     Optional<String> shortage(TestContext test, LinstorApi linstor, CopySpace space) {
         if (!hasCopies(test.status())) {
             last.remove(test.id());
             return Optional.empty();
         }
-        Look known = last.get(test.id());
-        if (known != null && test.now().isBefore(known.at().plus(EVERY))) {
+        Check known = last.get(test.id());
+        if (known != null && test.now().isBefore(known.at().plus(INTERVAL))) {
             return known.shortage();
         }
-        // Set before the call, because the answer may take long.
-        last.put(test.id(), new Look(test.now(), Optional.empty()));
+        // Set before the call, which may be slow.
+        last.put(test.id(), new Check(test.now(), Optional.empty()));
         List<String> copies =
                 SnapshotRequest.disks(test.status()).stream().map(Disk::copy).distinct().toList();
         Optional<String> shortage;
@@ -52,7 +52,7 @@ final class SpaceWatch {
         } catch (KubernetesFailure | LinstorRefusal unknown) {
             shortage = Optional.empty();
         }
-        last.put(test.id(), new Look(test.now(), shortage));
+        last.put(test.id(), new Check(test.now(), shortage));
         return shortage;
     }
 }

@@ -20,7 +20,7 @@ import java.util.Optional;
  */
 record TestCleanup(Deletions deletions, KubernetesApi cluster, String namespace, String test) {
 
-    /** Deletes the copies of all VMs. Returns whether they and their pods are gone. */
+    /** Deletes all test VMs. Returns whether they and their pods are gone. */
     boolean removeMachines(List<String> names) {
         if (!ownsNamespace()) {
             return true;
@@ -51,7 +51,7 @@ record TestCleanup(Deletions deletions, KubernetesApi cluster, String namespace,
         return found.isEmpty() || ours(kind, in, name).isEmpty();
     }
 
-    /** A copy that has lost its label must not keep the test's snapshots for ever. */
+    /** Ignores labels, so that an object that lost its label cannot pin the snapshots forever. */
     private void removeInside(ResourceKind kind, String name) {
         await(cluster.get(kind, namespace, name)).ifPresent(copy -> delete(kind, namespace, copy));
     }
@@ -77,7 +77,7 @@ record TestCleanup(Deletions deletions, KubernetesApi cluster, String namespace,
                                     meta.getName(),
                                     meta.getUid(),
                                     DeletionReason.TEST_ENDED)
-                            .recover(TestObjects::gone));
+                            .recover(TestObjects::ignoreNotFound));
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.siterecovery.failover.testfailovers;
 
 import io.siterecovery.events.cluster.CustomResourceFact;
-import io.siterecovery.failover.core.group.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.model.TestFailoverSpec;
 import io.siterecovery.model.TestFailoverSpec.Probe;
@@ -10,17 +10,17 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 
-/** One look at one test: its order, its status and its group. */
+/** The input for one reconcile of a test: its spec, status and group. */
 record TestContext(
         TestId id,
         CustomResourceFact fact,
         TestFailoverSpec spec,
         TestFailoverStatus status,
         GroupId group,
-        GroupObservation seen,
+        GroupObservation observed,
         Instant now) {
 
-    private static final String USUAL_NAMESPACE = "dr-test-isolated";
+    private static final String DEFAULT_NAMESPACE = "dr-test-isolated";
 
     String uid() {
         return fact.meta().uid();
@@ -36,10 +36,10 @@ record TestContext(
     }
 
     String namespace() {
-        return Objects.requireNonNullElse(spec.testNamespace(), USUAL_NAMESPACE);
+        return Objects.requireNonNullElse(spec.testNamespace(), DEFAULT_NAMESPACE);
     }
 
-    /** Whether the test has not begun, because it waits for its turn. */
+    /** Whether the test is still queued. */
     boolean isWaiting() {
         return spec.startBefore() != null && status.cluster() == null;
     }
@@ -49,12 +49,12 @@ record TestContext(
     }
 
     List<Probe> probes() {
-        TestFailoverSpec.Verification wished = spec.verification();
-        return wished == null || wished.probes() == null ? List.of() : wished.probes();
+        TestFailoverSpec.Verification configured = spec.verification();
+        return configured == null || configured.probes() == null ? List.of() : configured.probes();
     }
 
-    boolean asksAgents() {
-        TestFailoverSpec.Verification wished = spec.verification();
-        return wished == null || !Boolean.FALSE.equals(wished.dataConsistency());
+    boolean checksGuestAgents() {
+        TestFailoverSpec.Verification configured = spec.verification();
+        return configured == null || !Boolean.FALSE.equals(configured.dataConsistency());
     }
 }

@@ -1,6 +1,6 @@
 package io.siterecovery.failover.testfailovers;
 
-import io.siterecovery.failover.core.group.GroupObservation.Site;
+import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.testfailover.TestObservation.Request;
 import io.siterecovery.failover.core.testfailover.TestObservation.Writes;
 import io.siterecovery.model.TestFailoverStatus;
@@ -12,9 +12,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the disks of groups for their tests: snapshots of the replicas at the site that does not
- * run the group, and volumes made from them. Each storage model has its own implementation. Every
- * call may be repeated.
+ * Clones a group's disks for a test, from snapshots of the replicas at the standby site. Each
+ * storage model has its own implementation. All methods are idempotent.
  */
 interface TestDisks {
 
@@ -31,50 +30,50 @@ interface TestDisks {
             Optional<Instant> resumed) {}
 
     /**
-     * The node agents that have not reported these disks yet; empty if all have. After a start,
-     * reports may still arrive.
+     * Describes a node agent that is not reporting these disks; empty if all are. Shortly after
+     * startup, reports may still be on their way.
      */
-    Optional<String> silence(Site site, Instant now);
+    Optional<String> missingReports(Site site, Instant now);
 
     /**
      * Plans the copies. Nothing is created yet.
      *
      * @param site where the copies will run
-     * @param faults receives the reasons against the plan, each with a remedy
+     * @param faults collects the reasons why the test cannot run, each with a fix
      */
     List<Disk> plan(TestContext test, Site site, List<String> faults);
 
-    /** The message while the snapshots are taken. */
-    String announcement();
+    /** The status message while the snapshots are being taken. */
+    String progressMessage();
 
-    /** The message if the plan failed because of a call. */
-    String cannotPlan(KubernetesFailure failure);
+    /** The status message if planning failed because of an API call. */
+    String planFailureMessage(KubernetesFailure failure);
 
     /**
-     * Orders the snapshots and returns.
+     * Requests the snapshots without waiting for them.
      *
-     * @param planned the test's status, which is stored by now
-     * @param then called when there is an answer
+     * @param planned the test's status, already stored
+     * @param then called when the storage responds
      */
-    void order(TestContext test, TestFailoverStatus planned, Runnable then);
+    void requestSnapshots(TestContext test, TestFailoverStatus planned, Runnable then);
 
-    Snapshots look(TestContext test);
+    Snapshots observe(TestContext test);
 
-    /** Resumes production's writes, and gives up snapshots that are not finished. */
+    /** Resumes production writes, and abandons unfinished snapshots. */
     void resumeWrites(TestContext test);
 
-    /** Creates the test's namespace, and the volumes and claims in it. */
+    /** Creates the test namespace, and the PVs and PVCs for it. */
     void create(TestContext test, TestObjects objects);
 
     /** Deletes volumes and snapshots when no VM uses them. Returns true when nothing is left. */
     boolean remove(TestContext test, TestCleanup cleanup);
 
-    /** The reason why the copies must be removed before their time; empty if there is none. */
-    Optional<String> shortage(TestContext test);
+    /** Why the clones must be removed early; empty if there is no reason. */
+    Optional<String> spaceShortage(TestContext test);
 
-    /** Discards what is known of a test that has ended. */
+    /** Discards the in-memory state of a finished test. */
     void forget(TestId test);
 
-    /** Closes connections of its own. */
+    /** Closes any connections that the implementation owns. */
     default void close() {}
 }

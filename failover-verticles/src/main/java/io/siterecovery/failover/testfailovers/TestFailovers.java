@@ -1,9 +1,8 @@
 package io.siterecovery.failover.testfailovers;
 
 import io.siterecovery.events.cluster.CustomResourceFact;
-import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.failover.adapter.Deletions;
-import io.siterecovery.failover.adapter.OrdererLookup;
+import io.siterecovery.failover.adapter.RequesterLookup;
 import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
@@ -41,13 +40,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Carries out TestFailovers. Failovers never wait for them: a test ends as soon as a failover of
- * its group begins.
+ * Reconciles TestFailovers. Failovers never wait for them: a test ends as soon as a failover of its
+ * group starts.
  */
 public final class TestFailovers implements Capability {
 
     private static final Duration RECHECK = Duration.ofSeconds(1);
-    private static final Duration WHILE_WRITES_WAIT = Duration.ofMillis(500);
+    private static final Duration RESUME_INTERVAL = Duration.ofMillis(500);
 
     private final Ports ports;
     private final TenantRuntime runtime;
@@ -74,13 +73,13 @@ public final class TestFailovers implements Capability {
                         Objects.requireNonNullElse(
                                 ports.tenant().zone().testIsolation(), TestIsolation.DEFAULT));
         this.store = new TestStore(ports, view);
-        this.queue = runtime.queue(_ -> Urgency.NORMAL, this::look);
+        this.queue = runtime.queue(_ -> Urgency.NORMAL, this::reconcile);
         this.progress =
                 new TestProgress(
                         ports,
                         store,
-                        new OrdererLookup(ports, view, ResourceKind.TEST_FAILOVER),
-                        queue::wake);
+                        new RequesterLookup(ports, view, ResourceKind.TEST_FAILOVER),
+                        queue::enqueue);
         this.disks =
                 ports.tenant().usesDrbdOperator()
                         ? new OperatorDisks(ports, view)
@@ -93,7 +92,7 @@ public final class TestFailovers implements Capability {
                         disks,
                         new TestPlanner(disks, views, runtime.instanceId()),
                         progress,
-                        queue::wake);
+                        queue::enqueue);
     }
 
     @Override
@@ -103,11 +102,11 @@ public final class TestFailovers implements Capability {
             due.addAll(store.all());
         }
         for (Change change : batch.changes()) {
-            if (change instanceof Change.Test(FactKey object, _)) {
-                due.add(TestId.of(object));
+            if (change instanceof Change.Resource test && test.is(ResourceKind.TEST_FAILOVER)) {
+                due.add(TestId.of(test.object()));
             }
         }
-        due.forEach(queue::wake);
+        due.forEach(queue::enqueue);
     }
 
     @Override
@@ -116,10 +115,10 @@ public final class TestFailovers implements Capability {
         disks.close();
     }
 
-    private Optional<Instant> look(TestId id) {
-        Optional<CustomResourceFact> found = store.seen(id);
+    private Optional<Instant> reconcile(TestId id) {
+        Optional<CustomResourceFact> found = store.cached(id);
         if (found.isEmpty()) {
-            over(id);
+            forget(id);
             return Optional.empty();
         }
         CustomResourceFact fact = found.get();
@@ -132,7 +131,7 @@ public final class TestFailovers implements Capability {
             return Optional.empty();
         }
         if (status.removedAt() != null && !fact.meta().deleting()) {
-            over(id);
+            forget(id);
             return Optional.empty();
         }
         GroupId group = group(id, spec);
@@ -150,10 +149,10 @@ public final class TestFailovers implements Capability {
                         views.observe(group, runtime.instanceId(), now),
                         now);
         open.add(id);
-        return carryOut(test, TestFailoverPolicy.next(status, observe(test)));
+        return execute(test, TestFailoverPolicy.next(status, observe(test)));
     }
 
-    private void over(TestId id) {
+    private void forget(TestId id) {
         open.remove(id);
         disks.forget(id);
     }
@@ -174,21 +173,21 @@ public final class TestFailovers implements Capability {
     }
 
     private TestObservation observe(TestContext test) {
-        TestDisks.Snapshots seen = disks.look(test);
+        TestDisks.Snapshots observed = disks.observe(test);
         return new TestObservation(
                 test.now(),
                 test.fact().meta().deleting(),
                 RequestPolicy.isRestored(test.fact()),
-                givesWay(test),
-                seen.request(),
-                seen.writes(),
-                seen.pausedMillis(),
-                seen.resumed(),
+                interruption(test),
+                observed.request(),
+                observed.writes(),
+                observed.pausedMillis(),
+                observed.resumed(),
                 "Automatic".equals(test.spec().cleanupPolicy()),
                 RetentionTime.parse(test.spec().retentionTime()));
     }
 
-    private Optional<String> givesWay(TestContext test) {
+    private Optional<String> interruption(TestContext test) {
         if (views.leaving(test.group())) {
             return Optional.of("the deployment is being removed");
         }
@@ -196,28 +195,28 @@ public final class TestFailovers implements Capability {
             return Optional.empty();
         }
         if (views.isInOperation(test.group())) {
-            return Optional.of("a failover of the group has begun, which ends the test");
+            return Optional.of("a failover of the group started, which ends the test");
         }
         String where = test.status().cluster();
         boolean moved =
                 where != null
-                        && test.seen()
+                        && test.observed()
                                 .ownership()
-                                .filter(o -> o.ownership().holder().isAt(new ClusterId(where)))
+                                .filter(o -> o.ownership().owner().isAt(new ClusterId(where)))
                                 .isPresent();
         return moved
-                ? Optional.of("the group itself runs on " + where + " now")
-                : disks.shortage(test);
+                ? Optional.of("the group is now active on " + where)
+                : disks.spaceShortage(test);
     }
 
-    private Optional<Instant> carryOut(TestContext test, TestStep step) {
+    private Optional<Instant> execute(TestContext test, TestStep step) {
         try {
             return switch (step) {
                 case TestStep.Enter(TestFailoverStatus next) -> progress.enter(test, next);
                 case TestStep.TakeSnapshots() -> snapshots.take(test);
                 case TestStep.ResumeWrites() -> {
                     disks.resumeWrites(test);
-                    yield Optional.of(test.now().plus(WHILE_WRITES_WAIT));
+                    yield Optional.of(test.now().plus(RESUME_INTERVAL));
                 }
                 case TestStep.CreateVolumes() -> {
                     disks.create(test, objects(test));
@@ -231,11 +230,11 @@ public final class TestFailovers implements Capability {
                 case TestStep.Remove() -> remove(test);
                 case TestStep.RemoveFinalizer() -> {
                     store.removeFinalizer(test.id(), test.fact());
-                    over(test.id());
+                    forget(test.id());
                     yield Optional.empty();
                 }
-                case TestStep.Rest(Instant until) -> {
-                    Instant next = test.now().plus(SpaceWatch.EVERY);
+                case TestStep.Wait(Instant until) -> {
+                    Instant next = test.now().plus(SpaceWatch.INTERVAL);
                     boolean early = SpaceWatch.hasCopies(test.status()) && next.isBefore(until);
                     yield Optional.of(early ? next : until);
                 }

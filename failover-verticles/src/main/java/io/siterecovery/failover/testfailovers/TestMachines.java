@@ -6,11 +6,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.events.cluster.VirtualMachineDefinition;
 import io.siterecovery.events.cluster.VirtualMachineFact;
-import io.siterecovery.failover.core.group.Member;
+import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.testfailover.MachineCopy;
+import io.siterecovery.failover.core.testfailover.MachineState;
+import io.siterecovery.failover.core.testfailover.ProbeState;
+import io.siterecovery.failover.core.testfailover.TestEvaluation;
 import io.siterecovery.failover.core.testfailover.TestFailoverPolicy;
-import io.siterecovery.failover.core.testfailover.TestVerdict;
+import io.siterecovery.failover.core.testfailover.TestVmBuilder;
 import io.siterecovery.model.BootOrder;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.TestFailoverStatus;
@@ -32,19 +34,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Starts the copies of the VMs in the group's boot order, and checks them. */
+/** Starts the test VMs in the group's boot order, and verifies them. */
 final class TestMachines {
 
-    /** Time limit for a copy to run, and then for its guest agent to answer. */
-    private static final Duration LONGEST_START = Duration.ofMinutes(5);
+    /** Timeout for a test VM to start, and then for its guest agent to connect. */
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
 
     private final TestProbes probes = new TestProbes();
 
     /**
-     * The state of a copy. It is read from its cluster, because the namespace of a test may not be
+     * The state of a test VM. It is read from the cluster, because the test namespace may not be
      * watched.
      */
-    private record Guest(boolean runs, boolean ready, boolean agentAnswers) {
+    private record Guest(boolean runs, boolean ready, boolean agentConnected) {
 
         static final Guest NONE = new Guest(false, false, false);
 
@@ -54,11 +56,11 @@ final class TestMachines {
                             && !instance.at("/metadata").has("deletionTimestamp");
             return new Guest(
                     runs,
-                    runs && holds(instance, "Ready"),
-                    runs && holds(instance, "AgentConnected"));
+                    runs && isTrue(instance, "Ready"),
+                    runs && isTrue(instance, "AgentConnected"));
         }
 
-        private static boolean holds(JsonNode instance, String condition) {
+        private static boolean isTrue(JsonNode instance, String condition) {
             return instance.at("/status/conditions")
                     .valueStream()
                     .filter(c -> c.path("type").asText().equals(condition))
@@ -77,17 +79,17 @@ final class TestMachines {
         return guests;
     }
 
-    /** Starts the copies whose turn it is, and notes which ones run. */
+    /** Starts the test VMs that are next in the boot order, and records which are running. */
     TestFailoverStatus start(TestContext test, KubernetesApi cluster) {
         BootOrder order =
-                BootOrder.of(test.seen().definition().orElseThrow().spec().virtualMachines());
+                BootOrder.of(test.observed().definition().orElseThrow().spec().virtualMachines());
         Map<String, Guest> guests = guests(test, cluster);
         Map<String, Set<String>> waiting = order.waitingToStart(vm -> isReady(guests, vm, order));
         List<Machine> machines = new ArrayList<>();
         for (Machine machine : machines(test.status())) {
-            if (machine.state().equals("Waiting") && !waiting.containsKey(machine.name())) {
+            if (MachineState.WAITING.matches(machine) && !waiting.containsKey(machine.name())) {
                 machines.add(create(test, cluster, machine));
-            } else if (machine.state().equals("Starting")) {
+            } else if (MachineState.STARTING.matches(machine)) {
                 Guest guest = guests.getOrDefault(machine.name(), Guest.NONE);
                 machines.add(started(test, cluster, machine, guest));
             } else {
@@ -95,31 +97,35 @@ final class TestMachines {
             }
         }
         TestFailoverStatus next = test.status().with(machines);
-        if (machines.stream().anyMatch(m -> m.state().equals("Failed"))) {
-            return verdict(test, next);
+        if (machines.stream().anyMatch(MachineState.FAILED::matches)) {
+            return result(test, next);
         }
-        return machines.stream().allMatch(m -> m.state().equals("Running"))
-                ? next.in(TestFailoverPolicy.VERIFYING, "all copies run; asking their guest agents")
+        return machines.stream().allMatch(MachineState.RUNNING::matches)
+                ? next.in(
+                        TestFailoverPolicy.VERIFYING,
+                        "all test VMs are running; checking their guest agents")
                 : next.in(TestFailoverPolicy.MACHINES, progress(test, cluster, machines, waiting));
     }
 
-    /** Names a copy that holds up the boot order. The message is the result if time runs out. */
+    /**
+     * Names the test VM that blocks the boot order. On timeout, this message becomes the result.
+     */
     private static String progress(
             TestContext test,
             KubernetesApi cluster,
             List<Machine> machines,
             Map<String, Set<String>> waiting) {
-        return TestVerdict.overdue(machines, waiting, test.now().minus(LONGEST_START))
+        return TestEvaluation.overdue(machines, waiting, test.now().minus(START_TIMEOUT))
                 .map(
                         vm ->
-                                "VM %s runs but is not ready, and other VMs wait for it%s"
+                                "VM %s is running but not ready, and other VMs are waiting for it%s"
                                         .formatted(vm, TestProbes.addressHint(test, cluster, vm)))
-                .orElse("starting the copies of the VMs");
+                .orElse("starting the test VMs");
     }
 
     private static Machine create(TestContext test, KubernetesApi cluster, Machine machine) {
         Optional<Member> member =
-                test.seen().site(new ClusterId(cluster.name())).stream()
+                test.observed().site(new ClusterId(cluster.name())).stream()
                         .flatMap(site -> site.members().stream())
                         .filter(each -> each.name().equals(machine.name()))
                         .findFirst();
@@ -131,14 +137,14 @@ final class TestMachines {
                         test.disks().stream().map(Disk::claim).collect(Collectors.toSet()));
         return with(
                 machine,
-                "Starting",
+                MachineState.STARTING,
                 test.now(),
                 null,
                 member.flatMap(TestMachines::omissions).orElse(null));
     }
 
     private static Optional<String> omissions(Member member) {
-        return MachineCopy.omissions(
+        return TestVmBuilder.omissions(
                 member.localDiscs(),
                 member.vm()
                         .map(VirtualMachineFact::definition)
@@ -149,7 +155,7 @@ final class TestMachines {
 
     private static boolean isReady(Map<String, Guest> guests, String vm, BootOrder order) {
         Guest guest = guests.getOrDefault(vm, Guest.NONE);
-        return order.asksGuestAgent(vm) ? guest.agentAnswers() : guest.ready();
+        return order.asksGuestAgent(vm) ? guest.agentConnected() : guest.ready();
     }
 
     private static Machine started(
@@ -157,80 +163,81 @@ final class TestMachines {
         Instant since = Objects.requireNonNullElse(machine.since(), test.now());
         if (guest.runs()) {
             long seconds = Duration.between(since, test.now()).toSeconds();
-            return with(machine, "Running", since, seconds, null);
+            return with(machine, MachineState.RUNNING, since, seconds, null);
         }
-        if (test.now().isBefore(since.plus(LONGEST_START))) {
+        if (test.now().isBefore(since.plus(START_TIMEOUT))) {
             return machine;
         }
-        String says =
+        String status =
                 await(cluster.get(ResourceKind.VIRTUAL_MACHINE, test.namespace(), machine.name()))
                         .map(vm -> KubernetesJson.tree(vm).at("/status/printableStatus").asText())
-                        .orElse("nothing");
+                        .orElse("unknown");
         return with(
                 machine,
-                "Failed",
+                MachineState.FAILED,
                 since,
                 null,
-                "did not run within %d minutes; KubeVirt says %s"
-                        .formatted(LONGEST_START.toMinutes(), says));
+                "did not start within %d minutes (KubeVirt status: %s)"
+                        .formatted(START_TIMEOUT.toMinutes(), status));
     }
 
-    /** Checks the guest agents of all copies, then runs the probes. */
+    /** Checks the guest agents of all test VMs, then runs the probes. */
     TestFailoverStatus verify(TestContext test, KubernetesApi cluster) {
         Map<String, Guest> guests = guests(test, cluster);
         List<Machine> machines = new ArrayList<>();
         for (Machine machine : machines(test.status())) {
             Guest guest = guests.getOrDefault(machine.name(), Guest.NONE);
             machines.add(
-                    machine.state().equals("Running")
-                            ? asked(test, cluster, machine, guest)
+                    MachineState.RUNNING.matches(machine)
+                            ? checkGuest(test, cluster, machine, guest)
                             : machine);
         }
         TestFailoverStatus next = test.status().with(machines);
-        if (machines.stream().anyMatch(m -> m.state().equals("Running"))) {
+        if (machines.stream().anyMatch(MachineState.RUNNING::matches)) {
             return next;
         }
-        boolean works = machines.stream().noneMatch(m -> m.state().equals("Failed"));
+        boolean works = machines.stream().noneMatch(MachineState.FAILED::matches);
         TestFailoverStatus probed = works ? probes.run(test, next, cluster) : next;
-        return TestVerdict.probes(probed).stream()
-                        .anyMatch(probe -> probe.state().equals(TestProbes.RUNNING))
+        return TestEvaluation.probes(probed).stream().anyMatch(ProbeState.RUNNING::matches)
                 ? probed
-                : verdict(test, probed);
+                : result(test, probed);
     }
 
-    private static TestFailoverStatus verdict(TestContext test, TestFailoverStatus status) {
-        return TestVerdict.of(status, test.seen().past().median(), test.now());
+    private static TestFailoverStatus result(TestContext test, TestFailoverStatus status) {
+        return TestEvaluation.of(status, test.observed().past().median(), test.now());
     }
 
-    private static Machine asked(
+    private static Machine checkGuest(
             TestContext test, KubernetesApi cluster, Machine machine, Guest guest) {
         if (!guest.runs()) {
-            return with(machine, "Failed", machine.since(), null, "ran, and then stopped");
+            return with(
+                    machine, MachineState.FAILED, machine.since(), null, "started, then stopped");
         }
-        if (!test.asksAgents() || !Boolean.TRUE.equals(machine.agent())) {
+        if (!test.checksGuestAgents() || !Boolean.TRUE.equals(machine.agent())) {
             String why =
-                    test.asksAgents()
-                            ? "runs; its guest was not asked, because no guest agent answers in"
-                                    + " production"
-                            : "runs";
-            return with(machine, "Verified", machine.since(), machine.seconds(), why);
+                    test.checksGuestAgents()
+                            ? "running; guest check skipped because the production VM has no"
+                                    + " connected guest agent"
+                            : "running";
+            return with(machine, MachineState.VERIFIED, machine.since(), machine.seconds(), why);
         }
-        int mounted = guest.agentAnswers() ? fileSystems(test, cluster, machine.name()) : 0;
+        int mounted = guest.agentConnected() ? fileSystems(test, cluster, machine.name()) : 0;
         if (mounted > 0) {
-            String says = "the guest agent answers; file systems mounted: " + mounted;
-            return with(machine, "Verified", machine.since(), machine.seconds(), says);
+            String message = "guest agent connected; file systems mounted: " + mounted;
+            return with(
+                    machine, MachineState.VERIFIED, machine.since(), machine.seconds(), message);
         }
         Instant since = Objects.requireNonNullElse(machine.since(), test.now());
-        return test.now().isBefore(since.plus(LONGEST_START.multipliedBy(2)))
+        return test.now().isBefore(since.plus(START_TIMEOUT.multipliedBy(2)))
                 ? machine
                 : with(
                         machine,
-                        "Failed",
+                        MachineState.FAILED,
                         since,
                         machine.seconds(),
-                        guest.agentAnswers()
-                                ? "the guest has mounted no file system"
-                                : "runs, but its guest agent does not answer as in production");
+                        guest.agentConnected()
+                                ? "the guest has no mounted file systems"
+                                : "running, but its guest agent did not connect as it does in production");
     }
 
     private static int fileSystems(TestContext test, KubernetesApi cluster, String vm) {
@@ -255,16 +262,21 @@ final class TestMachines {
 
     private static Machine with(
             Machine machine,
-            String state,
+            MachineState state,
             @Nullable Instant since,
             @Nullable Long seconds,
             @Nullable String message) {
-        // An earlier message says what the copy started without.
+        // Keep the earlier message, which lists what the test VM started without.
         String all =
                 Stream.of(message, machine.message())
                         .filter(Objects::nonNull)
                         .collect(Collectors.joining("; "));
         return new Machine(
-                machine.name(), state, since, seconds, machine.agent(), all.isEmpty() ? null : all);
+                machine.name(),
+                state.value(),
+                since,
+                seconds,
+                machine.agent(),
+                all.isEmpty() ? null : all);
     }
 }

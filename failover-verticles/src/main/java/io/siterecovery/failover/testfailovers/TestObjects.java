@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
-import io.siterecovery.failover.core.testfailover.MachineCopy;
+import io.siterecovery.failover.core.testfailover.TestVmBuilder;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.TestFailoverStatus.Disk;
@@ -82,21 +82,21 @@ final class TestObjects {
     }
 
     /**
-     * Creates a volume for a copied disk, and the claim that is bound to it.
+     * Creates a PV for a cloned disk, and the PVC that is bound to it.
      *
-     * @param original namespace of the group, whose claim has the form of the disk
+     * @param original the group's namespace, whose PVC provides the access and volume modes
      */
     void createDisk(Disk disk, String original, long sizeKib) {
-        JsonNode claim = read(ResourceKind.PERSISTENT_VOLUME_CLAIM, original, disk.claim());
+        JsonNode pvc = read(ResourceKind.PERSISTENT_VOLUME_CLAIM, original, disk.claim());
         String size = sizeKib + "Ki";
         String name = volume(disk);
         ObjectNode volume = object(ResourceKind.PERSISTENT_VOLUME, "", name);
         ObjectNode spec = volume.putObject("spec");
         spec.putObject("capacity").put("storage", size);
-        form(claim, spec);
+        copyModes(pvc, spec);
         spec.put("persistentVolumeReclaimPolicy", "Retain").put("storageClassName", "");
         ObjectNode csi = spec.putObject("csi").put("driver", DRIVER);
-        likeOriginal(claim, spec, csi);
+        likeOriginal(pvc, spec, csi);
         csi.put(
                 "volumeHandle",
                 disk.volume() == 0 ? disk.copy() : disk.copy() + "/" + disk.volume());
@@ -106,16 +106,16 @@ final class TestObjects {
                 .put("namespace", namespace)
                 .put("name", disk.claim());
         create(ResourceKind.PERSISTENT_VOLUME, volume);
-        ObjectNode bound = claimLike(claim);
-        ObjectNode wish = bound.putObject("spec");
-        form(claim, wish);
-        wish.put("storageClassName", "").put("volumeName", name);
-        wish.putObject("resources").putObject("requests").put("storage", size);
+        ObjectNode bound = pvcLike(pvc);
+        ObjectNode pvcSpec = bound.putObject("spec");
+        copyModes(pvc, pvcSpec);
+        pvcSpec.put("storageClassName", "").put("volumeName", name);
+        pvcSpec.putObject("resources").putObject("requests").put("storage", size);
         create(ResourceKind.PERSISTENT_VOLUME_CLAIM, bound);
     }
 
     /** The metadata of the copy of a PVC. KubeVirt finds a VM's TPM and EFI state by a label. */
-    ObjectNode claimLike(JsonNode original) {
+    ObjectNode pvcLike(JsonNode original) {
         ObjectNode copy =
                 object(
                         ResourceKind.PERSISTENT_VOLUME_CLAIM,
@@ -129,14 +129,14 @@ final class TestObjects {
     }
 
     /** Copies the volume mode, the type of the file system and its mount options. */
-    private void likeOriginal(JsonNode claim, ObjectNode spec, ObjectNode csi) {
-        String original = claim.at("/spec/volumeName").asText();
+    private void likeOriginal(JsonNode pvc, ObjectNode spec, ObjectNode csi) {
+        String original = pvc.at("/spec/volumeName").asText();
         if (original.isEmpty()) {
             return;
         }
         JsonNode source = read(ResourceKind.PERSISTENT_VOLUME, "", original).path("spec");
         // Since the plan, a user may have replaced the PVC with one that names any volume.
-        if (!source.at("/claimRef/namespace").equals(claim.at("/metadata/namespace"))) {
+        if (!source.at("/claimRef/namespace").equals(pvc.at("/metadata/namespace"))) {
             return;
         }
         if (source.has("mountOptions")) {
@@ -149,9 +149,9 @@ final class TestObjects {
         }
     }
 
-    static void form(JsonNode claim, ObjectNode spec) {
-        spec.set("accessModes", claim.at("/spec/accessModes"));
-        spec.put("volumeMode", claim.at("/spec/volumeMode").asText("Filesystem"));
+    static void copyModes(JsonNode pvc, ObjectNode spec) {
+        spec.set("accessModes", pvc.at("/spec/accessModes"));
+        spec.put("volumeMode", pvc.at("/spec/volumeMode").asText("Filesystem"));
     }
 
     /**
@@ -161,13 +161,13 @@ final class TestObjects {
      */
     void createMachine(String original, String name, Set<String> localDiscs, Set<String> copied) {
         JsonNode vm = read(ResourceKind.VIRTUAL_MACHINE, original, name);
-        ObjectNode machine = MachineCopy.of(vm, namespace, test, localDiscs);
-        Optional<String> lacking = MachineCopy.missingClaim(machine, copied);
+        ObjectNode machine = TestVmBuilder.of(vm, namespace, test, localDiscs);
+        Optional<String> lacking = TestVmBuilder.missingClaim(machine, copied);
         if (lacking.isPresent()) {
             throw new KubernetesFailure(
                     Reason.INVALID,
                     0,
-                    "VM %s cannot be tested: its ephemeral disk reads PVC %s, which a test does not copy. Use a containerDisk or a replicated disk instead"
+                    "VM %s cannot be tested: its ephemeral disk is backed by PVC %s, which test failovers do not copy. Use a containerDisk or a replicated disk instead"
                             .formatted(name, lacking.get()));
         }
         for (Reference reference : References.of(vm)) {
@@ -208,7 +208,7 @@ final class TestObjects {
         create(ResourceKind.JOB, job);
     }
 
-    static Future<Void> gone(Throwable failure) {
+    static Future<Void> ignoreNotFound(Throwable failure) {
         return failure instanceof KubernetesFailure f && f.reason() == Reason.NOT_FOUND
                 ? Future.succeededFuture()
                 : Future.failedFuture(failure);

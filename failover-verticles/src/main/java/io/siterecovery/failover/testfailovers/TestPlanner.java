@@ -1,11 +1,12 @@
 package io.siterecovery.failover.testfailovers;
 
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
-import io.siterecovery.failover.core.group.GroupObservation;
-import io.siterecovery.failover.core.group.GroupObservation.Site;
-import io.siterecovery.failover.core.group.Member;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.ownership.Holder;
+import io.siterecovery.failover.core.ownership.Owner;
+import io.siterecovery.failover.core.testfailover.MachineState;
 import io.siterecovery.failover.core.testfailover.ProbeJob;
 import io.siterecovery.failover.core.testfailover.TestFailoverPolicy;
 import io.siterecovery.failover.view.GroupViews;
@@ -20,15 +21,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Plans a test before anything is created: where it runs, which disks are copied, and which reasons
- * there are against it. A refusal at this point does not affect production.
+ * Plans a test before anything is created: where it runs, which disks are cloned, and whether it
+ * must be rejected. A rejection at this point does not affect production.
  */
 final class TestPlanner {
 
     /** A plan, or the reason why there is none. */
     sealed interface Plan {
 
-        /** The status to store before the snapshots are ordered. */
+        /** The status to store before the snapshots are requested. */
         record Ready(TestFailoverStatus status) implements Plan {}
 
         record Refused(String why) implements Plan {}
@@ -44,58 +45,53 @@ final class TestPlanner {
         this.instance = instance;
     }
 
-    /**
-     * The cluster where copies of the group can run, which is the one that does not run the group.
-     */
-    static Optional<ClusterId> site(GroupObservation seen) {
-        return seen.ownership()
-                .map(o -> o.ownership().holder())
-                .filter(Holder.At.class::isInstance)
-                .flatMap(Holder::home)
+    /** The standby site, where the test VMs run. */
+    static Optional<ClusterId> site(GroupObservation observed) {
+        return observed.ownership()
+                .map(o -> o.ownership().owner())
+                .filter(Owner.At.class::isInstance)
+                .flatMap(Owner::home)
                 .flatMap(
                         home ->
-                                seen.sites().stream()
+                                observed.sites().stream()
                                         .map(Site::cluster)
                                         .filter(cluster -> !cluster.equals(home))
                                         .findFirst());
     }
 
-    /** The reason against a test, as far as it is known without a call. */
+    /** Why the test must be rejected, based on checks that need no API call. */
     Optional<String> refusal(TestContext test) {
-        GroupObservation seen = test.seen();
+        GroupObservation observed = test.observed();
         String named = test.spec().protectionGroupRef().namespace();
         if (named != null && !named.equals(test.group().namespace())) {
             // A user who may write in one namespace must not suspend the writes of another one.
             return Optional.of(
-                    "on a workload cluster a TestFailover is for groups of its own namespace; make it"
-                            + " in "
+                    "on a workload cluster, a TestFailover must be in the same namespace as its group;"
+                            + " create it in "
                             + named);
         }
-        if (seen.definition().isEmpty()) {
-            return Optional.of("there is no ProtectionGroup " + test.group());
+        if (observed.definition().isEmpty()) {
+            return Optional.of("ProtectionGroup " + test.group() + " not found");
         }
-        Optional<ClusterId> site = site(seen);
+        Optional<ClusterId> site = site(observed);
         if (site.isEmpty()) {
-            return Optional.of(
-                    "no cluster runs "
-                            + test.group()
-                            + " now, so there is nothing to compare with");
+            return Optional.of(test.group() + " has no active site, so it cannot be tested now");
         }
         String where = site.get().name();
         if (!test.id().isOnQuorum() && !test.id().cluster().equals(where)) {
             return Optional.of(
-                    "%s runs on %s; make the TestFailover on %s"
+                    "%s is active on %s; create the TestFailover on %s"
                             .formatted(test.group(), test.id().cluster(), where));
         }
         if (test.namespace().equals(test.group().namespace())) {
-            return Optional.of("testNamespace must not be the group's own namespace");
+            return Optional.of("testNamespace must differ from the group's namespace");
         }
-        return strangeProbe(test);
+        return invalidProbe(test);
     }
 
-    private static Optional<String> strangeProbe(TestContext test) {
+    private static Optional<String> invalidProbe(TestContext test) {
         Set<String> vms =
-                test.seen().sites().stream()
+                test.observed().sites().stream()
                         .flatMap(site -> site.members().stream())
                         .map(Member::name)
                         .collect(Collectors.toSet());
@@ -103,34 +99,36 @@ final class TestPlanner {
     }
 
     /**
-     * The agents or clusters that have not reported yet. After a start, reports may still arrive.
+     * Describes an agent or cluster that is not reporting. Shortly after startup, reports may still
+     * be on their way.
      */
-    Optional<String> silence(TestContext test) {
-        GroupObservation seen = test.seen();
-        if (seen.definition().isEmpty()) {
+    Optional<String> missingReports(TestContext test) {
+        GroupObservation observed = test.observed();
+        if (observed.definition().isEmpty()) {
             return views.absenceCounts(test.now())
                     ? Optional.empty()
-                    : Optional.of("not all clusters have reported " + test.group());
+                    : Optional.of(
+                            test.group() + " was not found, but not all clusters have reported");
         }
-        Optional<Site> site = site(seen).flatMap(seen::site);
+        Optional<Site> site = site(observed).flatMap(observed::site);
         if (site.filter(s -> !s.known()).isPresent()) {
-            return site.map(s -> s.cluster().name() + " does not answer");
+            return site.map(s -> s.cluster().name() + " is unreachable");
         }
-        return site.flatMap(s -> disks.silence(s, test.now()));
+        return site.flatMap(s -> disks.missingReports(s, test.now()));
     }
 
     Plan plan(TestContext test) {
-        ClusterId where = site(test.seen()).orElseThrow();
-        Site site = test.seen().site(where).orElseThrow();
+        ClusterId where = site(test.observed()).orElseThrow();
+        Site site = test.observed().site(where).orElseThrow();
         List<String> faults = new ArrayList<>();
         for (Member member : site.members()) {
             if (member.vm().isEmpty()) {
-                faults.add("VM " + member.name() + " is not defined on " + where.name());
+                faults.add("VM " + member.name() + " does not exist on " + where.name());
             }
         }
         List<Disk> planned = disks.plan(test, site, faults);
         if (planned.isEmpty() && faults.isEmpty()) {
-            faults.add("the group has no disk to copy");
+            faults.add("the group has no disks to snapshot");
         }
         return faults.isEmpty()
                 ? new Plan.Ready(status(test, where, planned))
@@ -141,7 +139,7 @@ final class TestPlanner {
         return new TestFailoverStatus(
                 TestFailoverPolicy.SNAPSHOTS,
                 null,
-                disks.announcement(),
+                disks.progressMessage(),
                 test.status().startedAt(),
                 null,
                 null,
@@ -149,21 +147,28 @@ final class TestPlanner {
                 new WritePause(instance, test.now(), null, null),
                 test.snapshot(),
                 planned,
-                machines(test.seen(), where),
+                machines(test.observed(), where),
                 test.group().toString(),
                 null);
     }
 
-    private static List<Machine> machines(GroupObservation seen, ClusterId where) {
+    private static List<Machine> machines(GroupObservation observed, ClusterId where) {
         List<Machine> machines = new ArrayList<>();
-        for (Site site : seen.sites()) {
+        for (Site site : observed.sites()) {
             if (!site.cluster().equals(where)) {
                 for (Member member : site.members()) {
                     boolean agent =
                             member.instance()
                                     .filter(VirtualMachineInstanceFact::agentAnswers)
                                     .isPresent();
-                    machines.add(new Machine(member.name(), "Waiting", null, null, agent, null));
+                    machines.add(
+                            new Machine(
+                                    member.name(),
+                                    MachineState.WAITING.value(),
+                                    null,
+                                    null,
+                                    agent,
+                                    null));
                 }
             }
         }

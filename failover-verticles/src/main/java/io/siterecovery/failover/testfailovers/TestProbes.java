@@ -5,9 +5,10 @@ import static io.vertx.core.Future.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.failover.core.testfailover.IsolationCheck;
-import io.siterecovery.failover.core.testfailover.MachineCopy;
 import io.siterecovery.failover.core.testfailover.ProbeJob;
-import io.siterecovery.failover.core.testfailover.TestVerdict;
+import io.siterecovery.failover.core.testfailover.ProbeState;
+import io.siterecovery.failover.core.testfailover.TestEvaluation;
+import io.siterecovery.failover.core.testfailover.TestVmBuilder;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.TestFailoverSpec.Probe;
 import io.siterecovery.model.TestFailoverStatus;
@@ -22,37 +23,34 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
-/** Runs all probes of a test at the same time, each as a Job beside the copies. */
+/** Runs all probes of a test concurrently, each as a Job in the test namespace. */
 final class TestProbes {
 
-    static final String RUNNING = "Running";
-    private static final String SUCCEEDED = "Succeeded";
-    private static final String FAILED = "Failed";
+    /** Timeout for a test VM to get an IP address. */
+    private static final Duration ADDRESS_TIMEOUT = Duration.ofMinutes(10);
 
-    /** Time limit for a copy to get an address. */
-    private static final Duration LONGEST_START = Duration.ofMinutes(10);
-
-    /** Starts probes that have not started, and notes the results of the others. */
+    /** Starts new probes, and collects the results of the others. */
     TestFailoverStatus run(TestContext test, TestFailoverStatus status, KubernetesApi cluster) {
         if (test.probes().isEmpty()) {
             return status;
         }
         TestObjects objects = new TestObjects(cluster, test.namespace(), test.uid());
-        List<ProbeResult> before = TestVerdict.probes(status);
+        List<ProbeResult> before = TestEvaluation.probes(status);
         List<ProbeResult> results = new ArrayList<>();
         for (Probe probe : test.probes()) {
             Optional<ProbeResult> known =
                     before.stream().filter(r -> r.name().equals(probe.name())).findFirst();
             results.add(
-                    known.filter(r -> !r.state().equals(RUNNING)).isPresent()
+                    known.filter(r -> !ProbeState.RUNNING.matches(r)).isPresent()
                             ? known.get()
-                            : look(test, probe, known, cluster, objects));
+                            : observe(test, probe, known, cluster, objects));
         }
         return status.with(new Report(null, null, null, results, IsolationCheck.of(status)));
     }
 
-    private static ProbeResult look(
+    private static ProbeResult observe(
             TestContext test,
             Probe probe,
             Optional<ProbeResult> before,
@@ -62,23 +60,23 @@ final class TestProbes {
         Optional<GenericKubernetesResource> job =
                 await(cluster.get(ResourceKind.JOB, test.namespace(), name));
         if (job.isEmpty()) {
-            return begin(test, probe, cluster, objects, name);
+            return start(test, probe, cluster, objects, name);
         }
-        String said =
+        String output =
                 await(cluster.list(ResourceKind.POD, test.namespace(), "job-name=" + name)).stream()
-                        .map(pod -> ProbeJob.said(KubernetesJson.tree(pod)))
-                        .filter(words -> !words.isEmpty())
+                        .map(pod -> ProbeJob.output(KubernetesJson.tree(pod)))
+                        .filter(text -> !text.isEmpty())
                         .reduce((_, last) -> last)
                         .or(() -> before.map(ProbeResult::message))
                         .orElse("");
-        return switch (ProbeJob.end(KubernetesJson.tree(job.get()))) {
-            case "Complete" -> new ProbeResult(probe.name(), SUCCEEDED, null);
+        return switch (ProbeJob.state(KubernetesJson.tree(job.get()))) {
+            case SUCCEEDED -> result(probe, ProbeState.SUCCEEDED, null);
             case FAILED ->
-                    new ProbeResult(
-                            probe.name(),
-                            FAILED,
-                            failure(probe, said) + hint(test, probe, said, cluster));
-            default -> new ProbeResult(probe.name(), RUNNING, said.isEmpty() ? null : said);
+                    result(
+                            probe,
+                            ProbeState.FAILED,
+                            failure(probe, output) + hint(test, probe, output, cluster));
+            case RUNNING -> result(probe, ProbeState.RUNNING, output.isEmpty() ? null : output);
         };
     }
 
@@ -86,28 +84,29 @@ final class TestProbes {
      * The message of a failed probe. If a Job exceeds its time limit, its pod is deleted, and no
      * output is left.
      */
-    private static String failure(Probe probe, String said) {
-        return said.isEmpty()
-                ? "did not end within %d s".formatted(ProbeJob.limit(probe).toSeconds())
-                : said;
+    private static String failure(Probe probe, String output) {
+        return output.isEmpty()
+                ? "timed out after %d s".formatted(ProbeJob.limit(probe).toSeconds())
+                : output;
     }
 
-    /** The likely cause if the copy did not answer at all. */
-    private static String hint(TestContext test, Probe probe, String said, KubernetesApi cluster) {
-        return probe.vm() != null && ProbeJob.mayBeUnreachable(probe, said)
+    /** The likely cause if the test VM did not respond at all. */
+    private static String hint(
+            TestContext test, Probe probe, String output, KubernetesApi cluster) {
+        return probe.vm() != null && ProbeJob.mayBeUnreachable(probe, output)
                 ? addressHint(test, cluster, probe.vm())
                 : "";
     }
 
-    /** A further sentence if the copy lacks a network of this VM; otherwise empty. */
+    /** An extra sentence if the test VM lacks one of this VM's networks; otherwise empty. */
     static String addressHint(TestContext test, KubernetesApi cluster, String name) {
         return await(cluster.get(ResourceKind.VIRTUAL_MACHINE, test.group().namespace(), name))
-                .flatMap(vm -> MachineCopy.addressHint(KubernetesJson.tree(vm)))
+                .flatMap(vm -> TestVmBuilder.addressHint(KubernetesJson.tree(vm)))
                 .map(hint -> ". " + hint)
                 .orElse("");
     }
 
-    private static ProbeResult begin(
+    private static ProbeResult start(
             TestContext test,
             Probe probe,
             KubernetesApi cluster,
@@ -118,20 +117,26 @@ final class TestProbes {
                         .filter(machine -> machine.name().equals(probe.vm()))
                         .findFirst();
         if (probe.vm() != null && vm.isEmpty()) {
-            return new ProbeResult(
-                    probe.name(), FAILED, "the group has no VM " + probe.vm() + " to probe");
+            return result(
+                    probe, ProbeState.FAILED, "the group has no VM " + probe.vm() + " to probe");
         }
         Map<String, String> addresses = addresses(test, cluster);
         if (probe.vm() != null && !addresses.containsKey(probe.vm())) {
             boolean tooLong =
                     vm.map(Machine::since)
-                            .filter(since -> test.now().isAfter(since.plus(LONGEST_START)))
+                            .filter(since -> test.now().isAfter(since.plus(ADDRESS_TIMEOUT)))
                             .isPresent();
-            return new ProbeResult(
-                    probe.name(), tooLong ? FAILED : RUNNING, probe.vm() + " has no address");
+            return result(
+                    probe,
+                    tooLong ? ProbeState.FAILED : ProbeState.RUNNING,
+                    probe.vm() + " has no IP address");
         }
         objects.createJob(name, ProbeJob.spec(probe, addresses, objects.readNamespace()));
-        return new ProbeResult(probe.name(), RUNNING, null);
+        return result(probe, ProbeState.RUNNING, null);
+    }
+
+    private static ProbeResult result(Probe probe, ProbeState state, @Nullable String message) {
+        return new ProbeResult(probe.name(), state.value(), message);
     }
 
     private static Map<String, String> addresses(TestContext test, KubernetesApi cluster) {

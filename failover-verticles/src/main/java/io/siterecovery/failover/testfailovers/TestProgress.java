@@ -6,11 +6,11 @@ import io.siterecovery.events.Topics;
 import io.siterecovery.events.operation.TestFailoverEnded;
 import io.siterecovery.events.operation.TestFailoverEnded.Part;
 import io.siterecovery.failover.adapter.Events;
-import io.siterecovery.failover.adapter.OrdererLookup;
+import io.siterecovery.failover.adapter.RequesterLookup;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.request.RequestPolicy.Place;
+import io.siterecovery.failover.core.request.RequestPolicy.ObjectRef;
+import io.siterecovery.failover.core.testfailover.TestEvaluation;
 import io.siterecovery.failover.core.testfailover.TestFailoverPolicy;
-import io.siterecovery.failover.core.testfailover.TestVerdict;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.TestFailoverStatus;
@@ -36,26 +36,27 @@ final class TestProgress {
 
     private final Ports ports;
     private final TestStore store;
-    private final OrdererLookup orderers;
-    private final Consumer<TestId> wake;
+    private final RequesterLookup requesters;
+    private final Consumer<TestId> enqueue;
     private final Events events;
 
     /**
-     * @param wake wakes the loop of a test
+     * @param enqueue enqueues a test
      */
-    TestProgress(Ports ports, TestStore store, OrdererLookup orderers, Consumer<TestId> wake) {
+    TestProgress(
+            Ports ports, TestStore store, RequesterLookup requesters, Consumer<TestId> enqueue) {
         this.ports = ports;
         this.store = store;
-        this.orderers = orderers;
-        this.wake = wake;
+        this.requesters = requesters;
+        this.enqueue = enqueue;
         this.events = new Events(ports);
     }
 
-    /** Stores a status. Returns when to look again if nothing happens before. */
+    /** Stores a status. Returns when to requeue. */
     Optional<Instant> enter(TestContext test, TestFailoverStatus decided) {
         TestFailoverStatus before = test.status();
         TestFailoverStatus next =
-                decided.of(test.group().toString()).orderedBy(orderer(test, decided));
+                decided.of(test.group().toString()).orderedBy(requester(test, decided));
         if (next.equals(before)) {
             return Optional.of(test.now().plus(RECHECK));
         }
@@ -66,21 +67,21 @@ final class TestProgress {
         if (before.result() == null && next.result() != null) {
             report(test, next, next.result());
         }
-        wake.accept(test.id());
+        enqueue.accept(test.id());
         return Optional.empty();
     }
 
-    /** Null until an API server vouches for a name. */
-    private @Nullable String orderer(TestContext test, TestFailoverStatus next) {
+    /** Null until an API server has verified the name. */
+    private @Nullable String requester(TestContext test, TestFailoverStatus next) {
         if (test.status().orderedBy() != null) {
             return test.status().orderedBy();
         }
         TestId id = test.id();
-        Place place =
-                new Place(id.cluster(), ResourceKind.TEST_FAILOVER, id.namespace(), id.name());
-        orderers.ask(place, test.fact());
+        ObjectRef place =
+                new ObjectRef(id.cluster(), ResourceKind.TEST_FAILOVER, id.namespace(), id.name());
+        requesters.lookUp(place, test.fact());
         boolean ends = test.status().result() == null && next.result() != null;
-        return (ends ? orderers.finallyOf(place, test.fact()) : orderers.of(place, test.fact()))
+        return (ends ? requesters.awaitOf(place, test.fact()) : requesters.of(place, test.fact()))
                 .orElse(null);
     }
 
@@ -89,7 +90,7 @@ final class TestProgress {
     }
 
     /** Ends a test that could not begin. Its result does not count for the group. */
-    Optional<Instant> giveUp(TestContext test, String why) {
+    Optional<Instant> abandon(TestContext test, String why) {
         return enter(test, TestFailoverPolicy.notBegun(test.status(), why, test.now()));
     }
 
@@ -114,7 +115,7 @@ final class TestProgress {
                         TestMachines.machines(next).stream()
                                 .map(vm -> new Part(vm.name(), vm.state(), vm.message()))
                                 .toList(),
-                        TestVerdict.probes(next).stream()
+                        TestEvaluation.probes(next).stream()
                                 .map(
                                         probe ->
                                                 new Part(
@@ -142,7 +143,7 @@ final class TestProgress {
                                         .addKeyValue("tenant", ports.tenant().name())
                                         .addKeyValue("test", test.id())
                                         .addKeyValue("reason", String.valueOf(e.getMessage()))
-                                        .log("could not publish a report"));
+                                        .log("failed to publish test report"));
     }
 
     private void log(TestContext test, TestFailoverStatus next) {
@@ -160,14 +161,14 @@ final class TestProgress {
         publish(test, next, result);
         events.write(
                 ports.cluster(test.id().cluster()),
-                new Events.About(
+                new Events.InvolvedObject(
                         ResourceKind.TEST_FAILOVER,
                         test.id().namespace(),
                         test.id().name(),
                         test.uid()),
                 "Test" + result,
                 next.message()
-                        + "\nOrdered by "
+                        + "\nRequested by "
                         + Objects.requireNonNullElse(next.orderedBy(), "unknown"),
                 result.equals(TestFailoverPolicy.FAILED),
                 test.now());

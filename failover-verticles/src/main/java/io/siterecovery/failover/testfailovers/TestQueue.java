@@ -20,7 +20,7 @@ import java.util.Optional;
  */
 final class TestQueue {
 
-    /** Whether a test may order its snapshots. */
+    /** Whether a test may request its snapshots. */
     sealed interface Turn {
 
         record Now() implements Turn {}
@@ -51,13 +51,13 @@ final class TestQueue {
         for (TestId other : store.all()) {
             if (!other.equals(test.id())) {
                 Optional<String> first =
-                        store.seen(other).flatMap(fact -> waitsFor(test, other, fact));
+                        store.cached(other).flatMap(fact -> waitsFor(test, other, fact));
                 if (first.isPresent()) {
                     return new Turn.Later(first.get());
                 }
             }
         }
-        String site = TestPlanner.site(test.seen()).orElseThrow().name();
+        String site = TestPlanner.site(test.observed()).orElseThrow().name();
         return in(ports.cluster(site), test.namespace(), test.uid());
     }
 
@@ -69,7 +69,7 @@ final class TestQueue {
             return Optional.of("waiting for the snapshot of " + other);
         }
         if (test.isWaiting() && status.cluster() != null && status.result() == null) {
-            return Optional.of("waiting for the test " + other);
+            return Optional.of("waiting for test " + other + " to finish");
         }
         boolean hasNamespace =
                 status.cluster() != null
@@ -77,7 +77,7 @@ final class TestQueue {
                         && fact.spec().path("testNamespace").asText().equals(test.namespace());
         return hasNamespace
                 ? Optional.of(
-                        "waiting for namespace %s, which %s uses"
+                        "waiting for namespace %s, which is in use by %s"
                                 .formatted(test.namespace(), other))
                 : Optional.empty();
     }
@@ -94,9 +94,9 @@ final class TestQueue {
             return new Turn.Never(
                     exists(site, namespace)
                             ? taken(site, namespace)
-                            : ("the control plane may not make and delete the namespace %s on %s."
-                                            + " Leave testNamespace out, or add this name where"
-                                            + " rbac-workload.yaml has dr-test-isolated")
+                            : ("the control plane is not permitted to create and delete namespace %s on %s."
+                                            + " Omit testNamespace, or add this name next to dr-test-isolated in"
+                                            + " rbac-workload.yaml")
                                     .formatted(namespace, site.name()));
         }
         if (owner.isEmpty() || owner.get().equals(test)) {
@@ -105,12 +105,13 @@ final class TestQueue {
         return owner.get().isEmpty()
                 ? new Turn.Never(taken(site, namespace))
                 : new Turn.Later(
-                        "waiting for namespace %s, which another test uses".formatted(namespace));
+                        "waiting for namespace %s, which is in use by another test"
+                                .formatted(namespace));
     }
 
     private static String taken(KubernetesApi site, String namespace) {
-        return ("namespace %s exists on %s, and a test makes and deletes its own. Leave"
-                        + " testNamespace out, or name one that does not exist")
+        return ("namespace %s already exists on %s, but a test creates and deletes its own namespace."
+                        + " Omit testNamespace, or set it to a namespace that does not exist")
                 .formatted(namespace, site.name());
     }
 

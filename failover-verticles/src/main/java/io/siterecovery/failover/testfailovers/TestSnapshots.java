@@ -16,29 +16,31 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Orders the snapshots of tests, one test at a time. */
+/** Requests snapshots for one test at a time. */
 final class TestSnapshots {
 
     private static final Duration RECHECK = Duration.ofSeconds(1);
 
     /** Interval of the checks while another test uses the namespace or takes its snapshots. */
-    private static final Duration TURN = Duration.ofSeconds(5);
+    private static final Duration QUEUE_POLL_INTERVAL = Duration.ofSeconds(5);
 
-    /** How long clusters, node agents or the storage may be silent before the test is given up. */
-    private static final Duration LONGEST_SILENCE = Duration.ofMinutes(1);
+    /**
+     * How long clusters, node agents or storage may be unreachable before the test is abandoned.
+     */
+    private static final Duration UNREACHABLE_TIMEOUT = Duration.ofMinutes(1);
 
     private final TestStore store;
     private final TestDisks disks;
     private final TestPlanner planner;
     private final TestQueue queue;
     private final TestProgress progress;
-    private final Consumer<TestId> wake;
+    private final Consumer<TestId> enqueue;
 
-    /** Since when a cluster or a node agent has been silent that a test needs. */
-    private final Map<TestId, Instant> unheardSince = new HashMap<>();
+    /** Since when a cluster or node agent that a test needs has not been reporting. */
+    private final Map<TestId, Instant> unreportedSince = new HashMap<>();
 
-    /** Since when a call has failed that the plan of a test needs. */
-    private final Map<TestId, Instant> silentSince = new HashMap<>();
+    /** Since when the calls to plan a test have been failing. */
+    private final Map<TestId, Instant> failingSince = new HashMap<>();
 
     /**
      * The test that is being planned. Others see its resources only after its status was stored.
@@ -52,16 +54,16 @@ final class TestSnapshots {
             TestDisks disks,
             TestPlanner planner,
             TestProgress progress,
-            Consumer<TestId> wake) {
+            Consumer<TestId> enqueue) {
         this.store = store;
         this.disks = disks;
         this.planner = planner;
         this.queue = new TestQueue(ports, store, views);
         this.progress = progress;
-        this.wake = wake;
+        this.enqueue = enqueue;
     }
 
-    /** Orders the snapshots of a test if it is its turn. Returns when to look again. */
+    /** Requests the snapshots of a test if it is next. Returns when to requeue. */
     Optional<Instant> take(TestContext test) {
         if (planned != null) {
             return Optional.of(test.now().plus(RECHECK));
@@ -76,25 +78,25 @@ final class TestSnapshots {
 
     private Optional<Instant> inTurn(TestContext test) {
         if (test.isTooLate()) {
-            return progress.giveUp(
+            return progress.abandon(
                     test,
-                    "the test did not begin before %s; last: %s"
+                    "the test did not start before %s; last status: %s"
                             .formatted(test.spec().startBefore(), test.status().message()));
         }
-        Optional<String> silence = planner.silence(test);
-        if (silence.isPresent() && isPatient(test, unheardSince)) {
+        Optional<String> missing = planner.missingReports(test);
+        if (missing.isPresent() && isWithinTimeout(test, unreportedSince)) {
             return Optional.of(test.now().plus(RECHECK));
         }
-        unheardSince.remove(test.id());
-        Optional<String> refusal = silence.or(() -> planner.refusal(test));
+        unreportedSince.remove(test.id());
+        Optional<String> refusal = missing.or(() -> planner.refusal(test));
         if (refusal.isPresent()) {
-            return progress.giveUp(test, refusal.get());
+            return progress.abandon(test, refusal.get());
         }
         return switch (queue.of(test)) {
-            case Turn.Never(String why) -> progress.giveUp(test, why);
+            case Turn.Never(String why) -> progress.abandon(test, why);
             case Turn.Later(String why) -> {
                 progress.enter(test, test.status().in(TestFailoverPolicy.SNAPSHOTS, why));
-                yield Optional.of(test.now().plus(TURN));
+                yield Optional.of(test.now().plus(QUEUE_POLL_INTERVAL));
             }
             case Turn.Now() -> planAndTake(test);
         };
@@ -107,28 +109,28 @@ final class TestSnapshots {
                 // The status is stored first, so that the next instance knows of the snapshot and
                 // resumes the writes.
                 store.store(test.id(), test.fact(), next);
-                disks.order(test, next, () -> wake.accept(test.id()));
+                disks.requestSnapshots(test, next, () -> enqueue.accept(test.id()));
                 yield Optional.of(test.now().plus(RECHECK));
             }
         };
     }
 
-    private static boolean isPatient(TestContext test, Map<TestId, Instant> silences) {
-        Instant since = silences.computeIfAbsent(test.id(), _ -> test.now());
-        return test.now().isBefore(since.plus(LONGEST_SILENCE));
+    private static boolean isWithinTimeout(TestContext test, Map<TestId, Instant> waitingSince) {
+        Instant since = waitingSince.computeIfAbsent(test.id(), _ -> test.now());
+        return test.now().isBefore(since.plus(UNREACHABLE_TIMEOUT));
     }
 
     private Plan plan(TestContext test) {
         try {
             Plan plan = planner.plan(test);
-            silentSince.remove(test.id());
+            failingSince.remove(test.id());
             return plan;
-        } catch (KubernetesFailure silent) {
-            if (silent.reason() == Reason.UNREACHABLE && isPatient(test, silentSince)) {
-                throw silent;
+        } catch (KubernetesFailure failure) {
+            if (failure.reason() == Reason.UNREACHABLE && isWithinTimeout(test, failingSince)) {
+                throw failure;
             }
-            silentSince.remove(test.id());
-            return new Plan.Refused(disks.cannotPlan(silent));
+            failingSince.remove(test.id());
+            return new Plan.Refused(disks.planFailureMessage(failure));
         }
     }
 }

@@ -2,7 +2,7 @@ package io.siterecovery.failover.testfailovers;
 
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
-import io.siterecovery.failover.adapter.OrderStatusWriter;
+import io.siterecovery.failover.adapter.RequestStatusWriter;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ResourceJson;
@@ -17,16 +17,16 @@ final class TestStore {
 
     private final Ports ports;
     private final TenantView view;
-    private final OrderStatusWriter objects;
+    private final RequestStatusWriter objects;
 
     TestStore(Ports ports, TenantView view) {
         this.ports = ports;
         this.view = view;
-        this.objects = new OrderStatusWriter(ports, view, ResourceKind.TEST_FAILOVER);
+        this.objects = new RequestStatusWriter(ports, view, ResourceKind.TEST_FAILOVER);
     }
 
-    Optional<CustomResourceFact> seen(TestId id) {
-        return objects.seen(id.key());
+    Optional<CustomResourceFact> cached(TestId id) {
+        return objects.cached(id.key());
     }
 
     /** Every TestFailover of the deployment. */
@@ -35,7 +35,7 @@ final class TestStore {
         for (String cluster :
                 List.of(ports.tenant().primary(), ports.tenant().dr(), FactKey.QUORUM)) {
             for (String in : view.namespaces(cluster, ResourceKind.TEST_FAILOVER)) {
-                view.shelf(cluster, ResourceKind.TEST_FAILOVER, in)
+                view.list(cluster, ResourceKind.TEST_FAILOVER, in)
                         .keySet()
                         .forEach(name -> all.add(new TestId(cluster, in, name)));
             }

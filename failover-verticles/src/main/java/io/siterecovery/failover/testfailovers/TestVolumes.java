@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** Creates the copies of a group's disks from their snapshots, in the namespace of the test. */
+/** Restores a group's disks from their snapshots into the test namespace. */
 final class TestVolumes {
 
     void create(TestContext test, TestObjects objects, LinstorApi linstor) {
@@ -40,6 +40,8 @@ final class TestVolumes {
                 .orElseThrow(
                         () ->
                                 new LinstorRefusal(
-                                        "the snapshot of " + disk.resource() + " is gone"));
+                                        "the snapshot of "
+                                                + disk.resource()
+                                                + " no longer exists"));
     }
 }

@@ -15,31 +15,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Resumes the writes of disks through LINSTOR. Each disk has calls of its own, so that a call that
- * hangs does not delay the other disks.
+ * Resumes disk writes through LINSTOR. Each disk has its own calls, so that one hanging call does
+ * not delay the other disks.
  *
- * <p>A call without an answer may have died with its controller, or LINSTOR may be slow. Therefore
- * a call with a short time limit is repeated until it is answered, and beside it there is one with
- * a long limit. Resuming writes twice has no effect.
+ * <p>A call without a response may have died with its controller, or LINSTOR may just be slow. A
+ * call with a short timeout is therefore retried until it succeeds, in parallel with one that has a
+ * long timeout. Resuming is idempotent.
  */
 final class WriteResumption {
 
     private static final Logger LOG = LoggerFactory.getLogger(WriteResumption.class);
 
-    /** LINSTOR usually needs less. Production waits, so the next call has to follow soon. */
-    private static final Duration SHORT = Duration.ofSeconds(1);
+    /** LINSTOR is usually faster. Production is blocked, so the retry must follow soon. */
+    private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
 
     private static final Duration RETRY = Duration.ofSeconds(1);
 
-    /** For the node agents to say that a disk takes writes, before it is resumed again. */
-    private static final Duration TO_CONFIRM = Duration.ofSeconds(5);
+    /**
+     * Time for the node agents to confirm that a disk accepts writes, before it is resumed again.
+     */
+    private static final Duration CONFIRMATION_DELAY = Duration.ofSeconds(5);
 
     private static final class Disk {
-        private boolean askedShortly;
-        private boolean askedPatiently;
+        private boolean shortCallInFlight;
+        private boolean longCallInFlight;
         private boolean hangs;
         private boolean warned;
-        private Instant answered = Instant.MIN;
+        private Instant respondedAt = Instant.MIN;
     }
 
     private final Supplier<Instant> clock;
@@ -51,35 +53,35 @@ final class WriteResumption {
     }
 
     /**
-     * Sends the calls that are due, and returns. Call it again every second until writes go on.
+     * Sends the calls that are due, without waiting. Call every second until writes have resumed.
      *
-     * @param suspended whether the node agents say that a disk takes no writes
+     * @param suspended whether the node agents report a disk as suspended
      */
     void resume(LinstorApi linstor, Collection<String> resources, Predicate<String> suspended) {
         for (String resource : resources) {
             Disk disk = disks.computeIfAbsent(resource, _ -> new Disk());
-            Duration pause = suspended.test(resource) ? RETRY : TO_CONFIRM;
-            if (clock.get().isBefore(disk.answered.plus(pause))) {
+            Duration pause = suspended.test(resource) ? RETRY : CONFIRMATION_DELAY;
+            if (clock.get().isBefore(disk.respondedAt.plus(pause))) {
                 continue;
             }
-            if (!disk.askedShortly) {
-                disk.askedShortly = true;
+            if (!disk.shortCallInFlight) {
+                disk.shortCallInFlight = true;
                 Instant sent = clock.get();
-                linstor.resumeWrites(resource, mark(), SHORT)
+                linstor.resumeWrites(resource, mark(), SHORT_TIMEOUT)
                         .onComplete(
-                                answer -> {
-                                    disk.askedShortly = false;
-                                    disk.hangs = !clock.get().isBefore(sent.plus(SHORT));
-                                    note(resource, disk, answer);
+                                response -> {
+                                    disk.shortCallInFlight = false;
+                                    disk.hangs = !clock.get().isBefore(sent.plus(SHORT_TIMEOUT));
+                                    onResponse(resource, disk, response);
                                 });
             }
-            if (disk.hangs && !disk.askedPatiently) {
-                disk.askedPatiently = true;
+            if (disk.hangs && !disk.longCallInFlight) {
+                disk.longCallInFlight = true;
                 linstor.resumeWrites(resource, mark(), LinstorApi.DEADLINE)
                         .onComplete(
-                                answer -> {
-                                    disk.askedPatiently = false;
-                                    note(resource, disk, answer);
+                                response -> {
+                                    disk.longCallInFlight = false;
+                                    onResponse(resource, disk, response);
                                 });
             }
         }
@@ -89,32 +91,34 @@ final class WriteResumption {
         return clock.get() + " " + ++calls;
     }
 
-    private void note(String resource, Disk disk, AsyncResult<?> answer) {
-        if (answer.succeeded()) {
-            disk.answered = clock.get();
+    private void onResponse(String resource, Disk disk, AsyncResult<?> response) {
+        if (response.succeeded()) {
+            disk.respondedAt = clock.get();
             disk.hangs = false;
             disk.warned = false;
         } else if (!disk.warned) {
             disk.warned = true;
             LOG.atWarn()
                     .addKeyValue("resource", resource)
-                    .addKeyValue("reason", answer.cause().getMessage())
-                    .log("LINSTOR did not resume writes; asking again");
+                    .addKeyValue("reason", response.cause().getMessage())
+                    .log("LINSTOR failed to resume writes; retrying");
         }
     }
 
     /** When LINSTOR had resumed all of these; empty if it has not. */
-    Optional<Instant> answered(Collection<String> resources) {
-        return answers(resources).min(Comparator.naturalOrder()).filter(Instant.MIN::isBefore);
+    Optional<Instant> resumedAt(Collection<String> resources) {
+        return responseTimes(resources)
+                .min(Comparator.naturalOrder())
+                .filter(Instant.MIN::isBefore);
     }
 
-    /** Its last answer for any of these; {@link Instant#MIN} if there was none. */
-    Instant lastAnswer(Collection<String> resources) {
-        return answers(resources).max(Comparator.naturalOrder()).orElse(Instant.MIN);
+    /** LINSTOR's latest response for any of these; {@link Instant#MIN} if there was none. */
+    Instant lastResponse(Collection<String> resources) {
+        return responseTimes(resources).max(Comparator.naturalOrder()).orElse(Instant.MIN);
     }
 
-    private Stream<Instant> answers(Collection<String> resources) {
+    private Stream<Instant> responseTimes(Collection<String> resources) {
         return resources.stream()
-                .map(resource -> disks.getOrDefault(resource, new Disk()).answered);
+                .map(resource -> disks.getOrDefault(resource, new Disk()).respondedAt);
     }
 }

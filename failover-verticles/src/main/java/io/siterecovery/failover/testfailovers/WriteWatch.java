@@ -15,13 +15,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Decides from the node agents' reports whether disks take writes, and how long they did not.
- * LINSTOR is not asked, because it reports writes as resumed that are not.
+ * Determines from node agent reports whether disks accept writes, and how long they were paused.
+ * LINSTOR is not used, because it can report writes as resumed when they are not.
  */
 final class WriteWatch {
 
     /** The reason that DRBD reports for writes that were suspended by a command. */
-    private static final String BY_ORDER = "user";
+    private static final String SUSPENDED_BY_USER = "user";
 
     /** The clocks of the broker and of this process may differ by this much. */
     private static final Duration SKEW = Duration.ofSeconds(1);
@@ -38,49 +38,52 @@ final class WriteWatch {
     }
 
     /**
-     * Whether the disks take writes now.
+     * Whether the disks accept writes now.
      *
-     * @param since when LINSTOR last answered; earlier reports do not count
+     * @param since the time of LINSTOR's last response; earlier reports do not count
      */
-    Writes look(Collection<String> resources, Instant since, Instant now) {
-        Set<String> speaking =
-                views.speaking(now).stream()
+    Writes observe(Collection<String> resources, Instant since, Instant now) {
+        Set<String> reporting =
+                views.reportingAgents(now).stream()
                         .map(s -> s.site().name() + "/" + s.node())
                         .collect(Collectors.toSet());
         suspended.clear();
-        boolean heard = true;
+        boolean current = true;
         for (String resource : resources) {
-            boolean told = false;
-            for (RoutedDrbdState said : view.drbd(resource)) {
-                DrbdResourceState state = said.state();
-                String node = said.cluster() + "/" + state.node();
-                boolean held = state.suspended().contains(BY_ORDER);
+            boolean reported = false;
+            for (RoutedDrbdState report : view.drbd(resource)) {
+                DrbdResourceState state = report.state();
+                String node = report.cluster() + "/" + state.node();
+                boolean held = state.suspended().contains(SUSPENDED_BY_USER);
                 measure(node + " " + resource, held, state.observedAt());
-                if (speaking.contains(node)) {
+                if (reporting.contains(node)) {
                     if (held) {
                         suspended.add(resource);
                     }
-                    heard &= isHeard(said, since);
-                    told = true;
+                    current &= isCurrent(report, since);
+                    reported = true;
                 }
             }
-            heard &= told;
+            current &= reported;
         }
         if (!suspended.isEmpty()) {
             return Writes.SUSPENDED;
         }
-        return heard ? Writes.RUNNING : Writes.UNKNOWN;
+        return current ? Writes.RUNNING : Writes.UNKNOWN;
     }
 
-    /** Whether an agent said at the last look that this disk takes no writes. */
+    /** Whether an agent reported this disk as suspended at the last check. */
     boolean isSuspended(String resource) {
         return suspended.contains(resource);
     }
 
-    /** Whether the agent's state is current. It was, at the time of its last heartbeat. */
-    private boolean isHeard(RoutedDrbdState said, Instant since) {
-        return view.beat(said.cluster(), said.state().node())
-                .filter(beat -> beat.complete() && beat.appendedAt().isAfter(since.plus(SKEW)))
+    /** Whether the agent's state is current, as confirmed by a later heartbeat. */
+    private boolean isCurrent(RoutedDrbdState report, Instant since) {
+        return view.heartbeat(report.cluster(), report.state().node())
+                .filter(
+                        heartbeat ->
+                                heartbeat.complete()
+                                        && heartbeat.appendedAt().isAfter(since.plus(SKEW)))
                 .isPresent();
     }
 
@@ -95,7 +98,7 @@ final class WriteWatch {
         }
     }
 
-    /** The longest time for which a disk took no writes; zero if it was too short to be seen. */
+    /** The longest pause of any disk; zero if it was too short to measure. */
     long longestMillis() {
         return longest;
     }

@@ -1,4 +1,4 @@
-/** Test failovers: copies of a group at the other site, made from snapshots of LINSTOR's. */
+/** Reconciles TestFailovers: starts a group's VMs at the standby site from snapshots. */
 @NullMarked
 package io.siterecovery.failover.testfailovers;
 

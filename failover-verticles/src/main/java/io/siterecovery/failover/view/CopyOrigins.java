@@ -2,13 +2,13 @@ package io.siterecovery.failover.view;
 
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.ReachabilityFact;
-import io.siterecovery.failover.core.group.CopyOrigin;
-import io.siterecovery.failover.core.group.GroupObservation.Copy;
+import io.siterecovery.failover.core.group.membership.CopyOrigin;
+import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.ownership.Holder;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
+import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ResourceKind;
 import java.util.List;
@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Compares the {@link CopyOrigin} of copies with the clusters that the deployment has now. */
-record CopyOrigins(TenantView view, String hubNamespace, List<ClusterId> sites) {
+record CopyOrigins(TenantView view, String quorumNamespace, List<ClusterId> sites) {
 
     /**
      * The origin that copies of a definition record.
@@ -30,12 +30,15 @@ record CopyOrigins(TenantView view, String hubNamespace, List<ClusterId> sites) 
 
     /** A site's object of a group. A copy that outlives its original counts as the original. */
     Copy asObserved(
-            ClusterId site, GroupId group, Copy object, Supplier<Optional<OwnershipSeen>> owned) {
+            ClusterId site,
+            GroupId group,
+            Copy object,
+            Supplier<Optional<ObservedOwnership>> owned) {
         String other = (sites.getFirst().equals(site) ? sites.getLast() : sites.getFirst()).name();
         boolean inherited =
-                object.madeByUs()
+                object.isManagedCopy()
                         && lacks(other, group.namespace(), group.name())
-                        && lacks(FactKey.QUORUM, hubNamespace, group.name())
+                        && lacks(FactKey.QUORUM, quorumNamespace, group.name())
                         && !outlivedQuorum(object)
                         && (CopyOrigin.outlivedSite(object, siteId(other))
                                 || CopyOrigin.isKept(
@@ -44,12 +47,14 @@ record CopyOrigins(TenantView view, String hubNamespace, List<ClusterId> sites) 
     }
 
     /** While a group fails over, either site may end up active. */
-    private static boolean mayBeActive(ClusterId site, Copy copy, Optional<OwnershipSeen> owned) {
-        Ownership ownership = owned.map(OwnershipSeen::ownership).orElseGet(Ownership::unclaimed);
-        return switch (ownership.holder()) {
-            case Holder.At(var active) -> active.equals(site);
-            case Holder.Moving _ -> true;
-            case Holder.Unclaimed _ -> !"stopped".equals(copy.spec().desiredState());
+    private static boolean mayBeActive(
+            ClusterId site, Copy copy, Optional<ObservedOwnership> owned) {
+        Ownership ownership =
+                owned.map(ObservedOwnership::ownership).orElseGet(Ownership::unclaimed);
+        return switch (ownership.owner()) {
+            case Owner.At(var active) -> active.equals(site);
+            case Owner.Moving _ -> true;
+            case Owner.Unclaimed _ -> !"stopped".equals(copy.spec().desiredState());
         };
     }
 
@@ -59,8 +64,7 @@ record CopyOrigins(TenantView view, String hubNamespace, List<ClusterId> sites) 
 
     private boolean lacks(String cluster, String namespace, String group) {
         return view.reachability(cluster).filter(ReachabilityFact::complete).isPresent()
-                && !view.shelf(cluster, ResourceKind.PROTECTION_GROUP, namespace)
-                        .containsKey(group);
+                && !view.list(cluster, ResourceKind.PROTECTION_GROUP, namespace).containsKey(group);
     }
 
     private String siteId(String cluster) {

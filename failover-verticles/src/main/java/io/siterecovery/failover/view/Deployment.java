@@ -3,7 +3,7 @@ package io.siterecovery.failover.view;
 import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
-import io.siterecovery.failover.core.group.DeploymentRestrictions;
+import io.siterecovery.failover.core.group.model.DeploymentRestrictions;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
@@ -19,15 +19,15 @@ final class Deployment {
     private final Tenant tenant;
 
     /**
-     * The version of the view at which the zone was read. Every look at a group needs it, so it is
-     * read once for each version.
+     * The view version at which the zone was parsed. Every reconcile needs it, so it is cached per
+     * version.
      */
     private long readAt = -1;
 
     private boolean leaving;
     private Optional<CustomResourceFact> zone = Optional.empty();
     private UnlistedNamespaces unlisted;
-    private DeploymentRestrictions standing = DeploymentRestrictions.GOOD;
+    private DeploymentRestrictions restrictions = DeploymentRestrictions.NONE;
 
     Deployment(TenantView view, Tenant tenant) {
         this.view = view;
@@ -36,8 +36,9 @@ final class Deployment {
     }
 
     /**
-     * Whether the deployment is being removed or gives this namespace back, and may do so now.
-     * Groups are then released as if they had no definition. Objects that users wrote stay.
+     * Whether the deployment is being removed or is releasing this namespace, and nothing blocks
+     * that. Groups are then released as if they were deleted, but objects created by users are
+     * kept.
      */
     boolean leaving(String namespace) {
         read();
@@ -49,9 +50,9 @@ final class Deployment {
         return unlisted;
     }
 
-    DeploymentRestrictions standing() {
+    DeploymentRestrictions restrictions() {
         read();
-        return standing;
+        return restrictions;
     }
 
     private void read() {
@@ -59,7 +60,10 @@ final class Deployment {
             readAt = view.version();
             leaving = isLeaving();
             unlisted = readUnlisted();
-            standing = zones().findAny().isPresent() ? said() : DeploymentRestrictions.GOOD;
+            restrictions =
+                    zones().findAny().isPresent()
+                            ? cordonRestrictions()
+                            : DeploymentRestrictions.NONE;
         }
     }
 
@@ -80,7 +84,7 @@ final class Deployment {
                                         && condition.path("status").asText().equals("True"));
     }
 
-    private DeploymentRestrictions said() {
+    private DeploymentRestrictions cordonRestrictions() {
         Optional<String> cordoned =
                 zones().flatMap(
                                 zone ->
@@ -98,19 +102,19 @@ final class Deployment {
                                                 + why.replaceAll("\\R", " ")
                                                 + "); an emergency failover is still possible");
         return cordoned.isEmpty()
-                ? DeploymentRestrictions.GOOD
+                ? DeploymentRestrictions.NONE
                 : new DeploymentRestrictions(cordoned, cordoned);
     }
 
     /**
-     * Restrictions for a group that no site holds yet, because it may exceed the limit.
+     * Restrictions for a group without an active site yet, which may exceed a limit.
      *
-     * @param held groups that are held by a site
+     * @param held the number of groups with an active site
      * @param machines their VMs
      */
-    DeploymentRestrictions standing(int held, int machines, int more) {
-        DeploymentRestrictions standing = standing();
-        if (standing.refusesClaim().isPresent()) {
+    DeploymentRestrictions restrictions(int held, int machines, int more) {
+        DeploymentRestrictions standing = restrictions();
+        if (standing.refusesProtection().isPresent()) {
             return standing;
         }
         Granted granted = tenant.granted();
@@ -118,14 +122,14 @@ final class Deployment {
             return new DeploymentRestrictions(
                     Optional.empty(),
                     Optional.of(
-                            "the deployment may have %d groups and has %d"
+                            "the deployment is limited to %d groups and already has %d"
                                     .formatted(granted.groups().getAsInt(), held)));
         }
         if (machines + more > granted.virtualMachines().orElse(Integer.MAX_VALUE)) {
             return new DeploymentRestrictions(
                     Optional.empty(),
                     Optional.of(
-                            "the deployment may protect %d VMs and protects %d; this group has %d"
+                            "the deployment is limited to %d VMs and already protects %d; this group has %d"
                                     .formatted(
                                             granted.virtualMachines().getAsInt(), machines, more)));
         }
@@ -134,7 +138,7 @@ final class Deployment {
 
     private Stream<CustomResourceFact> zones() {
         return view
-                .shelf(FactKey.QUORUM, ResourceKind.PROTECTION_ZONE, tenant.namespace())
+                .list(FactKey.QUORUM, ResourceKind.PROTECTION_ZONE, tenant.namespace())
                 .values()
                 .stream()
                 .flatMap(Deployment::resource);

@@ -8,12 +8,12 @@ import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.events.cluster.VirtualMachineDefinition;
 import io.siterecovery.events.cluster.VirtualMachineDefinition.Need;
 import io.siterecovery.events.cluster.VirtualMachineFact;
-import io.siterecovery.failover.core.definition.DefinitionPair.Way;
+import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
 import io.siterecovery.failover.core.deletion.Provenance;
-import io.siterecovery.failover.core.group.Departure.Leaver;
-import io.siterecovery.failover.core.group.Departure.Made;
-import io.siterecovery.failover.core.group.Member;
-import io.siterecovery.failover.core.group.Member.Disk;
+import io.siterecovery.failover.core.group.membership.MemberRemoval.ManagedObject;
+import io.siterecovery.failover.core.group.membership.MemberRemoval.RemovedVm;
+import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.model.Member.Disk;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.view.facts.Facts;
 import io.siterecovery.failover.view.facts.TenantView;
@@ -36,56 +36,60 @@ final class ExclusiveCopies {
         this.namespace = namespace;
     }
 
-    Leaver of(Member here, Member there, Way way) {
-        List<Made> copies = new ArrayList<>();
-        there.disks().forEach(disk -> copies.addAll(disk(disk, there.name(), way)));
+    RemovedVm of(Member here, Member there, Direction direction) {
+        List<ManagedObject> copies = new ArrayList<>();
+        there.disks().forEach(disk -> copies.addAll(disk(disk, there.name(), direction)));
         there.vm()
                 .map(VirtualMachineFact::definition)
                 .map(VirtualMachineDefinition::needs)
                 .orElse(List.of())
-                .forEach(need -> configuration(need, there.name(), way).ifPresent(copies::add));
-        return new Leaver(there.name(), here, there, List.copyOf(copies), retained(here, way.to()));
+                .forEach(
+                        need ->
+                                configuration(need, there.name(), direction)
+                                        .ifPresent(copies::add));
+        return new RemovedVm(
+                there.name(), here, there, List.copyOf(copies), retained(here, direction.to()));
     }
 
     /** A user's PVC needs its volume, and a user's volume may be deleted with its PVC. */
-    private List<Made> disk(Disk disk, String vm, Way way) {
-        String at = way.to().name();
+    private List<ManagedObject> disk(Disk disk, String vm, Direction direction) {
+        String at = direction.to().name();
         Optional<String> volume = disk.pvc().map(PersistentVolumeClaimFact::volumeName);
         boolean ours =
-                !isForeign(ResourceKind.PERSISTENT_VOLUME_CLAIM, namespace, disk.claim(), way)
+                !isForeign(ResourceKind.PERSISTENT_VOLUME_CLAIM, namespace, disk.claim(), direction)
                         && volume.filter(
                                         name ->
                                                 isForeign(
                                                         ResourceKind.PERSISTENT_VOLUME,
                                                         "",
                                                         name,
-                                                        way))
+                                                        direction))
                                 .isEmpty();
         if (!ours
                 || disk.attached()
                 || !view.users(at, namespace, disk.claim()).equals(Set.of(vm))) {
             return List.of();
         }
-        List<Made> copies = new ArrayList<>();
-        made(ResourceKind.PERSISTENT_VOLUME_CLAIM, namespace, disk.claim(), way)
+        List<ManagedObject> copies = new ArrayList<>();
+        made(ResourceKind.PERSISTENT_VOLUME_CLAIM, namespace, disk.claim(), direction)
                 .ifPresent(copies::add);
         for (String name : view.volumesFor(at, namespace, disk.claim())) {
-            made(ResourceKind.PERSISTENT_VOLUME, "", name, way).ifPresent(copies::add);
+            made(ResourceKind.PERSISTENT_VOLUME, "", name, direction).ifPresent(copies::add);
         }
         return copies;
     }
 
     /**
-     * Volumes that may have their own reclaim policy again, because the other site no longer has
-     * them. Before that, deleting a volume at one site would delete the data of both.
+     * Volumes whose original reclaim policy can be restored, because the other site no longer has
+     * them. Until then, deleting a volume at one site would delete the data at both.
      */
-    private List<Made> retained(Member here, ClusterId other) {
+    private List<ManagedObject> retained(Member here, ClusterId other) {
         Set<String> known =
-                view.shelf(other.name(), ResourceKind.PERSISTENT_VOLUME, "").values().stream()
+                view.list(other.name(), ResourceKind.PERSISTENT_VOLUME, "").values().stream()
                         .filter(PersistentVolumeFact.class::isInstance)
                         .map(pv -> String.valueOf(((PersistentVolumeFact) pv).volumeHandle()))
                         .collect(Collectors.toSet());
-        List<Made> retained = new ArrayList<>();
+        List<ManagedObject> retained = new ArrayList<>();
         for (Disk disk : here.disks()) {
             disk.pv()
                     .filter(pv -> pv.meta().annotations().containsKey(ApiGroups.RECLAIM_POLICY))
@@ -100,33 +104,35 @@ final class ExclusiveCopies {
         return List.copyOf(retained);
     }
 
-    private static Made volume(String name, ObjectMeta meta) {
-        return new Made(ResourceKind.PERSISTENT_VOLUME, "", name, meta.uid());
+    private static ManagedObject volume(String name, ObjectMeta meta) {
+        return new ManagedObject(ResourceKind.PERSISTENT_VOLUME, "", name, meta.uid());
     }
 
-    private Optional<Made> configuration(Need need, String vm, Way way) {
-        FactKey key = new FactKey(way.to().name(), need.kind(), need.namespace(), need.name());
+    private Optional<ManagedObject> configuration(Need need, String vm, Direction direction) {
+        FactKey key =
+                new FactKey(direction.to().name(), need.kind(), need.namespace(), need.name());
         if (need.isOutside(namespace) || !view.needing(key).equals(Set.of(vm))) {
             return Optional.empty();
         }
         return ResourceKind.CONFIGURATION.stream()
                 .filter(kind -> kind.qualified().equals(need.kind()))
                 .findAny()
-                .flatMap(kind -> made(kind, need.namespace(), need.name(), way));
+                .flatMap(kind -> made(kind, need.namespace(), need.name(), direction));
     }
 
-    /** A copy that is marked as specific to its site has a user's content. */
-    private Optional<Made> made(ResourceKind kind, String in, String name, Way way) {
-        return meta(way.to(), kind, in, name)
-                .filter(meta -> !meta.deleting() && !isForeign(kind, in, name, way))
+    /** A copy that is marked as site-specific contains user data, so it is excluded. */
+    private Optional<ManagedObject> made(
+            ResourceKind kind, String in, String name, Direction direction) {
+        return meta(direction.to(), kind, in, name)
+                .filter(meta -> !meta.deleting() && !isForeign(kind, in, name, direction))
                 .filter(meta -> !"true".equals(meta.annotations().get(ApiGroups.SITE_SPECIFIC)))
-                .map(meta -> new Made(kind, in, name, meta.uid()));
+                .map(meta -> new ManagedObject(kind, in, name, meta.uid()));
     }
 
     /** Whether the object exists, and the control plane is not known to have created it. */
-    private boolean isForeign(ResourceKind kind, String in, String name, Way way) {
-        String source = meta(way.from(), kind, in, name).map(ObjectMeta::uid).orElse("");
-        return meta(way.to(), kind, in, name)
+    private boolean isForeign(ResourceKind kind, String in, String name, Direction direction) {
+        String source = meta(direction.from(), kind, in, name).map(ObjectMeta::uid).orElse("");
+        return meta(direction.to(), kind, in, name)
                 .filter(meta -> !Provenance.of(in, name, meta, source).mayDelete())
                 .isPresent();
     }

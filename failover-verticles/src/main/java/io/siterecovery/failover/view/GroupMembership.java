@@ -1,8 +1,8 @@
 package io.siterecovery.failover.view;
 
 import io.siterecovery.events.cluster.VirtualMachineFact;
-import io.siterecovery.failover.core.ownership.Claim;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
@@ -29,7 +29,8 @@ final class GroupMembership {
      * The members of the groups in one namespace.
      *
      * @param groups by VM
-     * @param unnamed groups without a definition, whose members are all VMs that carry their claim
+     * @param unnamed groups without a spec, whose members are the VMs that carry their fencing
+     *     token
      */
     private record Roster(
             Map<String, Set<GroupId>> groups,
@@ -76,30 +77,18 @@ final class GroupMembership {
 
     private static final Comparator<GroupId> BY_NAME = Comparator.comparing(GroupId::name);
 
-    /**
-     * Rosters of so many groups stay in memory while the deployment is idle. They need a hundredth
-     * of the memory of the facts, and to compute them again all groups have to be parsed, which
-     * would delay the next change.
-     */
-    private static final int MANY = 50;
-
     private final TenantView view;
     private final Tenant tenant;
     private final GroupRegister register;
     private final Map<String, Roster> byNamespace = new HashMap<>();
 
-    /** Groups whose members are read again at the next use of a roster. */
+    /** Groups whose members are reloaded on the next lookup. */
     private final Set<GroupId> rewritten = new HashSet<>();
 
     GroupMembership(TenantView view, Tenant tenant, GroupRegister register) {
         this.view = view;
         this.tenant = tenant;
         this.register = register;
-    }
-
-    /** The deployment is idle. Its facts do not change until the next use. */
-    void rest() {
-        byNamespace.values().removeIf(roster -> roster.named().size() < MANY);
     }
 
     private void forget() {
@@ -112,42 +101,38 @@ final class GroupMembership {
         switch (change) {
             case Change.Everything() -> forget();
             case Change.Namespace(var name) -> byNamespace.remove(name);
-            case Change.Wish(var group, _) -> rewritten.add(group);
+            case Change.GroupSpec(var group, _) -> rewritten.add(group);
             case Change.Group(var group) -> rewritten.add(group);
             case Change.Machines _,
                     Change.Running _,
                     Change.Rewritten _,
-                    Change.Told _,
+                    Change.GroupStatus _,
                     Change.Operation _,
                     Change.Overtaken _,
-                    Change.Beats _,
-                    Change.Test _,
-                    Change.Protection _,
-                    Change.Edge _ -> {}
+                    Change.HeartbeatsReceived _,
+                    Change.Resource _ -> {}
         }
     }
 
     /** Groups that depend on a change. */
-    Collection<GroupId> concerned(Change change) {
+    Collection<GroupId> affected(Change change) {
         return switch (change) {
             case Change.Everything() -> register.groups();
             case Change.Namespace(var name) -> groupsIn(name).toList();
             case Change.Machines(var namespace, var vms) -> with(namespace, vms);
             case Change.Running(var namespace, var vms) -> with(namespace, vms);
             case Change.Group(var group) -> List.of(group);
-            case Change.Wish(var group, var vms) -> {
+            case Change.GroupSpec(var group, var vms) -> {
                 Set<GroupId> concerned = new LinkedHashSet<>(List.of(group));
                 concerned.addAll(of(group.namespace()).with(vms));
                 yield concerned;
             }
             case Change.Operation(_, var group) -> group.map(List::of).orElse(List.of());
             case Change.Rewritten _,
-                    Change.Told _,
+                    Change.GroupStatus _,
                     Change.Overtaken _,
-                    Change.Beats _,
-                    Change.Test _,
-                    Change.Protection _,
-                    Change.Edge _ ->
+                    Change.HeartbeatsReceived _,
+                    Change.Resource _ ->
                     List.of();
         };
     }
@@ -162,16 +147,16 @@ final class GroupMembership {
         return Stream.concat(
                         roster.naming(vm),
                         roster.unnamed().stream()
-                                .filter(group -> register.claimed(group).contains(vm)))
+                                .filter(group -> register.withFencingToken(group).contains(vm)))
                 .findFirst();
     }
 
     /**
-     * The other group to which a VM belongs; empty if there is none. A VM belongs to the group that
-     * claimed it, otherwise to the first that listed it.
+     * The other group that a VM belongs to, if any. A VM belongs to the group whose fencing token
+     * it carries, otherwise to the first group that listed it.
      */
     Optional<String> takenBy(ClusterId cluster, GroupId group, String vm) {
-        Optional<Claim> mark =
+        Optional<FencingToken> mark =
                 view.get(
                                 VirtualMachineFact.class,
                                 cluster.name(),
@@ -179,7 +164,7 @@ final class GroupMembership {
                                 group.namespace(),
                                 vm)
                         .map(f -> f.meta().annotations().get(ApiGroups.CLAIM))
-                        .flatMap(Claim::parse);
+                        .flatMap(FencingToken::parse);
         if (mark.isPresent()) {
             return takenBy(mark.get(), group);
         }
@@ -201,7 +186,7 @@ final class GroupMembership {
                 .findFirst();
     }
 
-    private Optional<String> takenBy(Claim claim, GroupId group) {
+    private Optional<String> takenBy(FencingToken claim, GroupId group) {
         if (!claim.deployment().equals(tenant.name())) {
             return Optional.of("of another deployment");
         }

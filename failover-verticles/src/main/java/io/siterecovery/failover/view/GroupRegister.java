@@ -6,16 +6,17 @@ import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.ReachabilityFact;
-import io.siterecovery.failover.core.group.CopyOrigin;
-import io.siterecovery.failover.core.group.GroupObservation.Copy;
-import io.siterecovery.failover.core.group.GroupObservation.Definition;
-import io.siterecovery.failover.core.group.GroupObservation.Operation;
-import io.siterecovery.failover.core.group.SpecReconciliation;
+import io.siterecovery.failover.core.failover.FailoverStep;
+import io.siterecovery.failover.core.group.membership.CopyOrigin;
+import io.siterecovery.failover.core.group.membership.SpecReconciliation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
+import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
+import io.siterecovery.failover.core.group.model.GroupObservation.Operation;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.ownership.Holder;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
+import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.FailoverStatus;
@@ -39,20 +40,22 @@ import java.util.stream.Stream;
 final class GroupRegister {
 
     /** An ownership with its group. */
-    private record Owned(GroupId group, OwnershipSeen seen) {}
+    private record Owned(GroupId group, ObservedOwnership observed) {}
 
     private final TenantView view;
     private final Tenant tenant;
     private final List<ClusterId> sites;
     private final Deployment deployment;
     private final CopyOrigins origins;
-    private final ParsedResourceCache readings = new ParsedResourceCache();
+    private final ParsedResourceCache parsed = new ParsedResourceCache();
 
-    /** The definitions that were read at this version of the view. Each look needs them often. */
+    /**
+     * Definitions cached for the current view version, since each reconcile needs them many times.
+     */
     private final Map<GroupId, Optional<Definition>> definitions = new HashMap<>();
 
     private long readAt = -1;
-    private HeldGroups counted = HeldGroups.NONE;
+    private ActiveGroups counted = ActiveGroups.NONE;
     private long countedAt = -1;
 
     GroupRegister(TenantView view, Tenant tenant, List<ClusterId> sites, Deployment deployment) {
@@ -63,8 +66,8 @@ final class GroupRegister {
         this.origins = new CopyOrigins(view, tenant.namespace(), sites);
     }
 
-    void rest() {
-        readings.forget();
+    void dropCaches() {
+        parsed.forget();
         definitions.clear();
     }
 
@@ -76,19 +79,19 @@ final class GroupRegister {
         Set<GroupId> groups = new LinkedHashSet<>();
         for (ClusterId site : sites) {
             for (String namespace : view.namespaces(site.name(), ResourceKind.PROTECTION_GROUP)) {
-                view.shelf(site.name(), ResourceKind.PROTECTION_GROUP, namespace)
+                view.list(site.name(), ResourceKind.PROTECTION_GROUP, namespace)
                         .keySet()
                         .forEach(name -> groups.add(new GroupId(namespace, name)));
             }
         }
-        hub(ResourceKind.PROTECTION_GROUP)
-                .forEach((name, fact) -> hubGroup(name, fact).ifPresent(groups::add));
-        hub(ResourceKind.GROUP_OWNERSHIP)
+        quorumFacts(ResourceKind.PROTECTION_GROUP)
+                .forEach((name, fact) -> quorumGroup(name, fact).ifPresent(groups::add));
+        quorumFacts(ResourceKind.GROUP_OWNERSHIP)
                 .forEach(
                         (name, fact) -> {
                             if (fact instanceof CustomResourceFact own) {
-                                Owned owned = readings.of(own, GroupRegister::owned);
-                                if (counts(owned.seen(), owned.group())) {
+                                Owned owned = parsed.of(own, GroupRegister::owned);
+                                if (counts(owned.observed(), owned.group())) {
                                     groups.add(owned.group());
                                 }
                             }
@@ -99,28 +102,27 @@ final class GroupRegister {
     /** Whether this is one of {@link #groups()}. */
     boolean has(GroupId group) {
         return sites.stream().anyMatch(site -> object(site, group).isPresent())
-                || hubFact(ResourceKind.PROTECTION_GROUP, group.name())
-                        .flatMap(fact -> hubGroup(group.name(), fact))
+                || quorumFact(ResourceKind.PROTECTION_GROUP, group.name())
+                        .flatMap(fact -> quorumGroup(group.name(), fact))
                         .filter(group::equals)
                         .isPresent()
-                || ownership(group).filter(seen -> counts(seen, group)).isPresent();
+                || ownership(group).filter(observed -> counts(observed, group)).isPresent();
     }
 
-    private boolean counts(OwnershipSeen seen, GroupId group) {
-        return deployment.leaving(group.namespace()) || !seen.ownership().isRetired();
+    private boolean counts(ObservedOwnership observed, GroupId group) {
+        return deployment.leaving(group.namespace()) || !observed.ownership().isRetired();
     }
 
-    Optional<OwnershipSeen> ownership(GroupId group) {
-        return hubFact(ResourceKind.GROUP_OWNERSHIP, group.ownershipName())
-                .map(fact -> readings.of(fact, GroupRegister::owned).seen());
+    Optional<ObservedOwnership> ownership(GroupId group) {
+        return quorumFact(ResourceKind.GROUP_OWNERSHIP, group.ownershipName())
+                .map(fact -> parsed.of(fact, GroupRegister::owned).observed());
     }
 
-    static boolean isHeld(OwnershipSeen seen) {
-        return !(seen.ownership().holder() instanceof Holder.Unclaimed);
+    static boolean hasActiveSite(ObservedOwnership observed) {
+        return !(observed.ownership().owner() instanceof Owner.Unclaimed);
     }
 
-    /** The figures outlast {@link #rest}, so that asking for them decompresses no facts. */
-    HeldGroups held() {
+    ActiveGroups activeGroups() {
         if (countedAt != view.factsVersion()) {
             counted = count();
             countedAt = view.factsVersion();
@@ -128,26 +130,26 @@ final class GroupRegister {
         return counted;
     }
 
-    private HeldGroups count() {
+    private ActiveGroups count() {
         int groups = 0;
         int machines = 0;
         int inOperation = 0;
         long atRisk = 0;
         boolean riskUnknown = false;
-        for (ClusterFact fact : hub(ResourceKind.GROUP_OWNERSHIP).values()) {
+        for (ClusterFact fact : quorumFacts(ResourceKind.GROUP_OWNERSHIP).values()) {
             if (fact instanceof CustomResourceFact own) {
-                Owned owned = readings.of(own, GroupRegister::owned);
-                if (isHeld(owned.seen())) {
+                Owned owned = parsed.of(own, GroupRegister::owned);
+                if (hasActiveSite(owned.observed())) {
                     groups++;
                     machines += members(owned.group(), definition(owned.group())).size();
-                    inOperation += owned.seen().ownership().lock().isPresent() ? 1 : 0;
+                    inOperation += owned.observed().ownership().lock().isPresent() ? 1 : 0;
                     JsonNode risk = atRisk(owned);
                     atRisk += risk.path("bytes").asLong();
                     riskUnknown |= risk.path("unknown").asBoolean();
                 }
             }
         }
-        return new HeldGroups(groups, machines, inOperation, atRisk, riskUnknown);
+        return new ActiveGroups(groups, machines, inOperation, atRisk, riskUnknown);
     }
 
     /** The status at a site that is unreachable is not updated, so the other one counts then. */
@@ -156,7 +158,7 @@ final class GroupRegister {
                 .sorted(
                         Comparator.comparing((ClusterId site) -> !isReachable(site))
                                 .thenComparing(
-                                        site -> !owned.seen().ownership().holder().isAt(site)))
+                                        site -> !owned.observed().ownership().owner().isAt(site)))
                 .flatMap(site -> object(site, owned.group()).stream())
                 .map(group -> group.status().path("dataAtRisk"))
                 .findFirst()
@@ -169,22 +171,25 @@ final class GroupRegister {
 
     /** The Failover that has the lock. Another one with the same name does not count. */
     Optional<Operation> operation(Ownership.Lock lock) {
-        return hubFact(ResourceKind.FAILOVER, lock.failover())
+        return quorumFact(ResourceKind.FAILOVER, lock.failover())
                 .filter(f -> f.meta().uid().equals(lock.uid()))
                 .map(
                         f -> {
-                            String stored = readings.of(f, GroupRegister::readStatus).step();
-                            String step = view.entered(lock).orElse(stored == null ? "" : stored);
+                            String stored = parsed.of(f, GroupRegister::readStatus).step();
+
                             String type = f.spec().path("failoverType").asText();
-                            return new Operation(lock.uid(), step, type.equals("emergency"));
+                            return new Operation(
+                                    lock.uid(),
+                                    FailoverStep.parse(stored),
+                                    type.equals("emergency"));
                         });
     }
 
     /** The group's object in {@code dr-<d>}, if it is defined there. */
-    Optional<Copy> hubCopy(GroupId group) {
-        return hubFact(ResourceKind.PROTECTION_GROUP, group.name())
+    Optional<Copy> quorumCopy(GroupId group) {
+        return quorumFact(ResourceKind.PROTECTION_GROUP, group.name())
                 .filter(_ -> !deployment.leaving(group.namespace()))
-                .filter(f -> hubGroup(group.name(), f).filter(group::equals).isPresent())
+                .filter(f -> quorumGroup(group.name(), f).filter(group::equals).isPresent())
                 .flatMap(this::copy);
     }
 
@@ -200,27 +205,27 @@ final class GroupRegister {
                         copy ->
                                 InvalidGroups.fault(copy.spec(), group.namespace(), tenant)
                                         .isEmpty())
-                .map(copy -> copy.madeByUs() ? copy : madeAgain(site, group, copy));
+                .map(copy -> copy.isManagedCopy() ? copy : recreated(site, group, copy));
     }
 
     /**
-     * An object that takes the place of the copy: a user created it while the site of the original
-     * was unreachable, or it was the copy before.
+     * Treats an object as the copy if a user created it while the original's site was unreachable,
+     * or if it was the copy before.
      */
-    private Copy madeAgain(ClusterId site, GroupId group, Copy object) {
+    private Copy recreated(ClusterId site, GroupId group, Copy object) {
         return sites.stream()
                 .filter(other -> !other.equals(site))
-                .filter(other -> wentBefore(other, object) || CopyOrigin.wasCopy(object))
+                .filter(other -> wasLostBefore(other, object) || CopyOrigin.wasCopy(object))
                 .flatMap(other -> object(other, group).stream())
                 .flatMap(fact -> copy(fact).stream())
-                .filter(original -> !original.madeByUs())
+                .filter(original -> !original.isManagedCopy())
                 .filter(original -> !CopyOrigin.wasCopy(object) || !CopyOrigin.wasCopy(original))
                 .findFirst()
-                .map(original -> SpecReconciliation.madeAgain(original, object))
+                .map(original -> SpecReconciliation.asRecreatedCopy(original, object))
                 .orElse(object);
     }
 
-    private boolean wentBefore(ClusterId site, Copy object) {
+    private boolean wasLostBefore(ClusterId site, Copy object) {
         return view.reachability(site.name())
                 .filter(r -> !r.reachable() && r.since().isBefore(object.meta().createdAt()))
                 .isPresent();
@@ -241,13 +246,13 @@ final class GroupRegister {
     }
 
     private Optional<Definition> readDefinition(GroupId group) {
-        Optional<Definition> hub =
-                hubCopy(group).map(c -> new Definition(Optional.empty(), c.meta(), c.spec()));
-        if (hub.isPresent()) {
-            return hub;
+        Optional<Definition> quorumCopy =
+                quorumCopy(group).map(c -> new Definition(Optional.empty(), c.meta(), c.spec()));
+        if (quorumCopy.isPresent()) {
+            return quorumCopy;
         }
         for (ClusterId site : sites) {
-            Optional<Copy> written = siteCopy(site, group).filter(copy -> !copy.madeByUs());
+            Optional<Copy> written = siteCopy(site, group).filter(copy -> !copy.isManagedCopy());
             if (written.isPresent()) {
                 return written.map(
                         c ->
@@ -258,13 +263,13 @@ final class GroupRegister {
         return deployment.leaving(group.namespace())
                 ? Optional.empty()
                 : Stream.concat(
-                                lastValidAtHub(group).stream(),
+                                lastValidOnQuorumCluster(group).stream(),
                                 sites.stream().flatMap(site -> lastValid(site, group).stream()))
                         .findFirst()
                         .or(() -> unseenOriginal(group));
     }
 
-    /** After Kafka has lost its data, only the copy tells what an unreachable site has defined. */
+    /** After Kafka has lost its data, only the copy shows what an unreachable site has defined. */
     private Optional<Definition> unseenOriginal(GroupId group) {
         return sites.stream()
                 .filter(site -> object(site, group).isEmpty())
@@ -285,8 +290,8 @@ final class GroupRegister {
                 .findFirst();
     }
 
-    private Optional<Definition> lastValidAtHub(GroupId group) {
-        return hubFact(ResourceKind.PROTECTION_GROUP, group.name())
+    private Optional<Definition> lastValidOnQuorumCluster(GroupId group) {
+        return quorumFact(ResourceKind.PROTECTION_GROUP, group.name())
                 .flatMap(this::copy)
                 .flatMap(
                         now ->
@@ -310,12 +315,14 @@ final class GroupRegister {
         List<ClusterId> others = sites.stream().filter(site -> !site.equals(written)).toList();
         return object(written, group)
                 .flatMap(this::copy)
-                .filter(copy -> !copy.madeByUs())
+                .filter(copy -> !copy.isManagedCopy())
                 .flatMap(now -> lastValid(Optional.of(written), now, copies(group, others)));
     }
 
     private Stream<Copy> copies(GroupId group, List<ClusterId> at) {
-        return at.stream().flatMap(site -> siteCopy(site, group).stream()).filter(Copy::madeByUs);
+        return at.stream()
+                .flatMap(site -> siteCopy(site, group).stream())
+                .filter(Copy::isManagedCopy);
     }
 
     /**
@@ -345,21 +352,21 @@ final class GroupRegister {
         return sites.stream()
                 .filter(site -> !site.equals(written))
                 .flatMap(site -> siteCopy(site, group).stream())
-                .filter(Copy::madeByUs)
+                .filter(Copy::isManagedCopy)
                 .findFirst()
-                .map(copy -> new SpecReconciliation(original, copy).governing())
+                .map(copy -> new SpecReconciliation(original, copy).effectiveSpec())
                 .orElse(original.spec());
     }
 
     /**
      * The group has a definition that cannot be read. This must not be taken for a deleted group.
      */
-    boolean isMisfit(GroupId group) {
+    boolean isInvalid(GroupId group) {
         return !deployment.leaving(group.namespace())
                 && (sites.stream()
                                 .flatMap(site -> object(site, group).stream())
-                                .anyMatch(fact -> isMisfit(group, fact))
-                        || (hubFault(group.name()).isPresent() && !isWrittenAtSite(group)));
+                                .anyMatch(fact -> isInvalid(group, fact))
+                        || (quorumFault(group.name()).isPresent() && !isWrittenAtSite(group)));
     }
 
     /** Whether the definition was on a quorum cluster that this one has replaced. */
@@ -376,7 +383,7 @@ final class GroupRegister {
         return definition(group).flatMap(Definition::at).isPresent();
     }
 
-    private boolean isMisfit(GroupId group, CustomResourceFact fact) {
+    private boolean isInvalid(GroupId group, CustomResourceFact fact) {
         return !fault(group, fact).isEmpty();
     }
 
@@ -386,26 +393,28 @@ final class GroupRegister {
                 .orElseGet(() -> InvalidGroups.fault(fact, group.namespace(), tenant));
     }
 
-    /** The fault in a group's definition; empty if it is valid. */
+    /** The validation error in a group's definition; empty if it is valid. */
     Optional<String> fault(GroupId group) {
         return sites.stream()
                 .flatMap(site -> object(site, group).stream())
                 .map(fact -> fault(group, fact))
                 .filter(fault -> !fault.isEmpty())
                 .findFirst()
-                .or(() -> hubFault(group.name()));
+                .or(() -> quorumFault(group.name()));
     }
 
-    /** The fault in an object in {@code dr-<d>}; empty if it is valid. */
-    Optional<String> hubFault(String name) {
-        return hubFact(ResourceKind.PROTECTION_GROUP, name)
+    /** The validation error in an object in {@code dr-<d>}; empty if it is valid. */
+    Optional<String> quorumFault(String name) {
+        return quorumFact(ResourceKind.PROTECTION_GROUP, name)
                 .map(fact -> InvalidGroups.fault(fact, null, tenant))
                 .filter(fault -> !fault.isEmpty());
     }
 
-    /** The members of a group. Without a definition these are the VMs that carry its claim. */
+    /**
+     * The members of a group. Without a definition, these are the VMs that carry its fencing token.
+     */
     List<String> members(GroupId group, Optional<Definition> definition) {
-        return named(group, definition).orElseGet(() -> claimed(group));
+        return named(group, definition).orElseGet(() -> withFencingToken(group));
     }
 
     /** The members that a definition lists; empty if there is no definition. */
@@ -425,11 +434,11 @@ final class GroupRegister {
         return spec.virtualMachines().stream().map(ProtectionGroupSpec.Member::name).toList();
     }
 
-    List<String> claimed(GroupId group) {
-        return List.copyOf(view.claimed(owner(group), group.namespace()));
+    List<String> withFencingToken(GroupId group) {
+        return List.copyOf(view.withFencingToken(owner(group), group.namespace()));
     }
 
-    /** The prefix of a group's claims. */
+    /** The prefix of a group's fencing tokens. */
     String owner(GroupId group) {
         return tenant.name() + "/" + group.ownershipName();
     }
@@ -438,7 +447,7 @@ final class GroupRegister {
         GroupOwnershipSpec spec = ResourceJson.read("spec", fact.spec(), GroupOwnershipSpec.class);
         return new Owned(
                 new GroupId(spec.namespace(), spec.group()),
-                new OwnershipSeen(
+                new ObservedOwnership(
                         fact.meta().uid(), fact.meta().resourceVersion(), Ownerships.read(spec)));
     }
 
@@ -447,7 +456,7 @@ final class GroupRegister {
     }
 
     private Optional<Copy> copy(CustomResourceFact fact) {
-        return readings.of(fact, GroupRegister::readCopy);
+        return parsed.of(fact, GroupRegister::readCopy);
     }
 
     private static Optional<Copy> readCopy(CustomResourceFact fact) {
@@ -472,16 +481,16 @@ final class GroupRegister {
                 group.name());
     }
 
-    private Map<String, ClusterFact> hub(ResourceKind kind) {
-        return view.shelf(FactKey.QUORUM, kind, tenant.namespace());
+    private Map<String, ClusterFact> quorumFacts(ResourceKind kind) {
+        return view.list(FactKey.QUORUM, kind, tenant.namespace());
     }
 
-    private Optional<CustomResourceFact> hubFact(ResourceKind kind, String name) {
+    private Optional<CustomResourceFact> quorumFact(ResourceKind kind, String name) {
         return view.get(CustomResourceFact.class, FactKey.QUORUM, kind, tenant.namespace(), name);
     }
 
     /** The group of an object in {@code dr-<d>}. Its namespace is that of its VMs. */
-    private Optional<GroupId> hubGroup(String name, ClusterFact fact) {
+    private Optional<GroupId> quorumGroup(String name, ClusterFact fact) {
         if (!(fact instanceof CustomResourceFact resource)) {
             return Optional.empty();
         }

@@ -4,30 +4,31 @@ import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.FenceFact;
 import io.siterecovery.events.cluster.ReachabilityFact;
-import io.siterecovery.failover.core.definition.DefinitionPair.Named;
+import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.definition.Findings;
 import io.siterecovery.failover.core.diagnosis.Diagnosis;
-import io.siterecovery.failover.core.group.Departure;
-import io.siterecovery.failover.core.group.DeploymentRestrictions;
-import io.siterecovery.failover.core.group.DrbdTaints;
-import io.siterecovery.failover.core.group.ExcessMembers;
-import io.siterecovery.failover.core.group.GroupObservation;
-import io.siterecovery.failover.core.group.GroupObservation.Copy;
-import io.siterecovery.failover.core.group.GroupObservation.Definition;
-import io.siterecovery.failover.core.group.GroupObservation.Operation;
-import io.siterecovery.failover.core.group.GroupObservation.Site;
-import io.siterecovery.failover.core.group.Member;
+import io.siterecovery.failover.core.diagnosis.Outage;
+import io.siterecovery.failover.core.group.membership.MemberRemoval;
+import io.siterecovery.failover.core.group.model.DeploymentRestrictions;
+import io.siterecovery.failover.core.group.model.DrbdTaints;
+import io.siterecovery.failover.core.group.model.ExcessMembers;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
+import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
+import io.siterecovery.failover.core.group.model.GroupObservation.Operation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.ownership.Holder;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
+import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
 import io.siterecovery.failover.core.proof.Replication;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.failover.core.taint.NodeTaint;
 import io.siterecovery.failover.core.taint.Taints;
-import io.siterecovery.failover.view.SiteLiveness.Speaker;
+import io.siterecovery.failover.view.SiteLiveness.ReportingAgent;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
@@ -49,38 +50,38 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Puts together observations of groups from the facts of a deployment. */
+/** Builds observations of groups from the facts of a deployment. */
 public final class GroupViews {
 
     /** The last observation of a group, with the versions of the view. */
-    private record Looked(long version, long factsVersion, GroupObservation seen) {}
+    private record CachedObservation(long version, long factsVersion, GroupObservation observed) {}
 
     private final TenantView view;
     private final Tenant tenant;
-    private final Function<ClusterId, Optional<Boolean>> fenceHolds;
+    private final Function<ClusterId, Optional<Boolean>> fenceEnforced;
     private final Function<GroupId, Findings> findings;
     private final Deployment deployment;
     private final GroupRegister register;
     private final GroupMembership rosters;
     private final MemberViews members;
     private final NewMembers newcomers;
-    private final DepartureViews departures;
+    private final MemberRemovalViews removals;
     private final TaintViews taints;
-    private final SiteLiveness signs;
-    private final Map<GroupId, Looked> looked = new HashMap<>();
+    private final SiteLiveness liveness;
+    private final Map<GroupId, CachedObservation> observations = new HashMap<>();
 
     /**
-     * @param fenceHolds whether our admission policy is in force on a cluster, if that is known
+     * @param fenceEnforced whether our admission policy is enforced on a cluster, if known
      * @param findings differences between a group's definitions at both sites
      */
     public GroupViews(
             TenantView view,
             Tenant tenant,
-            Function<ClusterId, Optional<Boolean>> fenceHolds,
+            Function<ClusterId, Optional<Boolean>> fenceEnforced,
             Function<GroupId, Findings> findings) {
         this.view = view;
         this.tenant = tenant;
-        this.fenceHolds = fenceHolds;
+        this.fenceEnforced = fenceEnforced;
         this.findings = findings;
         this.deployment = new Deployment(view, tenant);
         this.register = new GroupRegister(view, tenant, sites(), deployment);
@@ -88,8 +89,8 @@ public final class GroupViews {
         this.taints = new TaintViews(view, tenant);
         this.members = new MemberViews(view, rosters, sites(), taints.keys());
         this.newcomers = new NewMembers(view, tenant, sites());
-        this.departures = new DepartureViews(view, register, members, sites());
-        this.signs = new SiteLiveness(view, sites());
+        this.removals = new MemberRemovalViews(view, register, members, sites());
+        this.liveness = new SiteLiveness(view, sites());
     }
 
     public List<ClusterId> sites() {
@@ -98,22 +99,22 @@ public final class GroupViews {
 
     /** The diagnosis of each site; empty until anything is known of it. */
     public Map<ClusterId, Optional<Diagnosis>> diagnoses(Instant now) {
-        return signs.diagnoses(now);
+        return liveness.diagnoses(now);
     }
 
     /** When a diagnosis may change without a new fact. */
-    public Optional<Instant> lookAtSitesAgain(Instant now) {
-        return signs.lookAgain(now);
+    public Optional<Instant> nextSiteCheck(Instant now) {
+        return liveness.nextCheck(now);
     }
 
     /** Node agents whose reports on disks count now. */
-    public Set<Speaker> speaking(Instant now) {
-        return signs.speaking(now);
+    public Set<ReportingAgent> reportingAgents(Instant now) {
+        return liveness.reportingAgents(now);
     }
 
     /** When the set of these agents may change without a new fact. */
-    public Instant listenAgain(Instant now) {
-        return signs.listenAgain(now);
+    public Instant nextAgentCheck(Instant now) {
+        return liveness.nextAgentCheck(now);
     }
 
     /**
@@ -125,26 +126,15 @@ public final class GroupViews {
     }
 
     /** Discards the observations of groups that no longer exist. */
-    public void keepOnly(Set<GroupId> groups) {
-        looked.keySet().retainAll(groups);
+    public void retainOnly(Set<GroupId> groups) {
+        observations.keySet().retainAll(groups);
     }
 
-    /** Discards all observations. They are shared only while one change is processed. */
-    public void forgetObservations() {
-        looked.clear();
-    }
-
-    /** Discards everything that can be computed again from the facts. */
-    public void rest() {
-        forgetObservations();
-        rosters.rest();
-        departures.rest();
-        register.rest();
-    }
-
-    /** Whether the facts are compressed. */
-    public boolean isAtRest() {
-        return view.isAtRest();
+    /** Drops cached results, which would otherwise keep deleted objects in memory. */
+    public void dropCaches() {
+        observations.clear();
+        removals.dropCaches();
+        register.dropCaches();
     }
 
     /** Updates the members of groups. Called before any reader of the change. */
@@ -152,10 +142,10 @@ public final class GroupViews {
         rosters.changed(change);
     }
 
-    /** Groups that must be looked at after these changes, the most urgent first. */
-    public List<GroupId> concerned(Collection<Change> changes) {
+    /** The groups affected by these changes, most urgent first. */
+    public List<GroupId> affected(Collection<Change> changes) {
         Set<GroupId> concerned = new LinkedHashSet<>();
-        changes.forEach(change -> concerned.addAll(rosters.concerned(change)));
+        changes.forEach(change -> concerned.addAll(rosters.affected(change)));
         if (concerned.size() < 2) {
             return List.copyOf(concerned);
         }
@@ -178,14 +168,14 @@ public final class GroupViews {
         if (!(change instanceof Change.Machines || change instanceof Change.Running)) {
             return 0;
         }
-        return rosters.concerned(change).stream().mapToInt(this::size).min().orElse(0);
+        return rosters.affected(change).stream().mapToInt(this::size).min().orElse(0);
     }
 
     /** Prefers the last observation, because reading the definition compares all its members. */
     private int size(GroupId group) {
-        Looked last = looked.get(group);
+        CachedObservation last = observations.get(group);
         return last != null
-                ? last.seen().sites().getFirst().members().size()
+                ? last.observed().sites().getFirst().members().size()
                 : register.definition(group).map(d -> d.spec().virtualMachines().size()).orElse(0);
     }
 
@@ -195,23 +185,24 @@ public final class GroupViews {
     }
 
     /**
-     * Whether a group without an object does not exist. Objects of a silent site are known, unless
-     * they are as recent as its silence. If no site answers, this instance may be cut off itself.
+     * Whether a group without an object can be assumed not to exist. An unreachable site's objects
+     * are known, except those created just before it became unreachable. If no site is reachable,
+     * this instance may itself be partitioned.
      */
     public boolean absenceCounts(Instant now) {
-        return hubComplete()
+        return isQuorumListed()
                 && sites().stream().anyMatch(this::known)
-                && sites().stream().allMatch(site -> known(site) || isSilent(site, now));
+                && sites().stream().allMatch(site -> known(site) || isUnreachable(site, now));
     }
 
-    private boolean isSilent(ClusterId site, Instant now) {
+    private boolean isUnreachable(ClusterId site, Instant now) {
         return view.reachability(site.name())
                 .filter(r -> !r.reachable())
                 .filter(r -> r.since().plus(Diagnosis.TO_CONFIRM).isBefore(now))
                 .isPresent();
     }
 
-    /** Whether the deployment is being removed, or gives the group's namespace back. */
+    /** Whether the deployment is being removed, or is releasing the group's namespace. */
     public boolean leaving(GroupId group) {
         return deployment.leaving(group.namespace());
     }
@@ -221,17 +212,24 @@ public final class GroupViews {
         return deployment.unlisted().kept();
     }
 
-    /** Reasons why namespaces that are no longer listed are not given back yet. */
+    /** Why namespaces that are no longer listed have not been released yet. */
     public Collection<String> namespaceBlockers() {
         return deployment.unlisted().blockers().values();
     }
 
-    public boolean hubComplete() {
+    /** The confirmed outage of Kafka that keeps all facts from arriving. */
+    public Optional<Outage> staleBecause(Instant now) {
+        return view.kafkaOutage().flatMap(_ -> Outage.ofAllSites(diagnoses(now).values()));
+    }
+
+    public boolean isQuorumListed() {
         return view.reachability(FactKey.QUORUM).filter(ReachabilityFact::complete).isPresent();
     }
 
-    public boolean isHubSilent() {
-        return view.reachability(FactKey.QUORUM).filter(hub -> !hub.reachable()).isPresent();
+    public boolean isQuorumUnreachable() {
+        return view.reachability(FactKey.QUORUM)
+                .filter(quorumCopy -> !quorumCopy.reachable())
+                .isPresent();
     }
 
     public boolean known(ClusterId site) {
@@ -248,20 +246,20 @@ public final class GroupViews {
     public String resourceVersion(GroupId group, Optional<ClusterId> site) {
         return view.resourceVersion(
                 site.map(ClusterId::name).orElse(FactKey.QUORUM),
-                new Named(
+                new ObjectRef(
                         ResourceKind.PROTECTION_GROUP,
                         site.isPresent() ? group.namespace() : tenant.namespace(),
                         group.name()));
     }
 
-    /** Whether a site answers, and not all of what it has is known yet. */
+    /** Whether a reachable site has not been fully listed yet. */
     public boolean isBeingListed() {
         return sites().stream()
                 .flatMap(site -> view.reachability(site.name()).stream())
                 .anyMatch(site -> site.reachable() && !site.complete());
     }
 
-    public Optional<OwnershipSeen> ownership(GroupId group) {
+    public Optional<ObservedOwnership> ownership(GroupId group) {
         return register.ownership(group);
     }
 
@@ -272,7 +270,7 @@ public final class GroupViews {
     /** The lock of an operation that has ended or is gone. */
     public Optional<Ownership.Lock> lockOfEnded(GroupId group) {
         return ownership(group)
-                .flatMap(seen -> seen.ownership().lock())
+                .flatMap(observed -> observed.ownership().lock())
                 .filter(
                         lock ->
                                 operation(lock)
@@ -291,19 +289,19 @@ public final class GroupViews {
                 .filter(failover -> failover.meta().uid().equals(lock.uid()));
     }
 
-    /** The ownership's epoch; 0 while no site holds the group. */
+    /** The ownership epoch; 0 while the group has no active site. */
     public long epoch(GroupId group) {
         return ownership(group).map(o -> o.ownership().epoch()).orElse(0L);
     }
 
-    /** Groups that an operation moves to a site and has not started there yet. */
+    /** Groups that are failing over to a site and have not been started there yet. */
     public Set<GroupId> movingTo(ClusterId site) {
         Set<GroupId> moving = new HashSet<>();
         for (GroupId group : groups()) {
             ownership(group)
                     .filter(
                             o ->
-                                    o.ownership().holder() instanceof Holder.Moving(_, var to)
+                                    o.ownership().owner() instanceof Owner.Moving(_, var to)
                                             && to.equals(site))
                     .ifPresent(_ -> moving.add(group));
         }
@@ -311,28 +309,28 @@ public final class GroupViews {
     }
 
     /** Usage of the limited resources. */
-    public HeldGroups held() {
-        return register.held();
+    public ActiveGroups activeGroups() {
+        return register.activeGroups();
     }
 
     /** The group's object in {@code dr-<d>}, if it is defined there. */
-    public Optional<Copy> hubCopy(GroupId group) {
-        return register.hubCopy(group);
+    public Optional<Copy> quorumCopy(GroupId group) {
+        return register.quorumCopy(group);
     }
 
     /** Whether the group is defined in {@code dr-<d>}, even if that object is invalid now. */
-    public boolean isWrittenAtHub(GroupId group) {
+    public boolean isDefinedOnQuorumCluster(GroupId group) {
         return register.definition(group).filter(d -> d.at().isEmpty()).isPresent();
     }
 
-    /** The fault in a group's definition; empty if it is valid. */
+    /** The validation error in a group's definition; empty if it is valid. */
     public Optional<String> fault(GroupId group) {
         return register.fault(group);
     }
 
-    /** The fault in an object in {@code dr-<d>}; empty if it is valid. */
-    public Optional<String> hubFault(String name) {
-        return register.hubFault(name);
+    /** The validation error in an object in {@code dr-<d>}; empty if it is valid. */
+    public Optional<String> quorumFault(String name) {
+        return register.quorumFault(name);
     }
 
     /** The priority of the group's calls. */
@@ -352,7 +350,7 @@ public final class GroupViews {
         return taints.any(site);
     }
 
-    /** Nodes of a site that stay closed until the control plane releases DRBD resources there. */
+    /** Nodes of a site that stay tainted until the control plane releases their DRBD resources. */
     public Set<String> unreleasedNodes(ClusterId site) {
         return taints.unreleased(site);
     }
@@ -374,38 +372,40 @@ public final class GroupViews {
                 .anyMatch(r -> r.cluster().equals(site) && nodes.contains(r.node()));
     }
 
-    /** The group, and VMs that carry its claim although its definition does not list them. */
-    public Departure.Seen departing(GroupObservation seen, Optional<Instant> goneSince) {
-        return departures.of(seen, goneSince, leaving(seen.group()));
+    /** The group, and the VMs that carry its fencing token but are no longer in its spec. */
+    public MemberRemoval.Observed memberRemoval(
+            GroupObservation observed, Optional<Instant> goneSince) {
+        return removals.of(observed, goneSince, leaving(observed.group()));
     }
 
     /**
-     * The observation of a group. It is put together once for each version of the view, because
-     * several capabilities need it.
+     * The observation of a group. It is cached per view version, because several capabilities need
+     * it.
      */
     public GroupObservation observe(GroupId group, String instanceId, Instant now) {
-        Looked last = looked.get(group);
+        CachedObservation last = observations.get(group);
         if (last != null
                 && last.version() == view.version()
-                && isStillSo(last.seen(), instanceId)) {
-            return last.seen().at(now);
+                && isCurrent(last.observed(), instanceId)) {
+            return last.observed().at(now);
         }
-        GroupObservation seen = look(group, instanceId, now);
-        looked.put(group, new Looked(view.version(), view.factsVersion(), seen));
-        return seen;
+        GroupObservation observed = buildObservation(group, instanceId, now);
+        observations.put(
+                group, new CachedObservation(view.version(), view.factsVersion(), observed));
+        return observed;
     }
 
     /** Whether the parts that are not in the view are unchanged. */
-    private boolean isStillSo(GroupObservation seen, String instanceId) {
-        return seen.instanceId().equals(instanceId)
-                && seen.definitions().equals(findings.apply(seen.group()))
-                && seen.sites().stream()
-                        .allMatch(s -> s.fenceHolds().equals(fenceHolds.apply(s.cluster())));
+    private boolean isCurrent(GroupObservation observed, String instanceId) {
+        return observed.instanceId().equals(instanceId)
+                && observed.definitions().equals(findings.apply(observed.group()))
+                && observed.sites().stream()
+                        .allMatch(s -> s.fenceEnforced().equals(fenceEnforced.apply(s.cluster())));
     }
 
-    private GroupObservation look(GroupId group, String instanceId, Instant now) {
-        Optional<OwnershipSeen> ownership = ownership(group);
-        boolean held = ownership.filter(GroupRegister::isHeld).isPresent();
+    private GroupObservation buildObservation(GroupId group, String instanceId, Instant now) {
+        Optional<ObservedOwnership> ownership = ownership(group);
+        boolean held = ownership.filter(GroupRegister::hasActiveSite).isPresent();
         Optional<Definition> written = register.definition(group);
         List<String> named = register.members(group, written);
         ExcessMembers surplus = held ? newcomers.surplus(group, named) : ExcessMembers.NONE;
@@ -429,9 +429,9 @@ public final class GroupViews {
                 instanceId,
                 group,
                 // While an object is invalid, its last valid definition applies in full.
-                hubComplete()
+                isQuorumListed()
                         && (written.isPresent()
-                                || !(register.isMisfit(group) || register.awaitsRestore(group))),
+                                || !(register.isInvalid(group) || register.awaitsRestore(group))),
                 definition,
                 ownership,
                 operation,
@@ -441,25 +441,25 @@ public final class GroupViews {
                         ? closed.toleratingAll(taints.keys())
                         : closed,
                 findings.apply(group),
-                view.pastMoves(group),
-                standing(held, present).with(surplus),
+                view.pastFailovers(group),
+                restrictions(held, present).with(surplus),
                 view.pastTests(group));
     }
 
     /** The restrictions for the group. Usage is counted only if the group may exceed a limit. */
-    private DeploymentRestrictions standing(boolean held, List<String> members) {
+    private DeploymentRestrictions restrictions(boolean held, List<String> members) {
         if (held || !tenant.granted().limited()) {
-            return deployment.standing();
+            return deployment.restrictions();
         }
-        HeldGroups all = held();
-        return deployment.standing(all.groups(), all.machines(), members.size());
+        ActiveGroups all = activeGroups();
+        return deployment.restrictions(all.groups(), all.machines(), members.size());
     }
 
     /** Members are the largest part of an observation, and heartbeats do not change them. */
     private List<Member> members(ClusterId cluster, GroupId group, List<String> names) {
-        return Optional.ofNullable(looked.get(group))
+        return Optional.ofNullable(observations.get(group))
                 .filter(last -> last.factsVersion() == view.factsVersion())
-                .flatMap(last -> last.seen().site(cluster))
+                .flatMap(last -> last.observed().site(cluster))
                 .map(Site::members)
                 .filter(known -> known.stream().map(Member::name).toList().equals(names))
                 .orElseGet(
@@ -485,7 +485,7 @@ public final class GroupViews {
                         ResourceKind.CONFIG_MAP,
                         group.namespace(),
                         ApiGroups.FENCE),
-                fenceHolds.apply(cluster),
+                fenceEnforced.apply(cluster),
                 unreleasedNodes(cluster),
                 new Replications(view, tenant).ofReplacement(cluster));
     }

@@ -16,16 +16,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds ProtectionGroups whose members cannot be determined. Their status names the fault, and no
- * other action is taken for them.
+ * Finds ProtectionGroups whose members cannot be determined. The error is reported in their status,
+ * and no other action is taken.
  */
 public final class InvalidGroups {
 
     /**
      * @param cluster empty for {@code dr-<d>}
-     * @param why names the path of each fault
+     * @param why the validation errors, each with its field path
      */
-    public record Misfit(
+    public record InvalidGroup(
             Optional<ClusterId> cluster,
             String namespace,
             String name,
@@ -34,7 +34,7 @@ public final class InvalidGroups {
 
     private final TenantView view;
     private final Tenant tenant;
-    private final ParsedResourceCache readings = new ParsedResourceCache();
+    private final ParsedResourceCache parsed = new ParsedResourceCache();
 
     public InvalidGroups(TenantView view, Tenant tenant) {
         this.view = view;
@@ -42,36 +42,36 @@ public final class InvalidGroups {
     }
 
     /** Discards parsed objects. */
-    public void rest() {
-        readings.forget();
+    public void dropCaches() {
+        parsed.forget();
     }
 
-    public List<Misfit> all() {
-        List<Misfit> found = new ArrayList<>();
+    public List<InvalidGroup> all() {
+        List<InvalidGroup> found = new ArrayList<>();
         for (String site : List.of(tenant.primary(), tenant.dr())) {
             for (String namespace : view.namespaces(site, ResourceKind.PROTECTION_GROUP)) {
-                look(site, Optional.of(new ClusterId(site)), namespace, found);
+                collect(site, Optional.of(new ClusterId(site)), namespace, found);
             }
         }
-        look(FactKey.QUORUM, Optional.empty(), tenant.namespace(), found);
+        collect(FactKey.QUORUM, Optional.empty(), tenant.namespace(), found);
         return found;
     }
 
-    private void look(
-            String cluster, Optional<ClusterId> site, String namespace, List<Misfit> found) {
+    private void collect(
+            String cluster, Optional<ClusterId> site, String namespace, List<InvalidGroup> found) {
         String own = site.isEmpty() ? null : namespace;
-        for (var entry : view.shelf(cluster, ResourceKind.PROTECTION_GROUP, namespace).entrySet()) {
+        for (var entry : view.list(cluster, ResourceKind.PROTECTION_GROUP, namespace).entrySet()) {
             if (entry.getValue() instanceof CustomResourceFact object) {
-                String why = readings.of(object, read -> fault(read, own, tenant));
+                String why = parsed.of(object, read -> fault(read, own, tenant));
                 if (!why.isEmpty()) {
-                    found.add(new Misfit(site, namespace, entry.getKey(), object, why));
+                    found.add(new InvalidGroup(site, namespace, entry.getKey(), object, why));
                 }
             }
         }
     }
 
     /**
-     * The faults in an object, each with its path; empty if it is valid.
+     * The validation errors in an object, each with its field path; empty if it is valid.
      *
      * @param own namespace of the group's object on a workload cluster; null in {@code dr-<d>}
      */
@@ -90,18 +90,21 @@ public final class InvalidGroups {
         List<String> faults = new ArrayList<>();
         List<Member> members = spec.virtualMachines();
         if (members.isEmpty()) {
-            faults.add("spec.virtualMachines: names no VM");
+            faults.add("spec.virtualMachines: must list at least one VM");
         }
         String first = own;
         for (int i = 0; i < members.size(); i++) {
             String path = "spec.virtualMachines[" + i + "].namespace: ";
             String namespace = members.get(i).namespace();
             if (namespace == null && own == null) {
-                faults.add(
-                        path + "is missing; in " + tenant.namespace() + " every VM names its own");
+                faults.add(path + "is required for a group defined in " + tenant.namespace());
             } else if (namespace != null && first != null && !namespace.equals(first)) {
                 faults.add(
-                        path + "is " + namespace + ", but all VMs of a group are in one: " + first);
+                        path
+                                + "is "
+                                + namespace
+                                + ", but all VMs of the group must be in "
+                                + first);
             } else if (namespace != null && !tenant.ownsNamespace(namespace)) {
                 faults.add(path + namespace + " does not belong to this deployment");
             }

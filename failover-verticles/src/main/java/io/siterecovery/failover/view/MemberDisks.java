@@ -10,8 +10,8 @@ import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.RoutedDrbdState;
-import io.siterecovery.failover.core.group.Member.Disk;
-import io.siterecovery.failover.core.group.ReplicaPlacement;
+import io.siterecovery.failover.core.group.membership.ReplicaPlacement;
+import io.siterecovery.failover.core.group.model.Member.Disk;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.proof.VolumeHandle;
 import io.siterecovery.failover.view.facts.TenantView;
@@ -51,8 +51,9 @@ final class MemberDisks {
     }
 
     /**
-     * A disk as one of the members has it. Where another one that shares it runs, the attachment is
-     * that one's: else none of them would count as stopped before all are.
+     * A disk from one member's point of view. If another member that shares it is running, that
+     * node's attachment is attributed to the other member. Otherwise no member would count as
+     * stopped until all are.
      */
     Disk of(String cluster, String namespace, String claim, String vm, Collection<String> members) {
         Disk disk = of(cluster, namespace, claim, members);
@@ -89,15 +90,15 @@ final class MemberDisks {
                                 ResourceKind.PERSISTENT_VOLUME_CLAIM,
                                 namespace,
                                 claim)
-                        .map(told -> latest(cluster, namespace, claim, told));
-        ClaimBinding binding = new ClaimBinding(view, namespace, claim);
+                        .map(reported -> latest(cluster, namespace, claim, reported));
+        PvcBinding binding = new PvcBinding(view, namespace, claim);
         boolean foreign =
                 written.filter(it -> binding.namesForeignVolume(cluster, it, sites)).isPresent();
         Optional<PersistentVolumeClaimFact> pvc =
                 foreign ? written.map(MemberDisks::withoutVolume) : written;
         Optional<String> volume =
                 pvc.map(PersistentVolumeClaimFact::volumeName)
-                        .or(() -> keptFor(cluster, namespace, claim))
+                        .or(() -> reservedFor(cluster, namespace, claim))
                         .or(
                                 () ->
                                         pvc.isEmpty()
@@ -123,7 +124,7 @@ final class MemberDisks {
                         .filter(site -> !site.equals(cluster))
                         .anyMatch(
                                 site ->
-                                        view.shelf(
+                                        view.list(
                                                         site,
                                                         ResourceKind.PERSISTENT_VOLUME_CLAIM,
                                                         namespace)
@@ -143,32 +144,33 @@ final class MemberDisks {
     }
 
     /**
-     * A silent site may have created a claim again without reporting it. The claim's copy at the
-     * other site then names the object that it was made from, and has the right volume.
+     * An unreachable site may have recreated a PVC without reporting it. The PVC's copy at the
+     * other site then references the newer object, and has the right volume.
      */
     private PersistentVolumeClaimFact latest(
-            String cluster, String namespace, String claim, PersistentVolumeClaimFact told) {
-        return isSilent(cluster)
-                ? claimsElsewhere(cluster, namespace, claim)
-                        .filter(copy -> isOfALaterObject(copy.meta(), told.meta()))
-                        .filter(copy -> !leadsToAnEarlierVolume(copy, told))
+            String cluster, String namespace, String claim, PersistentVolumeClaimFact reported) {
+        return isUnreachable(cluster)
+                ? pvcsElsewhere(cluster, namespace, claim)
+                        .filter(copy -> isOfALaterObject(copy.meta(), reported.meta()))
+                        .filter(copy -> !leadsToAnEarlierVolume(copy, reported))
                         .findFirst()
-                        .orElse(told)
-                : told;
+                        .orElse(reported)
+                : reported;
     }
 
     /**
-     * A delayed write can create the copy of a claim after that claim was replaced. Such a copy is
-     * younger than the new claim, but its volume is older.
+     * A delayed write can create the copy of a PVC after that PVC was replaced. Such a copy is
+     * newer than the replacement, but its volume is older.
      */
     private boolean leadsToAnEarlierVolume(
-            PersistentVolumeClaimFact copy, PersistentVolumeClaimFact told) {
+            PersistentVolumeClaimFact copy, PersistentVolumeClaimFact reported) {
         String name = copy.volumeName();
         return name != null
-                && !name.equals(told.volumeName())
+                && !name.equals(reported.volumeName())
                 && sites.stream()
                         .flatMap(site -> volume(site, name).stream())
-                        .anyMatch(pv -> pv.meta().createdAt().isBefore(told.meta().createdAt()));
+                        .anyMatch(
+                                pv -> pv.meta().createdAt().isBefore(reported.meta().createdAt()));
     }
 
     private Optional<PersistentVolumeFact> volume(String cluster, String name) {
@@ -176,18 +178,18 @@ final class MemberDisks {
                 PersistentVolumeFact.class, cluster, ResourceKind.PERSISTENT_VOLUME, "", name);
     }
 
-    boolean isSilent(String cluster) {
+    boolean isUnreachable(String cluster) {
         return view.reachability(cluster).filter(r -> !r.reachable()).isPresent();
     }
 
-    private static boolean isOfALaterObject(ObjectMeta copy, ObjectMeta told) {
+    private static boolean isOfALaterObject(ObjectMeta copy, ObjectMeta reported) {
         String copyOf = copy.annotations().get(ApiGroups.COPY_OF);
         return copyOf != null
-                && !copyOf.equals(told.uid())
-                && copy.createdAt().isAfter(told.createdAt());
+                && !copyOf.equals(reported.uid())
+                && copy.createdAt().isAfter(reported.createdAt());
     }
 
-    /** Claims of discs in a VM's drives that exist on one site only and are not copied. */
+    /** PVCs of the VM's CD-ROMs that exist at only one site and are not synced. */
     Set<String> localDiscs(String cluster, String namespace, VirtualMachineFact vm) {
         VirtualMachineDefinition definition = vm.definition();
         List<String> discs = definition == null ? null : definition.discs();
@@ -223,17 +225,17 @@ final class MemberDisks {
     }
 
     /**
-     * The volume that is reserved for an unbound claim; empty if there are several, because the
-     * cluster may choose any.
+     * The volume reserved for an unbound PVC; empty if there are several, because the cluster may
+     * choose any.
      */
-    private Optional<String> keptFor(String cluster, String namespace, String claim) {
+    private Optional<String> reservedFor(String cluster, String namespace, String claim) {
         Set<String> volumes = view.volumesFor(cluster, namespace, claim);
         return volumes.size() == 1 ? volumes.stream().findFirst() : Optional.empty();
     }
 
     /**
-     * The volume of a deleted claim that had several, because it was created again before. That is
-     * the youngest one, if the claim at the other site leads to it, too.
+     * The volume of a deleted PVC that has several because it was recreated earlier. This is the
+     * newest one, provided that the PVC at the other site uses it too.
      */
     private Optional<String> lastOf(String cluster, String namespace, String claim) {
         Map<Instant, List<String>> byAge = new HashMap<>();
@@ -253,11 +255,11 @@ final class MemberDisks {
                 .map(List::getFirst)
                 .filter(
                         volume ->
-                                claimsElsewhere(cluster, namespace, claim)
+                                pvcsElsewhere(cluster, namespace, claim)
                                         .anyMatch(other -> volume.equals(other.volumeName())));
     }
 
-    private Stream<PersistentVolumeClaimFact> claimsElsewhere(
+    private Stream<PersistentVolumeClaimFact> pvcsElsewhere(
             String cluster, String namespace, String claim) {
         return sites.stream()
                 .filter(site -> !site.equals(cluster))
@@ -274,8 +276,8 @@ final class MemberDisks {
     }
 
     /**
-     * The other user of a disk, if there is one. A disk moves with its group, so no other VM may
-     * write to it.
+     * Another user of the disk, if any. A disk fails over with its group, so no other VM may write
+     * to it.
      */
     private Optional<String> sharedWith(
             String cluster,
@@ -288,15 +290,15 @@ final class MemberDisks {
                         .filter(vm -> !members.contains(vm))
                         .filter(vm -> counts(cluster, namespace, vm))
                         .findFirst()
-                        .map(vm -> "is also a disk of VM " + vm + inGroup(namespace, vm));
+                        .map(vm -> "is also used by VM " + vm + inGroup(namespace, vm));
         return user.or(
                 () ->
                         volume.flatMap(v -> view.neighbour(cluster, v, namespace, members))
                                 .map(
                                         other ->
-                                                "its DRBD resource also holds PVC "
+                                                "shares its DRBD resource with PVC "
                                                         + other
-                                                        + ", and moves as a whole"));
+                                                        + ", so they can only fail over together"));
     }
 
     /**

@@ -5,7 +5,7 @@ import io.siterecovery.events.cluster.ConfigurationFact;
 import io.siterecovery.events.cluster.VirtualMachineDefinition;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
-import io.siterecovery.failover.core.group.Member;
+import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.view.facts.TenantView;
@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Puts together the state of one VM of a group on one cluster. */
+/** Builds the state of one group member on one cluster. */
 final class MemberViews {
 
     private final TenantView view;
@@ -85,11 +85,11 @@ final class MemberViews {
     }
 
     /**
-     * The VM at the other site, if this one is silent and has last reported the VM as deleted: it
-     * may have created the VM again, with new disks.
+     * The VM at the other site, if this site is unreachable and last reported it as deleted: the VM
+     * may have been recreated since, with new disks.
      */
     private Optional<VirtualMachineFact> twin(ClusterId cluster, String namespace, String name) {
-        return disks.isSilent(cluster.name())
+        return disks.isUnreachable(cluster.name())
                 ? sites.stream()
                         .filter(site -> !site.equals(cluster))
                         .flatMap(site -> definition(site, namespace, name).stream())
@@ -117,7 +117,7 @@ final class MemberViews {
         if (definition == null) {
             return Optional.empty();
         }
-        Map<String, ClusterFact> nodes = view.shelf(cluster.name(), ResourceKind.NODE, "");
+        Map<String, ClusterFact> nodes = view.list(cluster.name(), ResourceKind.NODE, "");
         return fit(cluster, definition, namespace, name)
                 .lackingOn(nodes)
                 .or(

@@ -2,7 +2,7 @@ package io.siterecovery.failover.view;
 
 import io.siterecovery.events.cluster.FenceFact;
 import io.siterecovery.events.cluster.VirtualMachineFact;
-import io.siterecovery.failover.core.group.ExcessMembers;
+import io.siterecovery.failover.core.group.model.ExcessMembers;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.view.facts.TenantView;
@@ -12,10 +12,10 @@ import io.siterecovery.platform.Tenant;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds VMs that were added to a group after it was claimed, and checks them against the limit. */
+/** Finds VMs that were added to an active group, and checks them against the limit. */
 record NewMembers(TenantView view, Tenant tenant, List<ClusterId> sites) {
 
-    /** The VMs above the limit, in a group that a site holds. */
+    /** The VMs that exceed the limit, in a group with an active site. */
     ExcessMembers surplus(GroupId group, List<String> members) {
         if (tenant.granted().virtualMachines().isEmpty()) {
             return ExcessMembers.NONE;
@@ -28,29 +28,30 @@ record NewMembers(TenantView view, Tenant tenant, List<ClusterId> sites) {
                         members,
                         newcomers,
                         tenant.granted().virtualMachines().getAsInt(),
-                        view.claimedBy(tenant.name()));
+                        view.countWithFencingToken(tenant.name()));
     }
 
     /**
-     * Whether a VM exists and was never protected. If it was created again, its copy at the other
-     * site or the fence still has the claim.
+     * Whether a VM exists and was never protected. If it was recreated, its copy at the other site
+     * or the fence still has the fencing token.
      */
     private boolean isNew(String namespace, String vm) {
-        boolean stands = false;
+        boolean exists = false;
         for (ClusterId site : sites) {
-            Optional<VirtualMachineFact> seen =
+            Optional<VirtualMachineFact> observed =
                     view.get(
                             VirtualMachineFact.class,
                             site.name(),
                             ResourceKind.VIRTUAL_MACHINE,
                             namespace,
                             vm);
-            if (seen.filter(v -> v.meta().annotations().containsKey(ApiGroups.CLAIM)).isPresent()) {
+            if (observed.filter(v -> v.meta().annotations().containsKey(ApiGroups.CLAIM))
+                    .isPresent()) {
                 return false;
             }
-            stands |= seen.isPresent();
+            exists |= observed.isPresent();
         }
-        return stands && sites.stream().noneMatch(site -> isFenced(site, namespace, vm));
+        return exists && sites.stream().noneMatch(site -> isFenced(site, namespace, vm));
     }
 
     private boolean isFenced(ClusterId site, String namespace, String vm) {

@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Whether a node of a site can take a VM, by the rules of the scheduler. Only lasting reasons
- * count, because a node may become ready or have more free room before a failover.
+ * Whether any node of a site can run a VM, following the scheduler's rules. Only persistent reasons
+ * count, because a node may become ready or free up capacity before a failover.
  */
 final class NodeFit {
 
@@ -50,8 +50,7 @@ final class NodeFit {
     }
 
     /**
-     * The reasons against the node that fits best; empty if one takes the VM, or if no node is
-     * known.
+     * What the best-fitting node lacks; empty if a node can run the VM, or no node is known.
      *
      * @param nodes by name
      */
@@ -80,7 +79,7 @@ final class NodeFit {
                 && passed.equals(other.passed);
     }
 
-    /** Labels of the nodes that take the VM; empty for a node whose labels are not known. */
+    /** Labels of the nodes that can run the VM; empty for a node whose labels are unknown. */
     List<Map<String, String>> labelsOfFit(Map<String, ClusterFact> nodes) {
         return nodes.entrySet().stream()
                 .filter(fact -> fact.getValue() instanceof NodeFact)
@@ -90,7 +89,7 @@ final class NodeFit {
                 .toList();
     }
 
-    /** The reasons against a node. Unknown properties do not count. */
+    /** What a node lacks. Unknown properties do not count. */
     private List<String> lackingOn(String nodeName, NodeFact node) {
         List<String> lacking = new ArrayList<>();
         Map<String, String> labels = node.labels();
@@ -101,7 +100,7 @@ final class NodeFit {
         }
         for (String taint : node.taints()) {
             if (keepsOut(taint)) {
-                lacking.add("no taint " + taint + " (or a toleration of it)");
+                lacking.add("no taint " + taint + " (or add a toleration)");
             }
         }
         processor(node, lacking);
@@ -125,7 +124,7 @@ final class NodeFit {
         }
         Set<String> names = Set.copyOf(Arrays.asList(offered.split(",")));
         for (String name : wanted) {
-            // A node that lists no ability of this sort does not tell whether it has them.
+            // A node that lists no capability in this category may still have them.
             String sort = name.substring(0, name.indexOf('/') + 1);
             if (!names.contains(name) && offered.contains(sort)) {
                 lacking.add(ability(name));
@@ -137,17 +136,17 @@ final class NodeFit {
         String shown = name.substring(name.indexOf('/') + 1);
         return name.startsWith(HostNeeds.MACHINE_TYPE)
                 ? "machine type " + shown
-                : "a processor with " + (shown.equals(name) ? name : "Hyper-V's " + shown);
+                : "a CPU that supports " + (shown.equals(name) ? name : "Hyper-V " + shown);
     }
 
     private static String shown(String name, long amount) {
         return switch (name) {
             case "memory" -> "%d MiB of memory".formatted(amount >> 20);
-            case "cpu" -> "%d processors".formatted((amount + 999) / 1000);
+            case "cpu" -> "%d CPUs".formatted((amount + 999) / 1000);
             default ->
                     name.startsWith("hugepages-")
                             ? "%d MiB of %s".formatted(amount >> 20, name)
-                            : "%d of the device %s".formatted(amount, name);
+                            : "%d of device %s".formatted(amount, name);
         };
     }
 

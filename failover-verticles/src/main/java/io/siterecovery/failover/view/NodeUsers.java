@@ -3,7 +3,7 @@ package io.siterecovery.failover.view;
 import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
-import io.siterecovery.failover.core.ownership.Claim;
+import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.taint.AffectedGroups;
 import io.siterecovery.failover.core.taint.TaintSafety;
@@ -27,7 +27,7 @@ record NodeUsers(TenantView view, String deployment) {
         List<Instance> found = new ArrayList<>();
         for (String namespace : view.namespaces(cluster, ResourceKind.VIRTUAL_MACHINE_INSTANCE)) {
             Map<String, ClusterFact> instances =
-                    view.shelf(cluster, ResourceKind.VIRTUAL_MACHINE_INSTANCE, namespace);
+                    view.list(cluster, ResourceKind.VIRTUAL_MACHINE_INSTANCE, namespace);
             instances.forEach(
                     (name, fact) -> {
                         if (fact instanceof VirtualMachineInstanceFact vmi
@@ -42,10 +42,10 @@ record NodeUsers(TenantView view, String deployment) {
                         }
                     });
         }
-        return TaintSafety.bystanders(deployment, group, nodes, found, Set.of(), _ -> false);
+        return TaintSafety.affectedGroups(deployment, group, nodes, found, Set.of(), _ -> false);
     }
 
-    private Optional<Claim> claim(String cluster, String namespace, String vm) {
+    private Optional<FencingToken> claim(String cluster, String namespace, String vm) {
         return view.get(
                         VirtualMachineFact.class,
                         cluster,
@@ -53,6 +53,6 @@ record NodeUsers(TenantView view, String deployment) {
                         namespace,
                         vm)
                 .map(fact -> fact.meta().annotations().get(ApiGroups.CLAIM))
-                .flatMap(Claim::parse);
+                .flatMap(FencingToken::parse);
     }
 }

@@ -2,12 +2,12 @@ package io.siterecovery.failover.view;
 
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.ownership.Holder;
+import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.failover.core.ownership.Ownership.DesiredPower;
+import io.siterecovery.failover.core.ownership.Ownership.HistoryEntry;
 import io.siterecovery.failover.core.ownership.Ownership.Instance;
 import io.siterecovery.failover.core.ownership.Ownership.Lock;
-import io.siterecovery.failover.core.ownership.Ownership.Meant;
-import io.siterecovery.failover.core.ownership.Ownership.Past;
 import io.siterecovery.model.GroupOwnershipSpec;
 import java.util.List;
 import java.util.Optional;
@@ -29,9 +29,9 @@ public final class Ownerships {
                                                         .orElse(""))),
                 Optional.ofNullable(stored.instance()).map(i -> new Instance(i.id(), i.term())),
                 Optional.ofNullable(stored.history()).orElse(List.of()).stream()
-                        .map(p -> new Past(p.origin(), p.name(), p.uid()))
+                        .map(p -> new HistoryEntry(p.origin(), p.name(), p.uid()))
                         .toList(),
-                Optional.ofNullable(stored.meant()).map(Ownerships::meant),
+                Optional.ofNullable(stored.meant()).map(Ownerships::parseDesiredState),
                 Set.copyOf(Optional.ofNullable(stored.leftBehind()).orElse(List.of())));
     }
 
@@ -39,14 +39,14 @@ public final class Ownerships {
         return new GroupOwnershipSpec(
                 group.namespace(),
                 group.name(),
-                switch (ownership.holder()) {
-                    case Holder.At(var at) -> new GroupOwnershipSpec.Holder(at.name(), null, null);
-                    case Holder.Moving(var from, var to) ->
+                switch (ownership.owner()) {
+                    case Owner.At(var at) -> new GroupOwnershipSpec.Holder(at.name(), null, null);
+                    case Owner.Moving(var from, var to) ->
                             new GroupOwnershipSpec.Holder(
                                     null,
                                     new GroupOwnershipSpec.Moving(from.name(), to.name()),
                                     null);
-                    case Holder.Unclaimed() -> new GroupOwnershipSpec.Holder(null, null, true);
+                    case Owner.Unclaimed() -> new GroupOwnershipSpec.Holder(null, null, true);
                 },
                 ownership.epoch(),
                 ownership.lock().map(Lock::uid).orElse(null),
@@ -63,32 +63,32 @@ public final class Ownerships {
                                                 new GroupOwnershipSpec.Past(
                                                         p.origin(), p.name(), p.uid()))
                                 .toList(),
-                ownership.meant().map(Ownerships::word).orElse(null),
-                ownership.leftBehind().isEmpty()
+                ownership.pendingState().map(Ownerships::desiredStateValue).orElse(null),
+                ownership.notRecovered().isEmpty()
                         ? null
-                        : ownership.leftBehind().stream().sorted().toList());
+                        : ownership.notRecovered().stream().sorted().toList());
     }
 
-    private static Meant meant(String word) {
-        return word.equals("stopped") ? Meant.STOPPED : Meant.RUNNING;
+    private static DesiredPower parseDesiredState(String value) {
+        return value.equals("stopped") ? DesiredPower.STOPPED : DesiredPower.RUNNING;
     }
 
-    private static String word(Meant meant) {
+    private static String desiredStateValue(DesiredPower meant) {
         return switch (meant) {
             case RUNNING -> "running";
             case STOPPED -> "stopped";
         };
     }
 
-    private static Holder holder(GroupOwnershipSpec.Holder stored) {
+    private static Owner holder(GroupOwnershipSpec.Holder stored) {
         if (stored.at() != null) {
-            return new Holder.At(new ClusterId(stored.at()));
+            return new Owner.At(new ClusterId(stored.at()));
         }
         if (stored.moving() != null) {
-            return new Holder.Moving(
+            return new Owner.Moving(
                     new ClusterId(stored.moving().from()), new ClusterId(stored.moving().to()));
         }
-        return new Holder.Unclaimed();
+        return new Owner.Unclaimed();
     }
 
     private Ownerships() {}

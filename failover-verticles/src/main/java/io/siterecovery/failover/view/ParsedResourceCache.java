@@ -6,16 +6,16 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Caches the parsed form of our own resources. A group is looked at many times before one of its
- * objects changes, and parsing is the most expensive part of a look.
+ * Caches our parsed custom resources. A group is reconciled many times between changes to its
+ * objects, and parsing is the most expensive part.
  */
 final class ParsedResourceCache {
 
-    private static final int MOST = 10_000;
+    private static final int MAX_ENTRIES = 10_000;
 
-    private record Reading(CustomResourceFact of, Object value) {}
+    private record Parsed(CustomResourceFact of, Object value) {}
 
-    private final Map<String, Reading> byUid = new HashMap<>();
+    private final Map<String, Parsed> byUid = new HashMap<>();
 
     /**
      * @param read the parser, always the same for one kind
@@ -25,15 +25,15 @@ final class ParsedResourceCache {
         "ReferenceEquality"
     }) // A kind has one type, and the same object has the same parsed form.
     <T> T of(CustomResourceFact fact, Function<CustomResourceFact, T> read) {
-        Reading known = byUid.get(fact.meta().uid());
+        Parsed known = byUid.get(fact.meta().uid());
         if (known != null && known.of() == fact) {
             return (T) known.value();
         }
         T value = read.apply(fact);
-        if (byUid.size() >= MOST) {
+        if (byUid.size() >= MAX_ENTRIES) {
             byUid.clear();
         }
-        byUid.put(fact.meta().uid(), new Reading(fact, value));
+        byUid.put(fact.meta().uid(), new Parsed(fact, value));
         return value;
     }
 

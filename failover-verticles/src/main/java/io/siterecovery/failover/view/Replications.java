@@ -11,15 +11,15 @@ import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.RoutedBeats.RoutedBeat;
 import io.siterecovery.events.drbd.RoutedDrbdState;
 import io.siterecovery.events.drbd.Word;
-import io.siterecovery.failover.core.group.GroupObservation.Site;
-import io.siterecovery.failover.core.group.Member;
-import io.siterecovery.failover.core.group.Member.Disk;
+import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.model.Member.Disk;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.proof.AgentActions;
 import io.siterecovery.failover.core.proof.Replication;
-import io.siterecovery.failover.core.proof.Replication.Beat;
 import io.siterecovery.failover.core.proof.Replication.GroupVolume;
+import io.siterecovery.failover.core.proof.Replication.Heartbeat;
 import io.siterecovery.failover.core.proof.Replication.Host;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.core.proof.VolumeHandle;
@@ -52,14 +52,14 @@ final class Replications {
     }
 
     /**
-     * All reports on all volumes. The volumes are those of the site that holds the group, and
-     * others that only the other site has, because disks remain after their VM was deleted.
+     * All reports on all volumes: those at the active site, plus those that only the other site
+     * has, because disks outlive their VM.
      */
-    Replication of(List<Site> sites, Optional<OwnershipSeen> ownership) {
-        Optional<ClusterId> holder = ownership.flatMap(o -> o.ownership().holder().home());
+    Replication of(List<Site> sites, Optional<ObservedOwnership> ownership) {
+        Optional<ClusterId> activeSite = ownership.flatMap(o -> o.ownership().owner().home());
         Optional<Site> from =
                 sites.stream()
-                        .filter(s -> holder.map(s.cluster()::equals).orElse(true))
+                        .filter(s -> activeSite.map(s.cluster()::equals).orElse(true))
                         .findFirst();
         List<GroupVolume> volumes =
                 from.map(site -> volumes(knowingVolumes(site, sites), sites)).orElse(List.of());
@@ -79,12 +79,12 @@ final class Replications {
 
     /** Whether the Nodes of a site are not known: it was lost, and so was Kafka's data. */
     private boolean isForgotten(Site site) {
-        return !site.known() && view.shelf(site.cluster().name(), ResourceKind.NODE, "").isEmpty();
+        return !site.known() && view.list(site.cluster().name(), ResourceKind.NODE, "").isEmpty();
     }
 
     /**
-     * An empty report of a silent agent for each peer that is not known to be elsewhere. Without
-     * it, a proof would take these hosts for absent, and overlook a connection to one of them.
+     * An empty report from a non-reporting agent, for each peer that is not known to be elsewhere.
+     * Without it, verification would treat these nodes as absent and overlook a connection to them.
      */
     private List<NodeReport> placeholders(
             ClusterId site, List<Site> sites, List<NodeReport> reports) {
@@ -127,7 +127,7 @@ final class Replications {
                         List.of(),
                         List.of());
         String siteId = view.reachability(site.name()).map(ReachabilityFact::siteId).orElse("");
-        return new NodeReport(site, siteId, node, nothing, new Beat.Silent(), -1);
+        return new NodeReport(site, siteId, node, nothing, new Heartbeat.Missing(), -1);
     }
 
     /**
@@ -146,7 +146,7 @@ final class Replications {
 
     private Stream<Host> host(ClusterId cluster, String name) {
         return exists(cluster.name(), name)
-                ? Stream.of(new Host(cluster, name, beat(cluster.name(), name)))
+                ? Stream.of(new Host(cluster, name, heartbeat(cluster.name(), name)))
                 : Stream.empty();
     }
 
@@ -158,21 +158,28 @@ final class Replications {
             return Optional.empty();
         }
         return Optional.of(
-                view.beats(cluster.name()).stream()
+                view.heartbeats(cluster.name()).stream()
                         .flatMap(all -> all.beats().entrySet().stream())
-                        .map(beat -> new Host(cluster, beat.getKey(), heard(beat.getValue())))
+                        .map(
+                                heartbeat ->
+                                        new Host(
+                                                cluster,
+                                                heartbeat.getKey(),
+                                                toHeartbeat(heartbeat.getValue())))
                         .toList());
     }
 
-    private Beat beat(String cluster, String node) {
-        return view.beat(cluster, node).<Beat>map(Replications::heard).orElse(new Beat.Silent());
+    private Heartbeat heartbeat(String cluster, String node) {
+        return view.heartbeat(cluster, node)
+                .<Heartbeat>map(Replications::toHeartbeat)
+                .orElse(new Heartbeat.Missing());
     }
 
     /** Hosts that were removed from a cluster and remain in DRBD's configuration. */
     private Set<String> removed(List<Site> sites, List<NodeReport> reports) {
         List<String> clusters = sites.stream().map(site -> site.cluster().name()).toList();
         boolean listed =
-                clusters.stream().noneMatch(c -> view.shelf(c, ResourceKind.NODE, "").isEmpty());
+                clusters.stream().noneMatch(c -> view.list(c, ResourceKind.NODE, "").isEmpty());
         return reports.stream()
                 .filter(_ -> listed)
                 .flatMap(r -> r.state().peers().stream())
@@ -189,21 +196,21 @@ final class Replications {
     }
 
     private boolean exists(String cluster, String node) {
-        return view.shelf(cluster, ResourceKind.NODE, "").containsKey(node)
-                || view.beat(cluster, node).isPresent();
+        return view.list(cluster, ResourceKind.NODE, "").containsKey(node)
+                || view.heartbeat(cluster, node).isPresent();
     }
 
     /** The active site, or the other one if no volume of the active site is known any more. */
     private Site knowingVolumes(Site active, List<Site> sites) {
         boolean forgotten =
                 !active.known()
-                        && view.shelf(active.cluster().name(), ResourceKind.PERSISTENT_VOLUME, "")
+                        && view.list(active.cluster().name(), ResourceKind.PERSISTENT_VOLUME, "")
                                 .isEmpty();
         return sites.stream().filter(site -> forgotten && site.known()).findFirst().orElse(active);
     }
 
-    private static List<GroupVolume> volumes(Site holder, List<Site> sites) {
-        List<GroupVolume> volumes = new ArrayList<>(volumesOn(holder, sites).toList());
+    private static List<GroupVolume> volumes(Site activeSite, List<Site> sites) {
+        List<GroupVolume> volumes = new ArrayList<>(volumesOn(activeSite, sites).toList());
         Set<String> handles =
                 volumes.stream()
                         .map(GroupVolume::handle)
@@ -213,10 +220,10 @@ final class Replications {
                     .filter(v -> v.resource().isPresent() && handles.add(v.handle()))
                     .forEach(volumes::add);
         }
-        for (Member member : holder.members()) {
+        for (Member member : activeSite.members()) {
             if (member.vm().isEmpty()
                     && volumes.stream().noneMatch(v -> v.vm().equals(member.name()))) {
-                String fault = "VM " + member.name() + " is defined nowhere";
+                String fault = "VM " + member.name() + " does not exist at either site";
                 volumes.add(new GroupVolume(member.name(), "?", Optional.empty(), 0, fault));
             }
         }
@@ -235,7 +242,9 @@ final class Replications {
                         .map(PersistentVolumeFact::volumeHandle);
         if (handle.isEmpty()) {
             String fault =
-                    disk.pvc().isEmpty() ? "its PVC does not exist" : "no volume is bound to it";
+                    disk.pvc().isEmpty()
+                            ? "its PVC does not exist"
+                            : "its PVC is not bound to a volume";
             return new GroupVolume(member.name(), disk.claim(), Optional.empty(), 0, fault);
         }
         VolumeHandle volume = VolumeHandle.of(handle.get());
@@ -244,8 +253,8 @@ final class Replications {
     }
 
     /**
-     * The copy of a volume at the other site. It has the same name, which the claim contains. It is
-     * used if a site was lost before it had reported a new volume.
+     * The PV's copy at the other site, found by the volume name in the PVC. Used if a site was lost
+     * before it reported a new volume.
      */
     private static Optional<PersistentVolumeFact> copyOfVolume(Disk disk, List<Site> sites) {
         Optional<String> name = volumeName(disk);
@@ -270,8 +279,8 @@ final class Replications {
                 routed.siteId(),
                 node,
                 routed.state(),
-                beat(routed.cluster(), node),
-                view.seenThrough(routed.cluster(), node),
+                heartbeat(routed.cluster(), node),
+                view.acknowledgedOffset(routed.cluster(), node),
                 routed.appendedAt(),
                 actions(routed.cluster(), node));
     }
@@ -280,7 +289,7 @@ final class Replications {
         if (!agentsRunActions) {
             return AgentActions.MANUAL;
         }
-        return view.beat(cluster, node)
+        return view.heartbeat(cluster, node)
                 .map(RoutedBeat::actions)
                 .flatMap(Word::known)
                 .map(
@@ -293,8 +302,12 @@ final class Replications {
                 .orElse(AgentActions.UNSUPPORTED);
     }
 
-    static Beat.Heard heard(RoutedBeat beat) {
-        boolean moduleLoaded = !AgentBeat.NO_KERNEL_MODULE.equals(beat.stream());
-        return new Beat.Heard(beat.incarnation(), beat.appendedAt(), beat.complete(), moduleLoaded);
+    static Heartbeat.Received toHeartbeat(RoutedBeat heartbeat) {
+        boolean moduleLoaded = !AgentBeat.NO_KERNEL_MODULE.equals(heartbeat.stream());
+        return new Heartbeat.Received(
+                heartbeat.incarnation(),
+                heartbeat.appendedAt(),
+                heartbeat.complete(),
+                moduleLoaded);
     }
 }

@@ -20,11 +20,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Whether a site has enough nodes for VMs that keep apart. VMs that run now are counted: those of
- * the group, which will run at the site together, and others that run there already.
+ * Whether a site has enough nodes for VMs with required anti-affinity. Running VMs are counted:
+ * those of the group, which will run at the site together, and others that already run there.
  *
- * <p>A failover is refused if a VM finds no node, so only VMs that certainly take a node from this
- * one count. VMs that keep apart often accept different nodes, for example one in each zone.
+ * <p>A failover is rejected if a VM cannot be scheduled, so only VMs that definitely compete for a
+ * node count. VMs with anti-affinity often accept different nodes, for example one per zone.
  *
  * @param members all VMs of the group, in the order in which they take nodes
  * @param fits the needs of a VM, by its name and definition
@@ -61,7 +61,7 @@ record SeparateNodes(
                         .takeWhile(other -> members.contains(vm) && !other.equals(vm))
                         .collect(Collectors.toSet());
         List<NodeFit> earlier = new ArrayList<>();
-        view.shelf(site.name(), ResourceKind.VIRTUAL_MACHINE, namespace)
+        view.list(site.name(), ResourceKind.VIRTUAL_MACHINE, namespace)
                 .forEach(
                         (other, fact) -> {
                             VirtualMachineDefinition definition =
@@ -90,13 +90,13 @@ record SeparateNodes(
     }
 
     /**
-     * The groups of nodes that take a VM. Empty if they are not limited: nodes without the label
-     * are in no group, so they take any number of VMs.
+     * The topology domains that can run a VM. Empty if unlimited: nodes without the label are in no
+     * domain, so they accept any number of VMs.
      */
     private Set<String> accepted(String rule, NodeFit fit) {
         String topology = topology(rule);
         List<Map<String, String>> nodes =
-                fit.labelsOfFit(view.shelf(site.name(), ResourceKind.NODE, ""));
+                fit.labelsOfFit(view.list(site.name(), ResourceKind.NODE, ""));
         return nodes.stream().allMatch(labels -> labels.containsKey(topology))
                 ? nodes.stream()
                         .flatMap(labels -> Stream.ofNullable(labels.get(topology)))
@@ -104,7 +104,7 @@ record SeparateNodes(
                 : Set.of();
     }
 
-    /** The group of nodes in which a VM runs at this site. */
+    /** The topology domain in which a VM runs at this site. */
     private Optional<String> placeOf(String vm, String rule) {
         return instance(site, vm)
                 .map(VirtualMachineInstanceFact::node)
@@ -139,7 +139,7 @@ record SeparateNodes(
 
     private static String shown(String rule) {
         String[] parts = rule.split(" ", 2);
-        return "no other VM%s in its %s (required podAntiAffinity)"
-                .formatted(parts.length < 2 ? "" : " of " + parts[1], parts[0]);
+        return "no other VM%s in the same %s (required podAntiAffinity)"
+                .formatted(parts.length < 2 ? "" : " matching " + parts[1], parts[0]);
     }
 }

@@ -8,10 +8,10 @@ import io.siterecovery.events.drbd.RoutedBeats;
 import io.siterecovery.events.drbd.RoutedBeats.RoutedBeat;
 import io.siterecovery.events.drbd.RoutedDrbdState;
 import io.siterecovery.failover.core.diagnosis.Diagnosis;
+import io.siterecovery.failover.core.diagnosis.HealthChecks;
+import io.siterecovery.failover.core.diagnosis.HealthChecks.Api;
+import io.siterecovery.failover.core.diagnosis.HealthChecks.Links;
 import io.siterecovery.failover.core.diagnosis.Outage;
-import io.siterecovery.failover.core.diagnosis.WitnessReports;
-import io.siterecovery.failover.core.diagnosis.WitnessReports.Api;
-import io.siterecovery.failover.core.diagnosis.WitnessReports.Links;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.proof.Freshness;
 import io.siterecovery.failover.view.facts.TenantView;
@@ -25,14 +25,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Reads the signs of life of both sites from the facts of a deployment. */
+/** Evaluates the health checks of both sites from the facts of a deployment. */
 public final class SiteLiveness {
 
     private final TenantView view;
     private final List<ClusterId> sites;
     private final Map<ClusterId, Summary> summaries = new HashMap<>();
 
-    private final Map<ClusterId, Witnessed> witnessed = new HashMap<>();
+    private final Map<ClusterId, CachedReports> cachedReports = new HashMap<>();
 
     public SiteLiveness(TenantView view, List<ClusterId> sites) {
         this.view = view;
@@ -48,16 +48,17 @@ public final class SiteLiveness {
                     site,
                     of(site, now)
                             .flatMap(
-                                    signs -> of(other, now).map(o -> Diagnosis.of(signs, o, now))));
+                                    checks ->
+                                            of(other, now).map(o -> Diagnosis.of(checks, o, now))));
         }
         return all;
     }
 
     /** When a diagnosis may change without a new fact. */
-    public Optional<Instant> lookAgain(Instant now) {
+    public Optional<Instant> nextCheck(Instant now) {
         return sites.stream()
                 .flatMap(site -> of(site, now).stream())
-                .flatMap(signs -> Diagnosis.lookAgain(signs, now).stream())
+                .flatMap(checks -> Diagnosis.requeueAt(checks, now).stream())
                 .min(Instant::compareTo);
     }
 
@@ -66,37 +67,37 @@ public final class SiteLiveness {
      *
      * @param incarnation the run of its stream; reports from earlier runs do not count
      */
-    public record Speaker(ClusterId site, String node, String incarnation) {}
+    public record ReportingAgent(ClusterId site, String node, String incarnation) {}
 
-    public Set<Speaker> speaking(Instant now) {
-        return heard(now).map(Heard::who).collect(Collectors.toSet());
+    public Set<ReportingAgent> reportingAgents(Instant now) {
+        return reporting(now).map(ValidReport::who).collect(Collectors.toSet());
     }
 
     /** When the set of these agents may change without a new fact. */
-    public Instant listenAgain(Instant now) {
-        return heard(now)
-                .map(heard -> heard.until().plusMillis(1))
+    public Instant nextAgentCheck(Instant now) {
+        return reporting(now)
+                .map(latest -> latest.until().plusMillis(1))
                 .min(Instant::compareTo)
                 .orElse(Freshness.REPORT.until(now));
     }
 
-    private record Heard(Speaker who, Instant until) {}
+    private record ValidReport(ReportingAgent who, Instant until) {}
 
-    private Stream<Heard> heard(Instant now) {
+    private Stream<ValidReport> reporting(Instant now) {
         return sites.stream()
                 .flatMap(
                         site ->
-                                view.beats(site.name()).stream()
+                                view.heartbeats(site.name()).stream()
                                         .flatMap(b -> b.beats().entrySet().stream())
                                         .filter(b -> b.getValue().complete())
-                                        .map(b -> heard(site, b.getKey(), b.getValue())))
-                .filter(heard -> !heard.until().isBefore(now));
+                                        .map(b -> reporting(site, b.getKey(), b.getValue())))
+                .filter(latest -> !latest.until().isBefore(now));
     }
 
-    private static Heard heard(ClusterId site, String node, RoutedBeat beat) {
-        return new Heard(
-                new Speaker(site, node, beat.incarnation()),
-                Freshness.REPORT.until(beat.appendedAt()));
+    private static ValidReport reporting(ClusterId site, String node, RoutedBeat heartbeat) {
+        return new ValidReport(
+                new ReportingAgent(site, node, heartbeat.incarnation()),
+                Freshness.REPORT.until(heartbeat.appendedAt()));
     }
 
     private ClusterId other(ClusterId site) {
@@ -106,25 +107,25 @@ public final class SiteLiveness {
     /**
      * A diagnosis needs the reports on both sites, and each idle deployment asks every few seconds.
      */
-    private Optional<WitnessReports> of(ClusterId site, Instant now) {
-        Witnessed last = witnessed.get(site);
+    private Optional<HealthChecks> of(ClusterId site, Instant now) {
+        CachedReports last = cachedReports.get(site);
         if (last == null || last.version() != view.version() || !last.at().equals(now)) {
-            last = new Witnessed(view.version(), now, reports(site, now));
-            witnessed.put(site, last);
+            last = new CachedReports(view.version(), now, reports(site, now));
+            cachedReports.put(site, last);
         }
         return last.reports();
     }
 
-    private record Witnessed(long version, Instant at, Optional<WitnessReports> reports) {}
+    private record CachedReports(long version, Instant at, Optional<HealthChecks> reports) {}
 
-    private Optional<WitnessReports> reports(ClusterId site, Instant now) {
+    private Optional<HealthChecks> reports(ClusterId site, Instant now) {
         return view.reachability(site.name())
                 .map(
                         r ->
-                                new WitnessReports(
+                                new HealthChecks(
                                         site,
                                         new Api(r.reachable(), r.since(), unread(r)),
-                                        lastBeat(site),
+                                        lastHeartbeat(site),
                                         links(site, other(site), now),
                                         withoutDrbd(site, now),
                                         rejection(site, r).or(view::kafkaOutage)));
@@ -136,7 +137,7 @@ public final class SiteLiveness {
                 : Optional.empty();
     }
 
-    /** Why the objects of a site that answers are not all known; empty if they are. */
+    /** Why a reachable site's objects are not all known; empty if they are. */
     private static String unread(ReachabilityFact site) {
         if (Boolean.TRUE.equals(site.credentialRejected())) {
             return site.detail();
@@ -147,61 +148,61 @@ public final class SiteLiveness {
     }
 
     private Set<String> withoutDrbd(ClusterId site, Instant now) {
-        return view.beats(site.name()).stream()
-                .flatMap(heard -> heard.beats().entrySet().stream())
-                .filter(b -> !Replications.heard(b.getValue()).moduleLoaded())
+        return view.heartbeats(site.name()).stream()
+                .flatMap(latest -> latest.beats().entrySet().stream())
+                .filter(b -> !Replications.toHeartbeat(b.getValue()).moduleLoaded())
                 .filter(b -> Freshness.PROOF.isAlive(b.getValue().appendedAt(), now))
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
     }
 
-    private Optional<Instant> lastBeat(ClusterId site) {
-        return view.beats(site.name())
+    private Optional<Instant> lastHeartbeat(ClusterId site) {
+        return view.heartbeats(site.name())
                 .map(RoutedBeats::beats)
                 .flatMap(
-                        beats ->
-                                beats.values().stream()
+                        heartbeats ->
+                                heartbeats.values().stream()
                                         .map(RoutedBeat::appendedAt)
                                         .max(Instant::compareTo));
     }
 
     /** The connections to a site, as the agents of the other site report them now. */
     private Links links(ClusterId site, ClusterId other, Instant now) {
-        Map<Run, Told> told = told(site, other);
-        List<Told> heard =
+        Map<Run, LinkReport> told = linkReports(site, other);
+        List<LinkReport> latest =
                 told.entrySet().stream()
-                        .filter(said -> counts(other, said.getKey(), now))
+                        .filter(report -> counts(other, report.getKey(), now))
                         .map(Map.Entry::getValue)
                         .toList();
-        if (heard.stream().anyMatch(Told::connected)) {
-            return new Links.Connected(heard.stream().anyMatch(Told::toPrimary));
+        if (latest.stream().anyMatch(LinkReport::connected)) {
+            return new Links.Connected(latest.stream().anyMatch(LinkReport::toPrimary));
         }
-        return heard.stream()
+        return latest.stream()
                 .flatMap(one -> one.cut().stream())
                 .max(Instant::compareTo)
                 .<Links>map(Links.Cut::new)
-                .orElseGet(() -> new Links.Unknown(lastHeard(other, told.keySet())));
+                .orElseGet(() -> new Links.Unknown(lastReport(other, told.keySet())));
     }
 
-    private Optional<Instant> lastHeard(ClusterId site, Set<Run> runs) {
+    private Optional<Instant> lastReport(ClusterId site, Set<Run> runs) {
         return runs.stream()
-                .flatMap(run -> view.beat(site.name(), run.node()).stream())
+                .flatMap(run -> view.heartbeat(site.name(), run.node()).stream())
                 .map(RoutedBeat::appendedAt)
                 .max(Instant::compareTo);
     }
 
     private boolean counts(ClusterId site, Run run, Instant now) {
-        return view.beat(site.name(), run.node())
-                .map(Replications::heard)
-                .filter(beat -> Freshness.PROOF.counts(beat, run.incarnation(), now))
+        return view.heartbeat(site.name(), run.node())
+                .map(Replications::toHeartbeat)
+                .filter(heartbeat -> Freshness.PROOF.isCurrent(heartbeat, run.incarnation(), now))
                 .isPresent();
     }
 
     /**
-     * The reports by node of the other site. They are cached, because each look at a group needs
+     * The other site's reports by node. They are cached, because every reconcile of a group needs
      * them and few disks change.
      */
-    private Map<Run, Told> told(ClusterId site, ClusterId other) {
+    private Map<Run, LinkReport> linkReports(ClusterId site, ClusterId other) {
         Summary last = summaries.get(site);
         if (last == null || last.version() != view.disksVersion()) {
             last = new Summary(view.disksVersion(), summed(site, other));
@@ -210,23 +211,23 @@ public final class SiteLiveness {
         return last.byRun();
     }
 
-    private Map<Run, Told> summed(ClusterId site, ClusterId other) {
+    private Map<Run, LinkReport> summed(ClusterId site, ClusterId other) {
         Set<String> nodes = view.nodes(site.name());
         Set<String> others = view.nodes(other.name());
-        Map<Run, Told> byRun = new HashMap<>();
-        for (RoutedDrbdState said : view.drbdOf(other.name())) {
-            for (Peer peer : said.state().peers()) {
+        Map<Run, LinkReport> byRun = new HashMap<>();
+        for (RoutedDrbdState report : view.drbdOf(other.name())) {
+            for (Peer peer : report.state().peers()) {
                 if (nodes.isEmpty() ? mayBeOfSite(peer, others) : nodes.contains(peer.name())) {
-                    Told told =
-                            view.cutSince(said, peer)
-                                    .map(since -> new Told(false, false, Optional.of(since)))
+                    LinkReport told =
+                            view.cutSince(report, peer)
+                                    .map(since -> new LinkReport(false, false, Optional.of(since)))
                                     .orElseGet(
                                             () ->
-                                                    new Told(
+                                                    new LinkReport(
                                                             true,
                                                             peer.role().is(Role.PRIMARY),
                                                             Optional.empty()));
-                    byRun.merge(Run.of(said), told, Told::and);
+                    byRun.merge(Run.of(report), told, LinkReport::and);
                 }
             }
         }
@@ -249,13 +250,13 @@ public final class SiteLiveness {
         return !tieBreaker && !nodesOfOtherSite.contains(peer.name());
     }
 
-    private record Summary(long version, Map<Run, Told> byRun) {}
+    private record Summary(long version, Map<Run, LinkReport> byRun) {}
 
     /** A node and one run of its agent's stream. Reports from earlier runs do not count. */
     private record Run(String node, String incarnation) {
 
-        static Run of(RoutedDrbdState said) {
-            return new Run(said.state().node(), said.state().incarnation());
+        static Run of(RoutedDrbdState report) {
+            return new Run(report.state().node(), report.state().incarnation());
         }
     }
 
@@ -265,10 +266,10 @@ public final class SiteLiveness {
      * @param connected whether any of them is connected
      * @param cut when the last of the others was interrupted
      */
-    private record Told(boolean connected, boolean toPrimary, Optional<Instant> cut) {
+    private record LinkReport(boolean connected, boolean toPrimary, Optional<Instant> cut) {
 
-        Told and(Told other) {
-            return new Told(
+        LinkReport and(LinkReport other) {
+            return new LinkReport(
                     connected || other.connected,
                     toPrimary || other.toPrimary,
                     Stream.concat(cut.stream(), other.cut.stream()).max(Instant::compareTo));

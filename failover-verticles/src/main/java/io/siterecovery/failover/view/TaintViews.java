@@ -3,9 +3,9 @@ package io.siterecovery.failover.view;
 import io.siterecovery.events.cluster.NodeFact;
 import io.siterecovery.events.drbd.RoutedDrbdState;
 import io.siterecovery.failover.core.failover.Observation.Power;
-import io.siterecovery.failover.core.group.DrbdTaints;
-import io.siterecovery.failover.core.group.GroupObservation.Site;
-import io.siterecovery.failover.core.group.Member;
+import io.siterecovery.failover.core.group.model.DrbdTaints;
+import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.proof.Replication;
@@ -52,13 +52,13 @@ final class TaintViews {
         return view.hasTaints(site.name(), keys);
     }
 
-    /** Nodes that stay closed until the control plane releases DRBD resources there. */
+    /** Nodes that stay tainted until the control plane releases their DRBD resources. */
     Set<String> unreleased(ClusterId site) {
         if (!view.hasTaints(site.name(), Set.of(ApiGroups.NODE_NOT_READY))) {
             return Set.of();
         }
         Set<String> nodes = new TreeSet<>();
-        view.shelf(site.name(), ResourceKind.NODE, "")
+        view.list(site.name(), ResourceKind.NODE, "")
                 .forEach(
                         (name, fact) -> {
                             if (fact instanceof NodeFact node
@@ -76,7 +76,7 @@ final class TaintViews {
         for (Site site : sites) {
             List<NodeTaint> taints =
                     any(site.cluster())
-                            ? TaintSafety.inTheWay(
+                            ? TaintSafety.blocking(
                                     replication,
                                     site.cluster(),
                                     nodes(site.cluster()),
@@ -99,7 +99,7 @@ final class TaintViews {
     }
 
     Taints withCause(List<NodeTaint> inTheWay, ClusterId site) {
-        return Taints.seen(
+        return Taints.observed(
                 inTheWay,
                 TaintSafety.isCauseGone(
                         inTheWay,
@@ -115,7 +115,7 @@ final class TaintViews {
 
     private List<SiteNode> nodes(ClusterId cluster) {
         List<SiteNode> nodes = new ArrayList<>();
-        view.shelf(cluster.name(), ResourceKind.NODE, "")
+        view.list(cluster.name(), ResourceKind.NODE, "")
                 .forEach(
                         (name, fact) -> {
                             if (fact instanceof NodeFact node) {

@@ -3,7 +3,7 @@ package io.siterecovery.failover.view;
 import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
-import io.siterecovery.failover.core.ownership.Holder;
+import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.GroupOwnershipSpec;
@@ -20,13 +20,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Namespaces that a deployment still has although its ProtectionZone no longer lists them. Claims,
- * copies and fences of their groups are removed first. Otherwise the next deployment could neither
- * protect nor fence the VMs there.
+ * Namespaces that a deployment still owns although its ProtectionZone no longer lists them. The
+ * fencing tokens, copies and fences of their groups are removed first. Otherwise the next
+ * deployment could neither protect nor fence the VMs there.
  *
  * @param kept all namespaces that the deployment still has; null: all
  * @param listed the namespaces in the ProtectionZone; empty if the deployment has no others
- * @param blockers reasons why a namespace is not given back yet, by namespace
+ * @param blockers why each namespace has not been released yet
  */
 record UnlistedNamespaces(
         @Nullable List<String> kept, Set<String> listed, Map<String, String> blockers) {
@@ -34,7 +34,7 @@ record UnlistedNamespaces(
     static UnlistedNamespaces of(TenantView view, Tenant tenant) {
         List<String> granted = tenant.zone().namespaces();
         Set<String> listed = listed(zone(view, tenant));
-        // A refused request changes nothing. The deployment keeps its previous namespaces.
+        // A rejected request changes nothing: the deployment keeps its previous namespaces.
         boolean refused = granted != null && !granted.containsAll(listed);
         if (listed.isEmpty() || refused || (granted != null && listed.containsAll(granted))) {
             return new UnlistedNamespaces(granted, Set.of(), Map.of());
@@ -42,7 +42,7 @@ record UnlistedNamespaces(
         Set<String> used = new TreeSet<>();
         Map<String, String> blockers = new TreeMap<>();
         for (ClusterFact fact :
-                view.shelf(FactKey.QUORUM, ResourceKind.GROUP_OWNERSHIP, tenant.namespace())
+                view.list(FactKey.QUORUM, ResourceKind.GROUP_OWNERSHIP, tenant.namespace())
                         .values()) {
             if (fact instanceof CustomResourceFact own) {
                 GroupOwnershipSpec group =
@@ -68,7 +68,7 @@ record UnlistedNamespaces(
 
     static Optional<CustomResourceFact> zone(TenantView view, Tenant tenant) {
         Map<String, ClusterFact> zones =
-                view.shelf(FactKey.QUORUM, ResourceKind.PROTECTION_ZONE, tenant.namespace());
+                view.list(FactKey.QUORUM, ResourceKind.PROTECTION_ZONE, tenant.namespace());
         ClusterFact zone =
                 zones.size() == 1 ? zones.values().iterator().next() : zones.get(tenant.name());
         return zone instanceof CustomResourceFact fact ? Optional.of(fact) : Optional.empty();
@@ -85,20 +85,20 @@ record UnlistedNamespaces(
     }
 
     /**
-     * The reason why a group prevents the return of its namespace. Its VMs must be back at their
-     * original site, because any site may start them afterwards.
+     * Why a group blocks the release of its namespace. Its VMs must be back at their original site,
+     * because either site may start them afterwards.
      */
     private static Optional<String> blocker(GroupOwnershipSpec group, String home) {
         String name = "group " + group.namespace() + "/" + group.group();
         Ownership ownership = Ownerships.read(group);
         if (ownership.lock().isPresent()) {
-            return Optional.of(name + " is being moved");
+            return Optional.of(name + " is failing over");
         }
-        return switch (ownership.holder()) {
-            case Holder.Moving _ -> Optional.of(name + " is being moved");
-            case Holder.At(var at) when !at.name().equals(home) ->
-                    Optional.of(name + " is failed over to " + at.name() + ": fail it back");
-            case Holder.At _, Holder.Unclaimed _ -> Optional.empty();
+        return switch (ownership.owner()) {
+            case Owner.Moving _ -> Optional.of(name + " is failing over");
+            case Owner.At(var at) when !at.name().equals(home) ->
+                    Optional.of(name + " is failed over to " + at.name() + "; fail it back first");
+            case Owner.At _, Owner.Unclaimed _ -> Optional.empty();
         };
     }
 

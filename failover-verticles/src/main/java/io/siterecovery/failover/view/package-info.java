@@ -1,4 +1,4 @@
-/** Observations for decisions, put together from the facts of a deployment. */
+/** Builds the observations for decisions from the facts of a deployment. */
 @NullMarked
 package io.siterecovery.failover.view;
 

@@ -37,7 +37,7 @@ public final class FenceRepair implements Capability {
             boolean quorumClusterReturned = hasReturned(FactKey.QUORUM);
             for (ClusterId site : services.views().sites()) {
                 if (hasReturned(site.name()) || quorumClusterReturned) {
-                    queue.wake(site);
+                    queue.enqueue(site);
                 }
             }
         }

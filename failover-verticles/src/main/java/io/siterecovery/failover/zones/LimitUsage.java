@@ -4,8 +4,8 @@ import io.siterecovery.failover.core.diagnosis.EventRate;
 import io.siterecovery.failover.core.diagnosis.RiskRecord.Peak;
 import io.siterecovery.failover.runtime.ReconcileLoop;
 import io.siterecovery.failover.runtime.TenantRuntime;
+import io.siterecovery.failover.view.ActiveGroups;
 import io.siterecovery.failover.view.GroupViews;
-import io.siterecovery.failover.view.HeldGroups;
 import io.siterecovery.model.ProtectionZoneStatus.LimitStatus;
 import io.siterecovery.platform.EventWriter;
 import io.siterecovery.platform.Granted;
@@ -19,12 +19,12 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts how much of its limits a deployment uses. The numbers change with every order, so they are
- * counted at intervals.
+ * Measures a deployment's usage of its limits. Usage changes with every request, so it is sampled
+ * at intervals.
  */
 final class LimitUsage {
 
-    private static final Duration PAUSE = Duration.ofSeconds(10);
+    private static final Duration INTERVAL = Duration.ofSeconds(10);
 
     private final TenantRuntime runtime;
     private final Tenant tenant;
@@ -34,7 +34,7 @@ final class LimitUsage {
     private final Runnable freed;
     private final ReconcileLoop loop;
     private List<LimitStatus> counted = List.of();
-    private HeldGroups heldBefore = HeldGroups.NONE;
+    private ActiveGroups heldBefore = ActiveGroups.NONE;
     private @Nullable Instant countedAt;
     private boolean waits;
     private long written;
@@ -43,8 +43,8 @@ final class LimitUsage {
 
     /**
      * @param changed called when the numbers have changed
-     * @param freed called when there may be room for groups or VMs that were refused. No fact about
-     *     them tells that.
+     * @param freed called when capacity may have freed up for rejected groups or VMs, since no fact
+     *     about them signals that
      */
     LimitUsage(
             TenantRuntime runtime,
@@ -62,9 +62,9 @@ final class LimitUsage {
         this.loop = runtime.loop("usage", this::count);
     }
 
-    void wake() {
+    void enqueue() {
         if (!waits) {
-            loop.wake();
+            loop.enqueue();
         }
     }
 
@@ -82,24 +82,20 @@ final class LimitUsage {
         return Optional.ofNullable(atRisk);
     }
 
-    /** Whether {@link #atRisk} is no upper bound. */
+    /** Whether the true amount may exceed {@link #atRisk}. */
     boolean isRiskUnknown() {
         return heldBefore.riskUnknown();
     }
 
     private Optional<Instant> count() {
         Instant now = runtime.now();
-        Instant next = countedAt == null ? now : countedAt.plus(PAUSE);
+        Instant next = countedAt == null ? now : countedAt.plus(INTERVAL);
         waits = now.isBefore(next);
         if (waits) {
             return Optional.of(next);
         }
-        if (!views.hubComplete()) {
+        if (!views.isQuorumListed()) {
             return Optional.empty();
-        }
-        if (runtime.executor().isCrowded()
-                && views.isAtRest()) { // Numbers are no reason to take memory that others wait for.
-            return Optional.of(now.plus(PAUSE));
         }
         long all = events.written(tenant.name());
         if (countedAt != null) {
@@ -108,12 +104,12 @@ final class LimitUsage {
         }
         written = all;
         countedAt = now;
-        HeldGroups held = views.held();
+        ActiveGroups held = views.activeGroups();
         List<LimitStatus> figures = figures(held);
         Peak before = Objects.requireNonNullElse(atRisk, new Peak(0, Instant.EPOCH));
         Peak peak = before.next(held.atRisk(), now);
         atRisk = peak;
-        HeldGroups last = heldBefore;
+        ActiveGroups last = heldBefore;
         heldBefore = held;
         if (!figures.equals(counted)
                 || peak.bytes() != before.bytes()
@@ -128,11 +124,11 @@ final class LimitUsage {
         // Without another count, the status would keep old numbers.
         boolean falls = peak.next(held.atRisk(), peak.ends()).bytes() < peak.bytes();
         return eventRate > 0
-                ? Optional.of(now.plus(PAUSE))
+                ? Optional.of(now.plus(INTERVAL))
                 : falls ? Optional.of(peak.ends()) : Optional.empty();
     }
 
-    private List<LimitStatus> figures(HeldGroups held) {
+    private List<LimitStatus> figures(ActiveGroups held) {
         Granted granted = tenant.granted();
         return List.of(
                 figure("groups", held.groups(), granted.groups()),

@@ -9,9 +9,9 @@ import io.siterecovery.events.operation.SiteDiagnosed;
 import io.siterecovery.failover.adapter.Deletions;
 import io.siterecovery.failover.adapter.Events;
 import io.siterecovery.failover.adapter.ResponseFacts;
-import io.siterecovery.failover.adapter.SignedOrders;
+import io.siterecovery.failover.adapter.SignedRequests;
 import io.siterecovery.failover.core.deletion.DeletionReason;
-import io.siterecovery.failover.core.diagnosis.AutomaticResponse.Answer.Order;
+import io.siterecovery.failover.core.diagnosis.AutomaticResponse.Result.StartFailover;
 import io.siterecovery.failover.core.diagnosis.ZoneReport;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.runtime.Ports;
@@ -54,18 +54,18 @@ public final class ZoneEffects {
                         .testVersion(zone.meta().resourceVersion())
                         .add("/status", ResourceJson.write(next));
         String namespace = ports.tenant().namespace();
-        return ResponseFacts.learn(
+        return ResponseFacts.storeResponse(
                 view,
                 key(ResourceKind.PROTECTION_ZONE, name),
                 ports.quorum().patchStatus(ResourceKind.PROTECTION_ZONE, namespace, name, patch));
     }
 
-    /** Reports a changed verdict as an Event and as a record. */
-    public void say(CustomResourceFact zone, String name, SiteStatus site, Instant now) {
+    /** Reports a site status change as an Event and a Kafka record. */
+    public void report(CustomResourceFact zone, String name, SiteStatus site, Instant now) {
         publish(site, now);
         events.write(
                 ports.quorum(),
-                new Events.About(
+                new Events.InvolvedObject(
                         ResourceKind.PROTECTION_ZONE,
                         ports.tenant().namespace(),
                         name,
@@ -103,11 +103,13 @@ public final class ZoneEffects {
                                         .addKeyValue("tenant", tenant)
                                         .addKeyValue("site", site.name())
                                         .addKeyValue("reason", String.valueOf(e.getMessage()))
-                                        .log("could not publish a diagnosis"));
+                                        .log("failed to publish site status"));
     }
 
-    /** Creates an automatic Failover. Its name is fixed, so an existing one is no failure. */
-    public Future<?> order(GroupId group, Order order) {
+    /**
+     * Creates an automatic Failover. Its name is deterministic, so AlreadyExists counts as success.
+     */
+    public Future<?> createFailover(GroupId group, StartFailover order) {
         FailoverSpec spec =
                 new FailoverSpec(
                         group.name(),
@@ -118,7 +120,7 @@ public final class ZoneEffects {
                         order.reason(),
                         false,
                         false);
-        return SignedOrders.create(
+        return SignedRequests.create(
                         ports.quorum(),
                         ResourceKind.FAILOVER,
                         ports.tenant().namespace(),
@@ -135,8 +137,8 @@ public final class ZoneEffects {
     }
 
     /** Deletes a refused automatic Failover, because the next one has the same name. */
-    public Future<?> withdraw(String name, String uid) {
-        return ResponseFacts.forgetMissing(
+    public Future<?> deleteFailover(String name, String uid) {
+        return ResponseFacts.evictIfNotFound(
                 view,
                 key(ResourceKind.FAILOVER, name),
                 new Deletions(ports)

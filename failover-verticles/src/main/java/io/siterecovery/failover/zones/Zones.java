@@ -11,18 +11,17 @@ import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.Decisions;
 import io.siterecovery.failover.core.diagnosis.AutomaticResponse;
-import io.siterecovery.failover.core.diagnosis.AutomaticResponse.Answer;
+import io.siterecovery.failover.core.diagnosis.AutomaticResponse.Result;
 import io.siterecovery.failover.core.diagnosis.Diagnosis;
 import io.siterecovery.failover.core.diagnosis.Outage;
 import io.siterecovery.failover.core.diagnosis.RiskRecord;
-import io.siterecovery.failover.core.diagnosis.Verdict;
+import io.siterecovery.failover.core.diagnosis.SiteHealth;
 import io.siterecovery.failover.core.diagnosis.ZoneReport;
-import io.siterecovery.failover.core.group.GroupObservation;
-import io.siterecovery.failover.core.group.GroupPolicy;
+import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.ownership.Holder;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
+import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.proof.Freshness;
 import io.siterecovery.failover.runtime.ReconcileLoop;
 import io.siterecovery.failover.runtime.ReconcileQueue;
@@ -36,7 +35,6 @@ import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.EventWriter;
 import io.siterecovery.platform.Tenant;
-import io.siterecovery.platform.Urgency;
 import io.siterecovery.platform.tenants.NamespaceAllocation;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,20 +44,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches the sites of a deployment. Reports their verdicts and the use of the limits, and orders
- * failovers from a lost site if the ProtectionZone wants that.
+ * Monitors the sites of a deployment. Reports their status and the usage of limits, and fails over
+ * from a lost site if the ProtectionZone enables automatic failover.
  */
 public final class Zones implements Capability {
 
     private static final Logger LOG = LoggerFactory.getLogger(Zones.class);
-    private static final Duration LEAST_DELAY = Duration.ofMinutes(1);
+    private static final Duration MIN_DELAY = Duration.ofMinutes(1);
 
     private final TenantRuntime runtime;
     private final Tenant tenant;
@@ -69,13 +66,12 @@ public final class Zones implements Capability {
     private final ZoneEffects effects;
     private final EventWriter kafka;
     private final Decisions decisions;
-    private final BooleanSupplier isAdmitted;
     private final ReconcileLoop sites;
     private final LimitUsage usage;
     private final ReconcileQueue<GroupId> responses;
-    private final Map<ClusterId, Instant> doubted = new HashMap<>();
+    private final Map<ClusterId, Instant> unknownSince = new HashMap<>();
     private Map<ClusterId, Optional<Diagnosis>> last = Map.of();
-    private boolean stirred;
+    private boolean dirty;
 
     public Zones(DeploymentServices services) {
         this.runtime = services.runtime();
@@ -86,7 +82,7 @@ public final class Zones implements Capability {
         this.effects = new ZoneEffects(services.ports(), view);
         this.kafka = services.ports().writer();
         this.decisions = services.decisions();
-        this.isAdmitted = services.isAdmitted();
+
         this.sites = runtime.loop("sites", this::diagnose);
         this.usage =
                 new LimitUsage(
@@ -94,27 +90,27 @@ public final class Zones implements Capability {
                         tenant,
                         views,
                         services.ports().writer(),
-                        this::wakeSites,
+                        this::enqueueSites,
                         services.everythingChanged());
-        this.responses = runtime.queue(_ -> Urgency.NORMAL, this::respondWithAPlace);
+        this.responses = runtime.queue(views::urgency, this::respond);
     }
 
     @Override
     public void changed(ChangeBatch batch) {
         if (batch.everything()) {
-            wakeSites();
-            usage.wake();
+            enqueueSites();
+            usage.enqueue();
         } else if (!batch.groups().isEmpty()) {
-            usage.wake();
+            usage.enqueue();
             if (tenant.isAutomatic()) {
-                batch.groups().forEach(responses::wake);
+                batch.groups().forEach(responses::enqueue);
             }
         }
     }
 
-    private void wakeSites() {
-        stirred = true;
-        sites.wake();
+    private void enqueueSites() {
+        dirty = true;
+        sites.enqueue();
     }
 
     @Override
@@ -124,37 +120,39 @@ public final class Zones implements Capability {
         responses.close();
     }
 
-    /** Diagnoses both sites every few seconds. Writes only if a verdict has changed. */
+    /** Checks both sites every few seconds. Writes only if a site's status has changed. */
     private Optional<Instant> diagnose() {
         Instant now = runtime.now();
         view.kafkaOutage(kafka.outage().map(o -> new Outage.Kafka(o.reason(), o.ended())));
         Map<ClusterId, Optional<Diagnosis>> diagnoses = new LinkedHashMap<>(views.diagnoses(now));
-        Optional<Instant> later = putOff(diagnoses, now);
-        boolean due = stirred || !diagnoses.equals(last);
-        // Retries of a write to a silent cluster would keep the facts uncompressed.
-        if (due && !views.isHubSilent() && isAdmitted.getAsBoolean()) {
-            stirred = false;
+        Optional<Instant> later = deferUnconfirmed(diagnoses, now);
+        boolean due = dirty || !diagnoses.equals(last);
+        // The status is written when the quorum cluster is reachable again.
+        if (due && !views.isQuorumUnreachable()) {
+            dirty = false;
             last = diagnoses;
             try {
-                tell(diagnoses, now);
+                reportAll(diagnoses, now);
             } catch (RuntimeException e) {
-                stirred = true;
+                dirty = true;
                 throw e;
             }
         }
-        // Heartbeats wake no loop. While all agents are silent, only this one notices their return.
-        return Stream.of(views.lookAtSitesAgain(now), later)
+        // Heartbeats do not trigger a reconcile, so only polling notices agents that resume
+        // reporting.
+        return Stream.of(views.nextSiteCheck(now), later)
                 .flatMap(Optional::stream)
                 .min(Instant::compareTo)
                 .or(() -> Optional.of(Freshness.PROOF.until(now)));
     }
 
-    /** Keeps the previous verdicts while new ones are not confirmed. Returns when they will be. */
-    private Optional<Instant> putOff(Map<ClusterId, Optional<Diagnosis>> diagnoses, Instant now) {
+    /** Keeps the previous site status until the new one is confirmed. Returns when it will be. */
+    private Optional<Instant> deferUnconfirmed(
+            Map<ClusterId, Optional<Diagnosis>> diagnoses, Instant now) {
         Optional<Instant> later = Optional.empty();
         for (var entry : diagnoses.entrySet()) {
             Optional<Instant> from =
-                    entry.getValue().map(next -> toldFrom(next, now)).filter(now::isBefore);
+                    entry.getValue().map(next -> reportFrom(next, now)).filter(now::isBefore);
             if (from.isPresent()) {
                 entry.setValue(last.getOrDefault(entry.getKey(), Optional.empty()));
                 later = later.filter(from.get()::isAfter).or(() -> from);
@@ -164,31 +162,31 @@ public final class Zones implements Capability {
     }
 
     /**
-     * A lost site is {@code Unknown} whenever heartbeats of the other one are late. On a busy
-     * instance, each report of that would make the next heartbeats late.
+     * A lost site appears {@code Unknown} whenever the other site's heartbeats are late. On a busy
+     * instance, reporting that each time would delay the next heartbeats too.
      */
-    private Instant toldFrom(Diagnosis next, Instant now) {
+    private Instant reportFrom(Diagnosis next, Instant now) {
         boolean wasDown =
                 last.getOrDefault(next.site(), Optional.empty())
-                        .filter(before -> before.verdict() == Verdict.SITE_DOWN)
+                        .filter(before -> before.health() == SiteHealth.SITE_DOWN)
                         .isPresent();
-        if (wasDown && next.verdict() == Verdict.UNKNOWN) {
-            return doubted.computeIfAbsent(next.site(), _ -> now).plus(Diagnosis.TO_CONFIRM);
+        if (wasDown && next.health() == SiteHealth.UNKNOWN) {
+            return unknownSince.computeIfAbsent(next.site(), _ -> now).plus(Diagnosis.TO_CONFIRM);
         }
-        doubted.remove(next.site());
-        return next.toldFrom();
+        unknownSince.remove(next.site());
+        return next.reportedFrom();
     }
 
-    private void tell(Map<ClusterId, Optional<Diagnosis>> diagnoses, Instant now) {
+    private void reportAll(Map<ClusterId, Optional<Diagnosis>> diagnoses, Instant now) {
         for (var entry :
-                view.shelf(FactKey.QUORUM, ResourceKind.PROTECTION_ZONE, tenant.namespace())
+                view.list(FactKey.QUORUM, ResourceKind.PROTECTION_ZONE, tenant.namespace())
                         .entrySet()) {
             if (entry.getValue() instanceof CustomResourceFact zone) {
                 report(entry.getKey(), zone, diagnoses, now);
             }
         }
         if (tenant.isAutomatic()) {
-            views.groups().forEach(responses::wake);
+            views.groups().forEach(responses::enqueue);
         }
     }
 
@@ -214,7 +212,7 @@ public final class Zones implements Capability {
                                                                 now))
                                         .orElse(before.dataAtRisk()));
         next =
-                ZoneReport.givingBack(
+                ZoneReport.withNamespaceRelease(
                         next, views.namespaceBlockers(), zone.meta().generation(), now);
         next =
                 ZoneReport.withOutages(
@@ -231,17 +229,17 @@ public final class Zones implements Capability {
             LOG.atInfo()
                     .addKeyValue("tenant", runtime.tenant())
                     .addKeyValue("site", site.name())
-                    .addKeyValue("verdict", site.verdict())
-                    .addKeyValue("witnesses", site.witnesses())
-                    .log("site diagnosed");
-            effects.say(zone, name, site, now);
+                    .addKeyValue("status", site.verdict())
+                    .addKeyValue("checks", site.witnesses())
+                    .log("site status changed");
+            effects.report(zone, name, site, now);
         }
     }
 
     /**
-     * The namespaces that the deployment has on the sites. Other deployments are refused them. A
-     * namespace that is given back stays in the list until no policy of ours covers it. Otherwise
-     * the next deployment could not fence VMs there.
+     * The namespaces that the deployment owns at the sites, and that other deployments cannot use.
+     * A released namespace stays listed until none of our policies covers it. Otherwise the next
+     * deployment could not fence VMs there.
      */
     private @Nullable List<String> namespaces(ProtectionZoneStatus before) {
         List<String> kept = views.namespaces();
@@ -254,45 +252,38 @@ public final class Zones implements Capability {
         return inUse.isEmpty() ? before.namespaces() : inUse;
     }
 
-    /** The delays of all deployments of a lost site end together. */
-    private Optional<Instant> respondWithAPlace(GroupId group) throws Exception {
-        return isAdmitted.getAsBoolean()
-                ? views.urgency(group).during(() -> respond(group))
-                : Optional.empty();
-    }
-
     private Optional<Instant> respond(GroupId group) {
         Instant now = runtime.now();
-        GroupObservation seen = views.observe(group, runtime.instanceId(), now);
-        Optional<OwnershipSeen> current = seen.ownership();
+        GroupObservation observed = views.observe(group, runtime.instanceId(), now);
+        Optional<ObservedOwnership> current = observed.ownership();
         if (current.isEmpty()
-                || !(current.get().ownership().holder() instanceof Holder.At(ClusterId source))
-                || GroupPolicy.frozenBy(seen).isPresent()
+                || !(current.get().ownership().owner() instanceof Owner.At(ClusterId source))
+                || observed.frozenBy().isPresent()
                 || !runtime.mayActFor(group, current)) {
             return Optional.empty();
         }
         ClusterId other =
                 views.sites().stream().filter(s -> !s.equals(source)).findFirst().orElseThrow();
         Map<ClusterId, Optional<Diagnosis>> diagnoses = views.diagnoses(now);
-        Answer answer =
+        Result answer =
                 decisions.respond(
-                        new AutomaticResponse.Seen(
+                        new AutomaticResponse.Observed(
                                 group,
                                 current.get().ownership(),
                                 other,
                                 diagnoses.getOrDefault(source, Optional.empty()),
                                 diagnoses.getOrDefault(other, Optional.empty()),
-                                seen.replication(),
+                                observed.replication(),
                                 delay(tenant.zone()),
                                 now));
         return switch (answer) {
-            case Answer.Nothing() -> Optional.empty();
-            case Answer.LookAgain(Instant at) -> Optional.of(at);
-            case Answer.Order order -> order(group, order);
+            case Result.Nothing() -> Optional.empty();
+            case Result.Requeue(Instant at) -> Optional.of(at);
+            case Result.StartFailover order -> startFailover(group, order);
         };
     }
 
-    private Optional<Instant> order(GroupId group, Answer.Order order) {
+    private Optional<Instant> startFailover(GroupId group, Result.StartFailover order) {
         Optional<CustomResourceFact> earlier =
                 view.get(
                         CustomResourceFact.class,
@@ -303,7 +294,7 @@ public final class Zones implements Capability {
         if (earlier.isPresent()) {
             boolean refused = "Failed".equals(earlier.get().status().path("state").asText());
             if (refused) {
-                await(effects.withdraw(order.name(), earlier.get().meta().uid()));
+                await(effects.deleteFailover(order.name(), earlier.get().meta().uid()));
             }
             return Optional.of(runtime.now().plusSeconds(5));
         }
@@ -312,14 +303,14 @@ public final class Zones implements Capability {
                 .addKeyValue("group", group)
                 .addKeyValue("failover", order.name())
                 .addKeyValue("reason", order.reason())
-                .log("automatic failover ordered");
-        await(effects.order(group, order));
+                .log("starting automatic failover");
+        await(effects.createFailover(group, order));
         return Optional.empty();
     }
 
     private static Duration delay(ProtectionZoneSpec zone) {
-        Duration wished =
+        Duration configured =
                 Duration.ofSeconds(Objects.requireNonNullElse(zone.automaticDelaySeconds(), 0));
-        return wished.compareTo(LEAST_DELAY) < 0 ? LEAST_DELAY : wished;
+        return configured.compareTo(MIN_DELAY) < 0 ? MIN_DELAY : configured;
     }
 }

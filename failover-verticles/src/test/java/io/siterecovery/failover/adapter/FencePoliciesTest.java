@@ -92,7 +92,7 @@ class FencePoliciesTest {
         assertThat(policies.check(site).result()).isTrue();
         site.delete(ResourceKind.ADMISSION_POLICY_BINDING, "", NAME, "");
         assertThat(policies.check(site).result()).isFalse();
-        assertThat(policies.inForce(SOURCE)).contains(false);
+        assertThat(policies.isEnforced(SOURCE)).contains(false);
         site.hide(ResourceKind.ADMISSION_POLICY_BINDING);
         assertThat(policies.check(site).result()).isTrue();
     }
@@ -118,7 +118,7 @@ class FencePoliciesTest {
         FencePolicies policies = policies(namespaces);
         List<String> places = namespaces.length == 0 ? null : List.of(namespaces);
         assertThat(policies.install(site, places).succeeded()).isTrue();
-        assertThat(policies.inForce(SOURCE)).contains(true);
+        assertThat(policies.isEnforced(SOURCE)).contains(true);
         return site.writes();
     }
 

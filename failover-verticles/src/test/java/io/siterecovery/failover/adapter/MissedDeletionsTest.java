@@ -17,14 +17,14 @@ import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.ManualTime;
 import io.siterecovery.failover.SampleServices;
 import io.siterecovery.failover.SampleTenant;
-import io.siterecovery.failover.core.group.Departure;
-import io.siterecovery.failover.core.group.GroupEffect;
-import io.siterecovery.failover.core.group.GroupObservation.Copy;
+import io.siterecovery.failover.core.group.membership.MemberRemoval;
+import io.siterecovery.failover.core.group.model.GroupEffect;
+import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
-import io.siterecovery.failover.groups.DepartureEffects;
+import io.siterecovery.failover.groups.MemberRemovalEffects;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.failover.zones.ZoneEffects;
@@ -67,8 +67,8 @@ class MissedDeletionsTest {
                     new ManualTime(Instant.EPOCH));
     private final String home = ports.tenant().namespace();
     private final GroupObjects groups = new GroupObjects(ports, view);
-    private final DepartureEffects departures =
-            new DepartureEffects(
+    private final MemberRemovalEffects departures =
+            new MemberRemovalEffects(
                     ports,
                     view,
                     new OwnershipStore(quorum, home, view),
@@ -84,7 +84,7 @@ class MissedDeletionsTest {
         forgets(
                 new FactKey("west", PROTECTION_GROUP.qualified(), "shop", "web"),
                 RESOURCE,
-                () -> groups.showDesiredState(WEST, GROUP, new Copy(META, spec, status), false));
+                () -> groups.setDesiredState(WEST, GROUP, new Copy(META, spec, status), false));
     }
 
     @Test
@@ -96,56 +96,58 @@ class MissedDeletionsTest {
     }
 
     @Test
-    void the_removal_of_a_claim_from_a_vm() {
+    void the_removal_of_a_fencing_token_from_a_vm() {
         var vm = new VirtualMachineFact(META, null, "Always", List.of(), List.of(), null, null);
         forgets(
                 new FactKey("west", VIRTUAL_MACHINE.qualified(), "shop", "db"),
                 vm,
                 () ->
-                        departures.carryOut(
+                        departures.execute(
                                 GROUP,
-                                new Departure.Step.Unclaim(WEST, "db", vm, List.of()),
+                                new MemberRemoval.Step.Unclaim(WEST, "db", vm, List.of()),
                                 Set.of()));
     }
 
     @Test
     void the_deletion_of_a_copied_object() {
         ResourceKind kind = ResourceKind.PERSISTENT_VOLUME_CLAIM;
-        var copy = new Departure.Made(kind, "shop", "disk", "u");
+        var copy = new MemberRemoval.ManagedObject(kind, "shop", "disk", "u");
         forgets(
                 new FactKey("west", kind.qualified(), "shop", "disk"),
                 RESOURCE,
                 () ->
-                        departures.carryOut(
-                                GROUP, new Departure.Step.Delete(WEST, copy, List.of()), Set.of()));
+                        departures.execute(
+                                GROUP,
+                                new MemberRemoval.Step.Delete(WEST, copy, List.of()),
+                                Set.of()));
     }
 
     /** The group gets a new record then. */
     @Test
-    void a_change_of_the_holder() {
-        Ownership at = Ownership.unclaimed().claimedBy(WEST);
+    void a_change_of_the_active_site() {
+        Ownership at = Ownership.unclaimed().ownedBy(WEST);
         forgets(
                 new FactKey(
                         FactKey.QUORUM, GROUP_OWNERSHIP.qualified(), home, GROUP.ownershipName()),
                 RESOURCE,
                 () ->
                         new OwnershipStore(quorum, home, view)
-                                .write(GROUP, new OwnershipSeen("u", "1", at), at.release()));
+                                .write(GROUP, new ObservedOwnership("u", "1", at), at.release()));
     }
 
-    /** The next automatic failover of the group has the same name and would never be ordered. */
+    /** The next automatic failover of the group has the same name and would never be created. */
     @Test
     void the_deletion_of_a_refused_automatic_failover() {
         forgets(
                 new FactKey(FactKey.QUORUM, FAILOVER.qualified(), home, "auto"),
                 RESOURCE,
-                () -> new ZoneEffects(ports, view).withdraw("auto", "u"));
+                () -> new ZoneEffects(ports, view).deleteFailover("auto", "u"));
     }
 
     @Test
     void the_status_of_a_test() {
         FactKey at = new FactKey(FactKey.QUORUM, TEST_FAILOVER.qualified(), home, "drill");
-        var orders = new OrderStatusWriter(ports, view, TEST_FAILOVER);
+        var orders = new RequestStatusWriter(ports, view, TEST_FAILOVER);
         forgets(at, RESOURCE, () -> orders.store(at, RESOURCE, NOTHING));
     }
 
@@ -157,7 +159,7 @@ class MissedDeletionsTest {
         answer.getMetadata().setUid("u");
         answer.getMetadata().setResourceVersion("2");
         answer.getMetadata().setDeletionTimestamp("2026-01-01T12:00:00Z");
-        forgets(at, RESOURCE, () -> ResponseFacts.take(view, at, answer));
+        forgets(at, RESOURCE, () -> ResponseFacts.store(view, at, answer));
     }
 
     /** An API server that starts does not know custom resources for a moment. */
@@ -167,7 +169,7 @@ class MissedDeletionsTest {
         view.apply(at, RESOURCE);
         for (String message :
                 List.of("404 page not found", "the server could not find the requested resource")) {
-            ResponseFacts.forgetMissing(
+            ResponseFacts.evictIfNotFound(
                     view,
                     at,
                     Future.failedFuture(

@@ -70,7 +70,7 @@ class ObjectUsersTest {
     }
 
     @Test
-    void everything_is_in_use_if_the_account_may_not_look() {
+    void everything_counts_as_in_use_if_listing_is_forbidden() {
         cluster.hide(ResourceKind.POD);
 
         assertThat(users.inUse(ALL).result()).isEqualTo(ALL);

@@ -6,8 +6,8 @@ import io.siterecovery.failover.ManualTime;
 import io.siterecovery.failover.SampleServices;
 import io.siterecovery.failover.core.Decisions;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.KubernetesFailure;
@@ -55,14 +55,14 @@ class OwnershipStoreTest {
         assertThat(
                         store.delete(
                                         GROUP,
-                                        new OwnershipSeen("u", "7", Ownership.unclaimed()),
+                                        new ObservedOwnership("u", "7", Ownership.unclaimed()),
                                         deletions)
                                 .failed())
                 .isTrue();
         assertThat(
                         store.delete(
                                         GROUP,
-                                        new OwnershipSeen("u", "8", Ownership.unclaimed()),
+                                        new ObservedOwnership("u", "8", Ownership.unclaimed()),
                                         deletions)
                                 .succeeded())
                 .isTrue();

@@ -13,7 +13,7 @@ class RetainedVolumesTest {
     private final InMemoryCluster cluster = new InMemoryCluster("west");
 
     @Test
-    void only_a_retained_volume_may_lose_its_claim() {
+    void only_the_pvc_of_a_retained_volume_may_be_deleted() {
         volume("kept", "Retain");
         volume("lost", "Delete");
         assertThat(RetainedVolumes.check(cluster, "kept").succeeded()).isTrue();

@@ -3,7 +3,7 @@ package io.siterecovery.failover.adapter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.failover.SampleServices;
-import io.siterecovery.failover.core.group.Fallback;
+import io.siterecovery.failover.core.group.power.Fallback;
 import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesFailure.Reason;

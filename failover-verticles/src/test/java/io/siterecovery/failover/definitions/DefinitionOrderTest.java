@@ -12,19 +12,19 @@ import io.siterecovery.events.cluster.VirtualMachineDefinition.Need;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.failover.core.definition.DefinitionPair;
-import io.siterecovery.failover.core.definition.DefinitionPair.Way;
+import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
 import io.siterecovery.failover.core.definition.Findings;
-import io.siterecovery.failover.core.group.DeploymentRestrictions;
-import io.siterecovery.failover.core.group.DrbdTaints;
-import io.siterecovery.failover.core.group.GroupObservation;
-import io.siterecovery.failover.core.group.GroupObservation.Site;
-import io.siterecovery.failover.core.group.Member;
-import io.siterecovery.failover.core.group.Member.Disk;
-import io.siterecovery.failover.core.group.PastMoves;
+import io.siterecovery.failover.core.group.model.DeploymentRestrictions;
+import io.siterecovery.failover.core.group.model.DrbdTaints;
+import io.siterecovery.failover.core.group.model.FailoverDurations;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.model.Member.Disk;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
 import io.siterecovery.failover.core.proof.Replication;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ResourceKind;
@@ -71,7 +71,7 @@ class DefinitionOrderTest {
     }
 
     @Test
-    void a_machine_is_looked_at_again_when_its_guest_has_another_identity() {
+    void a_vm_is_compared_again_when_its_guest_identity_changes() {
         Member first = member("web", "web-disk", Optional.empty(), "uuid-1");
         view.apply(
                 new FactKey("cluster1", ResourceKind.VIRTUAL_MACHINE.qualified(), "shop", "web"),
@@ -85,23 +85,26 @@ class DefinitionOrderTest {
 
     /** The other cluster holds the group, and the VM "web" was left behind. */
     @Test
-    void a_vm_that_was_left_behind_is_copied_to_the_holder_as_far_as_that_lacks_it() {
+    void missing_resources_of_an_unrecovered_vm_are_synced_to_the_active_site() {
         claim("web-disk", "pv-1");
         Ownership there =
                 Ownership.unclaimed()
                         .takenBy("us")
-                        .claimedBy(HERE)
-                        .close(HERE, THERE, plan().lock(), plan().record())
+                        .ownedBy(HERE)
+                        .close(HERE, THERE, plan().lock(), plan().historyEntry())
                         .grant(THERE, Set.of("web"));
-        GroupObservation seen =
+        GroupObservation observed =
                 seen(
-                        Optional.of(new OwnershipSeen("o", "1", there)),
+                        Optional.of(new ObservedOwnership("o", "1", there)),
                         member("web", "web-disk", Optional.empty(), null),
                         member("db", "db-disk", Optional.empty(), null));
         view.apply(
                 new FactKey("cluster2", ResourceKind.SECRET.qualified(), "shop", "keys"),
                 new ConfigurationFact(META));
-        assertThat(named(DefinitionPairs.ofLeftBehind(view, seen, new Way(HERE, THERE))))
+        assertThat(
+                        named(
+                                DefinitionPairs.ofNotRecovered(
+                                        view, observed, new Direction(HERE, THERE))))
                 .containsExactly(
                         List.of("VirtualMachineClusterInstancetype u1"),
                         List.of("PersistentVolume pv-1"),
@@ -120,10 +123,11 @@ class DefinitionOrderTest {
     }
 
     private List<List<DefinitionPair>> pairs(Member... members) {
-        return DefinitionPairs.of(view, seen(Optional.empty(), members), new Way(HERE, THERE));
+        return DefinitionPairs.of(
+                view, seen(Optional.empty(), members), new Direction(HERE, THERE));
     }
 
-    private static GroupObservation seen(Optional<OwnershipSeen> ownership, Member... members) {
+    private static GroupObservation seen(Optional<ObservedOwnership> ownership, Member... members) {
         Site site =
                 new Site(
                         HERE,
@@ -146,8 +150,8 @@ class DefinitionOrderTest {
                 new Replication(List.of(), List.of()),
                 DrbdTaints.NONE,
                 Findings.NONE,
-                PastMoves.NONE,
-                DeploymentRestrictions.GOOD,
+                FailoverDurations.NONE,
+                DeploymentRestrictions.NONE,
                 List.of());
     }
 

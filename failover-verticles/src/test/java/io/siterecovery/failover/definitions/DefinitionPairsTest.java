@@ -15,9 +15,9 @@ import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.failover.SampleTenant;
 import io.siterecovery.failover.core.definition.DefinitionPair;
 import io.siterecovery.failover.core.definition.DefinitionPair.Backing;
-import io.siterecovery.failover.core.definition.DefinitionPair.Way;
+import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
 import io.siterecovery.failover.core.definition.Findings;
-import io.siterecovery.failover.core.group.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.view.GroupViews;
@@ -33,7 +33,8 @@ import org.junit.jupiter.api.Test;
 
 class DefinitionPairsTest {
 
-    private static final Way WAY = new Way(new ClusterId("east"), new ClusterId("west"));
+    private static final Direction WAY =
+            new Direction(new ClusterId("east"), new ClusterId("west"));
     private static final ObjectMeta META =
             new ObjectMeta("u", "1", 1, Instant.EPOCH, null, Map.of());
 
@@ -80,7 +81,7 @@ class DefinitionPairsTest {
     }
 
     @Test
-    void a_claim_is_made_once_its_volume_is_free_for_it_there() {
+    void a_pvc_is_created_once_its_pv_is_available() {
         assertThat(awaitsVolume()).isTrue();
         for (String phase : List.of("Pending", "Released")) {
             volume("west", phase, "disk");
@@ -97,16 +98,16 @@ class DefinitionPairsTest {
         volume("east", "Bound", "disk");
         volume("west", "Available", "disk");
         claim("west", "disk", null, "Pending", null);
-        assertThat(pair("PersistentVolume pv-1").isSameAtSight()).isTrue();
-        assertThat(pair("PersistentVolumeClaim disk").isSameAtSight()).isTrue();
+        assertThat(pair("PersistentVolume pv-1").hasEqualDigests()).isTrue();
+        assertThat(pair("PersistentVolumeClaim disk").hasEqualDigests()).isTrue();
         volume("west", "Released", "disk");
         claim("west", "disk", "pv-1", "Lost", null);
-        assertThat(pair("PersistentVolume pv-1").isSameAtSight()).isFalse();
-        assertThat(pair("PersistentVolumeClaim disk").isSameAtSight()).isFalse();
+        assertThat(pair("PersistentVolume pv-1").hasEqualDigests()).isFalse();
+        assertThat(pair("PersistentVolumeClaim disk").hasEqualDigests()).isFalse();
     }
 
     @Test
-    void a_claim_there_that_leads_to_an_older_volume_is_another_disk() {
+    void a_standby_pvc_bound_to_an_older_volume_is_a_different_disk() {
         volume("east", "pv-1", "Bound", "disk");
         volume("west", "pv-0", "Bound", "disk");
         claim("west", "disk", "pv-0", "Bound", null);
@@ -127,7 +128,7 @@ class DefinitionPairsTest {
                 "reader",
                 new VirtualMachineInstanceFact(META, "Running", "n", true, null));
         assertThat(pair("PersistentVolumeClaim disk").backing())
-                .isEqualTo(new Backing.Other("it is replaced when no VM uses it there"));
+                .isEqualTo(new Backing.Other("it will be replaced once no VM uses it there"));
         assertThat(pair("PersistentVolumeClaim disk").there())
                 .as("so that it is looked at again")
                 .isNotEqualTo(free.there());
@@ -157,16 +158,16 @@ class DefinitionPairsTest {
     }
 
     @Test
-    void a_claim_that_is_being_deleted_is_looked_at_although_it_says_the_same() {
+    void a_terminating_pvc_is_compared_although_its_digest_is_unchanged() {
         claim("west", "disk", "pv-1", "Bound", null);
-        assertThat(pair("PersistentVolumeClaim disk").isSameAtSight()).isTrue();
+        assertThat(pair("PersistentVolumeClaim disk").hasEqualDigests()).isTrue();
         ObjectMeta going = new ObjectMeta("u", "999", 1, Instant.EPOCH, Instant.EPOCH, Map.of());
         put(
                 "east",
                 ResourceKind.PERSISTENT_VOLUME_CLAIM,
                 "disk",
                 new PersistentVolumeClaimFact(going, "linstor", "pv-1", "Bound", "c", null));
-        assertThat(pair("PersistentVolumeClaim disk").isSameAtSight()).isFalse();
+        assertThat(pair("PersistentVolumeClaim disk").hasEqualDigests()).isFalse();
     }
 
     @Test
@@ -213,14 +214,14 @@ class DefinitionPairsTest {
     }
 
     private List<DefinitionPair> pairs() {
-        GroupObservation seen =
+        GroupObservation observed =
                 new GroupViews(
                                 view,
                                 SampleTenant.between("east", "west"),
                                 _ -> Optional.empty(),
                                 _ -> Findings.NONE)
                         .observe(new GroupId("shop", "web"), "us", Instant.EPOCH);
-        return DefinitionPairs.of(view, seen, WAY).stream().flatMap(List::stream).toList();
+        return DefinitionPairs.of(view, observed, WAY).stream().flatMap(List::stream).toList();
     }
 
     private void claim(

@@ -9,7 +9,7 @@ import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.failover.ManualTime;
 import io.siterecovery.failover.SampleServices;
 import io.siterecovery.failover.SampleTenant;
-import io.siterecovery.failover.core.definition.DefinitionPair.Named;
+import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.model.ResourceKind;
@@ -57,7 +57,7 @@ class DefinitionWritesTest {
     }
 
     @Test
-    void a_copy_stands_although_its_serial_number_cannot_be_taken_back() {
+    void a_copy_is_kept_although_its_serial_number_cannot_be_removed() {
         refusesChanges = true;
         assertThat(created(vm()).at(SERIAL).asText()).isEqualTo("random");
     }
@@ -75,7 +75,7 @@ class DefinitionWritesTest {
         return new DefinitionWrites(ports)
                 .create(
                         new ClusterId("west"),
-                        new Named(ResourceKind.VIRTUAL_MACHINE, "shop", "web"),
+                        new ObjectRef(ResourceKind.VIRTUAL_MACHINE, "shop", "web"),
                         copy)
                 .result();
     }

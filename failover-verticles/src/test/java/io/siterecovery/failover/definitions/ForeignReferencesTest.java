@@ -19,11 +19,11 @@ import io.siterecovery.failover.ManualTime;
 import io.siterecovery.failover.SampleServices;
 import io.siterecovery.failover.SampleTenant;
 import io.siterecovery.failover.adapter.InMemoryCluster;
-import io.siterecovery.failover.core.definition.DefinitionPair.Way;
+import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
 import io.siterecovery.failover.core.definition.Finding;
 import io.siterecovery.failover.core.definition.Findings;
-import io.siterecovery.failover.core.group.GroupObservation;
-import io.siterecovery.failover.core.group.Member.Disk;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.Member.Disk;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.runtime.Ports;
@@ -44,7 +44,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A user of the namespace {@code shop} names volumes and networks that are not its own. */
 class ForeignReferencesTest {
 
-    private static final Way WAY = new Way(new ClusterId("east"), new ClusterId("west"));
+    private static final Direction WAY =
+            new Direction(new ClusterId("east"), new ClusterId("west"));
     private static final ObjectMeta META =
             new ObjectMeta("u", "1", 1, Instant.EPOCH, null, Map.of());
     private static final ResourceKind NETWORK = ResourceKind.NETWORK_ATTACHMENT;
@@ -157,7 +158,7 @@ class ForeignReferencesTest {
         assertThat(missing.stream().map(Findings::described))
                 .containsExactly(
                         "NetworkAttachmentDefinition lan does not exist in namespace infra on west,"
-                                + " and networks of other namespaces are not copied. Ask an"
+                                + " and networks in other namespaces are not synced. Ask an"
                                 + " administrator to create it there");
 
         west.create(NETWORK, lan());
@@ -180,7 +181,7 @@ class ForeignReferencesTest {
                 .matches(finding -> !finding.prevents())
                 .extracting(Findings::described)
                 .asString()
-                .contains("lan does not exist in namespace infra on east");
+                .contains("lan does not exist in namespace infra on the active site east");
     }
 
     private static GenericKubernetesResource lan() {

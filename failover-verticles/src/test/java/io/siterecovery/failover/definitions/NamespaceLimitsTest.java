@@ -15,7 +15,7 @@ import io.siterecovery.failover.ManualTime;
 import io.siterecovery.failover.SampleServices;
 import io.siterecovery.failover.SampleTenant;
 import io.siterecovery.failover.adapter.InMemoryCluster;
-import io.siterecovery.failover.core.definition.DefinitionPair.Way;
+import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
 import io.siterecovery.failover.core.definition.Findings;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
@@ -36,7 +36,8 @@ import org.junit.jupiter.api.Test;
 class NamespaceLimitsTest {
 
     private static final GroupId GROUP = new GroupId("shop", "web");
-    private static final Way WAY = new Way(new ClusterId("east"), new ClusterId("west"));
+    private static final Direction WAY =
+            new Direction(new ClusterId("east"), new ClusterId("west"));
     private static final YAMLMapper YAML = new YAMLMapper();
 
     private final TenantView view = new TenantView(_ -> {});
@@ -84,23 +85,25 @@ class NamespaceLimitsTest {
     }
 
     @Test
-    void what_a_quota_does_not_leave_is_told_for_all_vms_together() throws Exception {
+    void an_exceeded_quota_is_reported_for_all_vms_together() throws Exception {
         quota("{requests.memory: 10Gi, requests.cpu: '3', pods: '2', limits.memory: 1Gi}", "");
         assertThat(exceeded(Duration.ZERO)).isEmpty();
         quota("{requests.memory: 10Gi, cpu: '3', pods: '5'}", "{requests.memory: 3Gi, pods: '4'}");
         assertThat(exceeded(Duration.ofMinutes(9))).as("not asked again yet").isEmpty();
-        String of = "ResourceQuota compute of shop on west leaves ";
+        String of = "ResourceQuota compute in namespace shop on west has only ";
         assertThat(exceeded(Duration.ofMinutes(10)))
                 .containsExactlyInAnyOrder(
-                        "the group's VMs need 8192 MiB of memory, and " + of + "7168 MiB of memory",
-                        "the group's VMs need 2 pods, and " + of + "1 pods");
+                        "the group's VMs need 8192 MiB of memory, but "
+                                + of
+                                + "7168 MiB of memory available",
+                        "the group's VMs need 2 pods, but " + of + "1 pods available");
         quota("{requests.memory: 20Gi}", "");
         assertThat(exceeded(Duration.ofMinutes(11))).as("asked again soon").isEmpty();
     }
 
     /** The quota was reduced after these objects had been created. */
     @Test
-    void a_quota_that_is_exceeded_by_what_vms_do_not_take_is_not_told() throws Exception {
+    void a_quota_on_resources_that_vms_do_not_use_is_not_reported() throws Exception {
         quota("{configmaps: '1', requests.memory: 20Gi}", "{configmaps: '3'}");
         assertThat(exceeded(Duration.ZERO)).isEmpty();
     }
@@ -117,7 +120,7 @@ class NamespaceLimitsTest {
     }
 
     @Test
-    void a_limit_for_each_pod_is_told_for_each_vm() throws Exception {
+    void a_per_pod_limit_is_reported_for_each_vm() throws Exception {
         west.create(
                 ResourceKind.LIMIT_RANGE,
                 KubernetesJson.object(
@@ -128,13 +131,13 @@ class NamespaceLimitsTest {
                                                 + " {type: PersistentVolumeClaim, max: {storage: 1}}]}}")));
         assertThat(exceeded(Duration.ZERO))
                 .contains(
-                        "VM web needs 4096 MiB of memory, and LimitRange small of shop on west"
-                                + " allows 2048 MiB of memory")
+                        "VM web needs 4096 MiB of memory, but LimitRange small in namespace shop on west"
+                                + " allows only 2048 MiB of memory")
                 .hasSize(2);
     }
 
     @Test
-    void without_the_right_to_read_limits_nothing_is_told() throws Exception {
+    void nothing_is_reported_without_permission_to_read_limits() throws Exception {
         quota("{pods: '0'}", "");
         west.hide(ResourceKind.RESOURCE_QUOTA);
         assertThat(exceeded(Duration.ZERO)).isEmpty();

@@ -3,6 +3,7 @@ package io.siterecovery.failover.failovers;
 import static io.siterecovery.failover.core.Fixtures.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.siterecovery.failover.core.failover.FailoverStep;
 import io.siterecovery.failover.core.failover.Observation.Fence;
 import org.junit.jupiter.api.Test;
 
@@ -12,12 +13,12 @@ class FailoverMemoryTest {
 
     @Test
     void a_new_fence_is_tried_again_until_it_refuses() {
-        assertThat(memory.triesFenceAgain(NOW)).as("nothing was tried").isEmpty();
+        assertThat(memory.nextFenceCheck(NOW)).as("nothing was tried").isEmpty();
         memory.fenceTried(Fence.UNTRIED, NOW);
-        assertThat(memory.triesFenceAgain(NOW)).isPresent();
+        assertThat(memory.nextFenceCheck(NOW)).isPresent();
         memory.fenceTried(Fence.HOLDS, NOW.plusSeconds(1));
         assertThat(memory.fence).isEqualTo(Fence.HOLDS);
-        assertThat(memory.triesFenceAgain(NOW)).isEmpty();
+        assertThat(memory.nextFenceCheck(NOW)).isEmpty();
     }
 
     @Test
@@ -31,9 +32,9 @@ class FailoverMemoryTest {
 
     @Test
     void the_next_step_counts_anew() {
-        memory.enter("Closing");
+        memory.enter(FailoverStep.CLOSING);
         memory.fenceTried(Fence.UNTRIED, NOW);
-        memory.enter("StoppingVMs");
-        assertThat(memory.triesFenceAgain(NOW)).isEmpty();
+        memory.enter(FailoverStep.STOPPING_VMS);
+        assertThat(memory.nextFenceCheck(NOW)).isEmpty();
     }
 }

@@ -18,8 +18,9 @@ import io.siterecovery.failover.core.failover.FailoverPlan;
 import io.siterecovery.failover.core.failover.FailoverPlan.Kind;
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
 import io.siterecovery.failover.core.failover.FailoverState.StoppingVms;
+import io.siterecovery.failover.core.failover.FailoverStep;
 import io.siterecovery.failover.core.failover.Limits;
-import io.siterecovery.failover.core.group.GroupObservation.Operation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Operation;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Ownership;
@@ -82,76 +83,43 @@ class FailoversTest {
                     time);
 
     /** The step of the operation, as the group's loop sees it while a step is being stored. */
-    private final List<String> seenMeanwhile = new ArrayList<>();
-
-    private final Set<Object> patched = new HashSet<>();
+    private final List<FailoverStep> seenMeanwhile = new ArrayList<>();
 
     private boolean stores = true;
 
     @Test
-    void vms_may_be_stopped_while_that_step_is_being_stored() {
-        Ownership closed =
-                Ownership.unclaimed()
-                        .takenBy("us")
-                        .claimedBy(PLAN.source())
-                        .close(PLAN.source(), PLAN.target(), PLAN.lock(), PLAN.record());
-        resource(
-                ResourceKind.GROUP_OWNERSHIP,
-                GROUP.ownershipName(),
-                ResourceJson.write(Ownerships.write(GROUP, closed)));
-        CustomResourceFact order =
-                resource(
-                        ResourceKind.FAILOVER,
-                        "move",
-                        ResourceJson.mapper()
-                                .valueToTree(
-                                        Map.of("protectionGroup", "web", "targetCluster", "west")));
+    void vms_are_not_stopped_before_that_step_is_stored() {
+        CustomResourceFact order = requestThatClosedItsGroup();
         new FailoverStore(cluster, "dr-prod", view)
                 .store(
                         new FailoverRecords(services.tenant()).read("move", order),
                         new Closing(PLAN, NOW.plusSeconds(60)),
                         Progress.NONE,
                         NOW);
-        assertThat(step()).contains("Closing");
+        assertThat(step()).contains(FailoverStep.CLOSING);
 
         stores = false;
         seenMeanwhile.clear();
         new Failovers(services).changed(ChangeBatch.EVERYTHING);
         time.pass(Duration.ofMillis(1));
-        assertThat(seenMeanwhile).containsExactly("StoppingVMs");
-        assertThat(step()).as("it could not be stored").contains("Closing");
-        assertThat(time.failoverSteps()).isZero();
+        assertThat(seenMeanwhile).containsExactly(FailoverStep.CLOSING);
+        assertThat(step()).as("it could not be stored").contains(FailoverStep.CLOSING);
 
         stores = true;
         time.pass(Duration.ofMillis(100));
-        assertThat(time.failoverSteps()).as("floods of other deployments give way").isOne();
+        assertThat(step()).contains(FailoverStep.STOPPING_VMS);
     }
 
     @Test
-    void a_flood_of_refused_orders_waits_while_another_deployment_fails_over() {
-        for (int i = 0; i < 100; i++) {
-            resource(
-                    ResourceKind.FAILOVER,
-                    "order-" + i,
-                    "uid-" + i,
-                    ResourceJson.mapper()
-                            .valueToTree(
-                                    Map.of(
-                                            "protectionGroup",
-                                            "g" + i,
-                                            "targetCluster",
-                                            "nowhere")));
-        }
-        stores = false;
-        time.letOthersFailOver(true);
+    void continues_a_failover_whose_close_an_earlier_release_wrote_before_its_step() {
+        requestThatClosedItsGroup();
+        assertThat(step()).contains(FailoverStep.UNKNOWN);
+
         new Failovers(SampleServices.of(view, cluster, new Decisions.Core(), time))
                 .changed(ChangeBatch.EVERYTHING);
-        time.pass(Duration.ofSeconds(1));
-        assertThat(patched).hasSize(21);
+        time.pass(Duration.ofMillis(1));
 
-        time.letOthersFailOver(false);
-        time.pass(Duration.ofSeconds(1));
-        assertThat(patched).hasSize(100);
+        assertThat(step()).contains(FailoverStep.CLOSING);
     }
 
     @Test
@@ -175,7 +143,24 @@ class FailoversTest {
         assertThat(failovers.remembered()).isZero();
     }
 
-    private Optional<String> step() {
+    private CustomResourceFact requestThatClosedItsGroup() {
+        Ownership closed =
+                Ownership.unclaimed()
+                        .takenBy("us")
+                        .ownedBy(PLAN.source())
+                        .close(PLAN.source(), PLAN.target(), PLAN.lock(), PLAN.historyEntry());
+        resource(
+                ResourceKind.GROUP_OWNERSHIP,
+                GROUP.ownershipName(),
+                ResourceJson.write(Ownerships.write(GROUP, closed)));
+        return resource(
+                ResourceKind.FAILOVER,
+                "move",
+                ResourceJson.mapper()
+                        .valueToTree(Map.of("protectionGroup", "web", "targetCluster", "west")));
+    }
+
+    private Optional<FailoverStep> step() {
         return services.views()
                 .observe(GROUP, "us", time.instant())
                 .operation()
@@ -201,8 +186,7 @@ class FailoversTest {
         return switch (method) {
             case "name" -> "east";
             case "patchStatus" -> {
-                patched.add(arguments[2]);
-                seenMeanwhile.add(step().orElse(""));
+                seenMeanwhile.add(step().orElse(FailoverStep.UNKNOWN));
                 yield stores
                         ? Future.succeededFuture(failover((JsonPatch) arguments[3]))
                         : Future.failedFuture(new KubernetesFailure(Reason.UNREACHABLE, 0, ""));

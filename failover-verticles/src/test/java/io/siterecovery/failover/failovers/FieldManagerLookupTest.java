@@ -25,7 +25,7 @@ class FieldManagerLookupTest {
                     "fieldsV1": %s}]}}
                 """
                         .formatted(fields);
-        return FieldManagerLookup.whoForced(
+        return FieldManagerLookup.managerOfForce(
                         KubernetesJson.object(KubernetesJson.mapper().readTree(object)))
                 .orElse("nobody");
     }

@@ -12,8 +12,8 @@ import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.failover.SampleTenant;
 import io.siterecovery.failover.adapter.InMemoryCluster;
 import io.siterecovery.failover.adapter.OwnershipStore;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ResourceKind;
@@ -53,20 +53,24 @@ class LockLeaseTest {
     private final LockLease leases =
             new LockLease(
                     ports, ownerships, site -> !silent.contains(site), () -> {}, Runnable::run);
-    private final Optional<OwnershipSeen> held =
+    private final Optional<ObservedOwnership> held =
             Optional.of(
                     ownerships
                             .create(
                                     GROUP,
                                     Ownership.unclaimed()
                                             .takenBy("us")
-                                            .claimedBy(SOURCE)
-                                            .close(SOURCE, TARGET, plan().lock(), plan().record()))
+                                            .ownedBy(SOURCE)
+                                            .close(
+                                                    SOURCE,
+                                                    TARGET,
+                                                    plan().lock(),
+                                                    plan().historyEntry()))
                             .result());
 
     @Test
     void the_lock_is_shown_beside_the_group_and_goes_with_the_operation() {
-        leases.show(plan(), held);
+        leases.publish(plan(), held);
         for (InMemoryCluster site : List.of(source, target)) {
             assertThat(site.kept(ResourceKind.LEASE, IN_GROUP))
                     .hasValueSatisfying(
@@ -76,15 +80,15 @@ class LockLeaseTest {
         }
         assertThat(quorum.kept(ResourceKind.LEASE, "dr-prod/failover-lock-production.web-tier"))
                 .isPresent();
-        leases.hide(GROUP, plan().uid());
+        leases.delete(GROUP, plan().uid());
         assertThat(source.kept(ResourceKind.LEASE, IN_GROUP)).isEmpty();
     }
 
     @Test
-    void an_operation_that_lasts_never_looks_expired() {
+    void the_lease_of_a_long_operation_never_expires() {
         for (int seconds = 0; seconds < 1000; seconds += 60) {
             now = NOW.plusSeconds(seconds);
-            leases.show(plan(), held);
+            leases.publish(plan(), held);
             var lease = source.kept(ResourceKind.LEASE, IN_GROUP).orElseThrow();
             Instant renewed = Instant.parse(InMemoryCluster.text(lease, "/spec/renewTime"));
             long lasts = Long.parseLong(InMemoryCluster.text(lease, "/spec/leaseDurationSeconds"));
@@ -94,14 +98,14 @@ class LockLeaseTest {
     }
 
     @Test
-    void a_site_that_was_silent_at_the_end_is_cleared_up_when_it_answers() {
-        leases.show(plan(), held);
+    void a_lease_on_an_unreachable_site_is_deleted_when_it_recovers() {
+        leases.publish(plan(), held);
         silent.add(SOURCE.name());
-        leases.hide(GROUP, plan().uid());
-        leases.clearUp();
+        leases.delete(GROUP, plan().uid());
+        leases.deleteLeftovers();
         assertThat(source.kept(ResourceKind.LEASE, IN_GROUP)).isPresent();
         silent.clear();
-        leases.clearUp();
+        leases.deleteLeftovers();
         assertThat(source.kept(ResourceKind.LEASE, IN_GROUP)).isEmpty();
     }
 

@@ -17,7 +17,7 @@ import io.siterecovery.failover.adapter.GroupObjects;
 import io.siterecovery.failover.adapter.OwnershipStore;
 import io.siterecovery.failover.core.Decisions;
 import io.siterecovery.failover.core.definition.Findings;
-import io.siterecovery.failover.core.group.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.runtime.TenantRuntime;
@@ -60,11 +60,11 @@ class GroupStatusesTest {
     void after_a_start_it_waits_until_the_sites_are_listed() {
         listed("east", true);
         listed("west", false);
-        statuses.renew(GROUP);
+        statuses.enqueue(GROUP);
         time.pass(Duration.ofSeconds(3));
         assertThat(composed).isEmpty();
         listed("west", true);
-        statuses.renewWithAll(GROUP);
+        statuses.enqueueWithAll(GROUP);
         time.pass(Duration.ofSeconds(3));
         assertThat(composed).containsExactly(START.plusSeconds(4));
     }
@@ -72,10 +72,10 @@ class GroupStatusesTest {
     @Test
     void a_site_that_is_never_listed_holds_it_up_only_once() {
         listed("east", false);
-        statuses.renew(GROUP);
+        statuses.enqueue(GROUP);
         time.pass(Duration.ofSeconds(20));
         assertThat(composed).containsExactly(START.plusSeconds(10));
-        statuses.renew(GROUP);
+        statuses.enqueue(GROUP);
         time.pass(Duration.ofSeconds(1));
         assertThat(composed).hasSize(2);
     }
@@ -89,7 +89,7 @@ class GroupStatusesTest {
         listed(FactKey.QUORUM, true);
         for (int i = 0; i < 120; i++) {
             group("{}");
-            statuses.renew(GROUP);
+            statuses.enqueue(GROUP);
             time.pass(Duration.ofMillis(110));
         }
         assertThat(patched)
@@ -102,7 +102,7 @@ class GroupStatusesTest {
         listed("east", true);
         listed("west", true);
         group("{}");
-        statuses.renew(GROUP);
+        statuses.enqueue(GROUP);
         time.pass(Duration.ofSeconds(1));
         assertThat(patched).hasSize(1);
         int before = composed.size();
@@ -120,16 +120,16 @@ class GroupStatusesTest {
         listed("east", true);
         listed("west", true);
         group("{}");
-        statuses.renew(GROUP);
+        statuses.enqueue(GROUP);
         time.pass(Duration.ofSeconds(10));
         machine(true);
         whileWriting =
                 () -> {
                     machine(false);
-                    statuses.renew(GROUP);
+                    statuses.enqueue(GROUP);
                     time.pass(Duration.ofSeconds(10));
                 };
-        statuses.renew(GROUP);
+        statuses.enqueue(GROUP);
         time.pass(Duration.ofSeconds(10));
         statuses.statusChanged(GROUP);
         time.pass(Duration.ofSeconds(10));

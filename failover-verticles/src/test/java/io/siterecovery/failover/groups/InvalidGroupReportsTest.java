@@ -28,9 +28,11 @@ class InvalidGroupReportsTest {
     private final ManualTime time = new ManualTime(Instant.parse("2026-01-01T00:00:00Z"));
     private final List<Object> written = new ArrayList<>();
 
-    /** A call to the silent site would delay reports about invalid groups of the other site. */
+    /**
+     * A call to the unreachable site would delay reports about invalid groups of the other site.
+     */
     @Test
-    void a_silent_site_is_told_of_its_invalid_groups_when_it_answers() {
+    void invalid_groups_at_an_unreachable_site_are_reported_when_it_recovers() {
         listed("east", false);
         invalid("east", "lost");
         KubernetesApi cluster =

@@ -18,19 +18,19 @@ class NewGroupLimiterTest {
     @Test
     void a_group_that_is_set_up_makes_room_for_the_one_that_waits_longest() {
         fill();
-        assertThat(limiter.enter(group("late"), NOON)).isFalse();
-        assertThat(limiter.enter(group("later"), NOON)).isFalse();
-        limiter.leave(group("0"), NOON);
+        assertThat(limiter.tryAcquire(group("late"), NOON)).isFalse();
+        assertThat(limiter.tryAcquire(group("later"), NOON)).isFalse();
+        limiter.release(group("0"), NOON);
         assertThat(admitted).containsExactly(group("late"));
-        assertThat(limiter.enter(group("late"), NOON)).isTrue();
-        assertThat(limiter.enter(group("later"), NOON)).isFalse();
+        assertThat(limiter.tryAcquire(group("late"), NOON)).isTrue();
+        assertThat(limiter.tryAcquire(group("later"), NOON)).isFalse();
     }
 
     @Test
     void groups_that_are_never_set_up_do_not_keep_others_out() {
         fill();
-        limiter.enter(group("late"), NOON);
-        Instant end = NOON.plus(NewGroupLimiter.LONGEST);
+        limiter.tryAcquire(group("late"), NOON);
+        Instant end = NOON.plus(NewGroupLimiter.PERMIT_TIMEOUT);
         assertThat(limiter.expire(NOON)).contains(end);
         assertThat(admitted).isEmpty();
         assertThat(limiter.expire(end)).isEmpty();
@@ -40,16 +40,16 @@ class NewGroupLimiterTest {
     @Test
     void a_group_that_was_deleted_while_it_waited_takes_no_place() {
         fill();
-        limiter.enter(group("deleted"), NOON);
-        limiter.enter(group("late"), NOON);
-        limiter.leave(group("deleted"), NOON);
-        limiter.leave(group("0"), NOON);
+        limiter.tryAcquire(group("deleted"), NOON);
+        limiter.tryAcquire(group("late"), NOON);
+        limiter.release(group("deleted"), NOON);
+        limiter.release(group("0"), NOON);
         assertThat(admitted).containsExactly(group("late"));
     }
 
     private void fill() {
-        for (int i = 0; i < NewGroupLimiter.AT_ONCE; i++) {
-            assertThat(limiter.enter(group("" + i), NOON)).isTrue();
+        for (int i = 0; i < NewGroupLimiter.MAX_CONCURRENT; i++) {
+            assertThat(limiter.tryAcquire(group("" + i), NOON)).isTrue();
         }
     }
 

@@ -32,14 +32,14 @@ class QuiescedGuestsTest {
     }
 
     @Test
-    void a_guest_whose_agent_does_not_freeze_shuts_down_by_itself() {
+    void a_guest_whose_agent_does_not_freeze_shuts_down_normally() {
         cluster.refuseOrders();
         assertThat(stop(Future.succeededFuture()).succeeded()).isTrue();
         assertThat(cluster.orders())
                 .containsExactly(
                         "db/freeze",
                         "halt",
-                        "The guest is shut down instead of quiesced: no agent. Check that the QEMU guest agent runs in the guest");
+                        "The guest is shut down instead of quiesced: no agent. Check that the QEMU guest agent is running in the guest");
     }
 
     @Test

@@ -115,7 +115,7 @@ class ReturnedNodesTest {
                                 SampleServices.answering(KubernetesApi.class, this::answer),
                                 SampleServices.answering(Decisions.class, this::decide),
                                 time));
-        nodes.lookAt(GROUP);
+        nodes.enqueue(GROUP);
         time.pass(Duration.ofMinutes(1));
         assertThat(asked).isEmpty();
         unreleased += "," + STATE.resource();

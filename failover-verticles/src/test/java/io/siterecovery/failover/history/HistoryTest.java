@@ -22,7 +22,7 @@ import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.core.Decisions;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.ownership.Holder;
+import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.view.Ownerships;
 import io.siterecovery.failover.view.facts.TenantView;
@@ -277,11 +277,11 @@ annotations: {argocd.argoproj.io/tracking-id: a} | false
         GroupId group = new GroupId("shop", "web");
         Ownership ownership =
                 new Ownership(
-                        new Holder.At(new ClusterId("west")),
+                        new Owner.At(new ClusterId("west")),
                         2,
                         Optional.empty(),
                         Optional.empty(),
-                        List.of(new Ownership.Past("east/shop", "old", uid)));
+                        List.of(new Ownership.HistoryEntry("east/shop", "old", uid)));
         view.apply(
                 new FactKey(
                         FactKey.QUORUM,

@@ -39,12 +39,12 @@ class TenantMetricsTest {
     private final List<TenantMetrics> all = new ArrayList<>();
 
     TenantMetricsTest() {
-        totals.shownIn(registry);
-        totals.shownIn(registry);
+        totals.register(registry);
+        totals.register(registry);
     }
 
     @Test
-    void a_group_counts_once_as_its_holder_sees_it() {
+    void a_group_counts_once_with_the_status_at_its_active_site() {
         TenantMetrics prod = figures("prod");
         assertThat(groups("prod", "Active")).isZero();
         tell(prod, "cluster1", "web", "{}");

@@ -36,7 +36,7 @@ class ProtectedVmTest {
         String halted = applied(vm(strategy, shown, runs, notes).stopped(), strategy, notes);
         assertThat(halted).isEqualTo("Halted");
         ProtectedVm off = vm(halted, "Stopped", false, notes);
-        assertThat(off.meantToRun()).isEqualTo(runs);
+        assertThat(off.shouldRun()).isEqualTo(runs);
         assertThat(applied(off.startedAsBefore(), halted, notes)).isEqualTo(after);
     }
 

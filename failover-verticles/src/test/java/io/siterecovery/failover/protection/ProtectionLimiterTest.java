@@ -127,11 +127,11 @@ class ProtectionLimiterTest {
         Request older = named("first", request(1, "Validating", null));
         Request younger = named("second", request(2, "Validating", null));
         Request begun = begun(younger);
-        assertThat(younger.givesWayTo(refused)).isFalse();
-        assertThat(younger.givesWayTo(older)).isTrue();
-        assertThat(older.givesWayTo(younger)).isFalse();
-        assertThat(refused.givesWayTo(begun)).isTrue();
-        assertThat(begun.givesWayTo(begun)).isFalse();
+        assertThat(younger.yieldsTo(refused)).isFalse();
+        assertThat(younger.yieldsTo(older)).isTrue();
+        assertThat(older.yieldsTo(younger)).isFalse();
+        assertThat(refused.yieldsTo(begun)).isTrue();
+        assertThat(begun.yieldsTo(begun)).isFalse();
     }
 
     /** The same event made both refused requests possible. */
@@ -139,9 +139,9 @@ class ProtectionLimiterTest {
     void of_two_requests_that_have_begun_at_once_the_older_one_goes_on() {
         Request older = begun(named("first", request(1, "CreatingDRBD", null)));
         Request younger = begun(named("second", request(2, "CreatingDRBD", null)));
-        assertThat(older.givesWayTo(younger)).isFalse();
-        assertThat(younger.givesWayTo(older)).isTrue();
-        assertThat(older.givesWayTo(begun(named("second", request(2, "Syncing", null)))))
+        assertThat(older.yieldsTo(younger)).isFalse();
+        assertThat(younger.yieldsTo(older)).isTrue();
+        assertThat(older.yieldsTo(begun(named("second", request(2, "Syncing", null)))))
                 .as("it has DRBDVolumes")
                 .isTrue();
     }

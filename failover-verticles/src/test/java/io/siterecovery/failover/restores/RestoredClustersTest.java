@@ -14,8 +14,8 @@ import io.siterecovery.failover.adapter.ResponseFacts;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.core.Decisions;
 import io.siterecovery.failover.view.facts.Change;
+import io.siterecovery.failover.view.facts.CollectionKey;
 import io.siterecovery.failover.view.facts.Facts;
-import io.siterecovery.failover.view.facts.Shelf;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ResourceKind;
 import java.time.Duration;
@@ -30,7 +30,8 @@ class RestoredClustersTest {
 
     private static final ResourceKind KIND = ResourceKind.VIRTUAL_MACHINE;
     private static final FactKey VM = new FactKey("east", KIND.qualified(), "shop", "vm");
-    private static final Shelf VMS = new Shelf(VM.cluster(), VM.kind(), VM.namespace());
+    private static final CollectionKey VMS =
+            new CollectionKey(VM.cluster(), VM.kind(), VM.namespace());
 
     private final List<Change> changes = new ArrayList<>();
     private final TenantView view = new TenantView(changes::add);
@@ -58,7 +59,7 @@ class RestoredClustersTest {
     }
 
     @Test
-    void a_write_that_no_watch_has_seen_is_undone_too() {
+    void a_write_that_no_watch_has_reported_is_reverted_too() {
         view.apply(VM, vm("10"));
         view.patched(VM, vm("20"));
         stored("10");
@@ -77,7 +78,7 @@ class RestoredClustersTest {
 
     @Test
     void an_object_that_was_created_after_the_snapshot_is_forgotten() {
-        view.answered(VM, vm("20"));
+        view.applyResponse(VM, vm("20"));
         listedAgain();
         assertThat(known()).isEmpty();
     }

@@ -2,6 +2,7 @@ package io.siterecovery.failover.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -21,6 +22,7 @@ class ReconcileErrorsTest {
 
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
 
+    private final Exception conflict = new KubernetesFailure(Reason.CONFLICT, 409, "changed");
     private final Logger logger = (Logger) LoggerFactory.getLogger(ReconcileErrors.class);
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
     private final List<String> counted = new ArrayList<>();
@@ -51,13 +53,37 @@ class ReconcileErrorsTest {
     }
 
     @Test
-    void a_failed_call_has_no_stack_trace_and_a_conflict_is_not_counted() {
-        Streak streak =
-                errors.report(
-                        "shop/web", new KubernetesFailure(Reason.OTHER, 500, "webhook"), null, NOW);
-        errors.report(
-                "shop/web", new KubernetesFailure(Reason.CONFLICT, 409, "changed"), streak, NOW);
-        assertThat(log.list).hasSize(2).allMatch(line -> line.getThrowableProxy() == null);
+    void a_failed_call_is_reported_at_once_without_a_stack_trace_even_after_a_conflict() {
+        Streak streak = errors.report("shop/web", conflict, null, NOW);
+        errors.report("shop/web", new KubernetesFailure(Reason.OTHER, 500, "webhook"), streak, NOW);
+        assertThat(warnings()).hasSize(1).allMatch(line -> line.getThrowableProxy() == null);
         assertThat(counted).containsExactly("api");
+    }
+
+    @Test
+    void a_lost_race_is_retried_quietly() {
+        Exception exists = new KubernetesFailure(Reason.ALREADY_EXISTS, 409, "exists");
+        Streak streak = errors.report("shop/web", conflict, null, NOW);
+        streak = errors.report("shop/web", exists, streak, NOW.plusSeconds(9));
+        assertThat(streak.failures()).isEqualTo(2);
+        assertThat(warnings()).isEmpty();
+        assertThat(counted).isEmpty();
+    }
+
+    @Test
+    void a_conflict_that_persists_is_logged_once_a_minute_and_not_counted() {
+        Streak streak = errors.report("shop/web", conflict, null, NOW);
+        streak = errors.report("shop/web", conflict, streak, NOW.plusSeconds(5));
+        streak = errors.report("shop/web", conflict, streak, NOW.plusSeconds(10));
+        assertThat(warnings()).hasSize(1);
+        streak = errors.report("shop/web", conflict, streak, NOW.plusSeconds(69));
+        assertThat(warnings()).hasSize(1);
+        errors.report("shop/web", conflict, streak, NOW.plusSeconds(70));
+        assertThat(warnings()).hasSize(2);
+        assertThat(counted).isEmpty();
+    }
+
+    private List<ILoggingEvent> warnings() {
+        return log.list.stream().filter(line -> line.getLevel().equals(Level.WARN)).toList();
     }
 }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class ReconcileLoopTest {
 
     @Test
-    void looks_once_more_for_any_number_of_wakes_during_a_look(Vertx vertx, VertxTestContext test) {
+    void enqueues_during_a_reconcile_cause_one_more_reconcile(Vertx vertx, VertxTestContext test) {
         AtomicInteger looks = new AtomicInteger();
         Promise<Void> held = Promise.promise();
         onLane(
@@ -36,13 +36,13 @@ class ReconcileLoopTest {
                     return Optional.empty();
                 },
                 loop -> {
-                    loop.wake();
+                    loop.enqueue();
                     vertx.setTimer(
                             20,
                             _ -> {
-                                loop.wake();
-                                loop.wake();
-                                loop.wake();
+                                loop.enqueue();
+                                loop.enqueue();
+                                loop.enqueue();
                                 held.complete();
                                 vertx.setTimer(
                                         100,
@@ -69,11 +69,11 @@ class ReconcileLoopTest {
                     test.completeNow();
                     return Optional.empty();
                 },
-                ReconcileLoop::wake);
+                ReconcileLoop::enqueue);
     }
 
     @Test
-    void looks_again_at_the_time_it_asked_for(Vertx vertx, VertxTestContext test) {
+    void requeues_at_the_requested_time(Vertx vertx, VertxTestContext test) {
         AtomicInteger looks = new AtomicInteger();
         onLane(
                 vertx,
@@ -85,7 +85,7 @@ class ReconcileLoopTest {
                     }
                     return Optional.of(Instant.now().plusMillis(30));
                 },
-                ReconcileLoop::wake);
+                ReconcileLoop::enqueue);
     }
 
     private interface Start {
@@ -100,11 +100,7 @@ class ReconcileLoopTest {
                     public Future<?> start() {
                         start.with(
                                 new ReconcileLoop(
-                                        new VertxTenantExecutor(
-                                                vertx,
-                                                context,
-                                                ActiveTenantLimiter.ofProcess(),
-                                                new FailoverActivity(System::nanoTime)),
+                                        new VertxTenantExecutor(vertx, context),
                                         Clock.systemUTC(),
                                         RandomGenerator.getDefault(),
                                         new ReconcileErrors("prod", Counters.NONE),

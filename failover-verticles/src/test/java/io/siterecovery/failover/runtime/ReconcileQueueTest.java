@@ -26,15 +26,15 @@ class ReconcileQueueTest {
     void loops_of_past_subjects_are_removed_and_those_that_wait_stay() {
         ReconcileQueue<String> queue =
                 new ReconcileQueue<>(this::loop, _ -> Urgency.NORMAL, this::look);
-        queue.wake("waits");
-        queue.wake("past");
+        queue.enqueue("waits");
+        queue.enqueue("past");
         work();
         for (int i = 0; i < 1_000; i++) {
-            queue.wake("test-" + i);
+            queue.enqueue("test-" + i);
             work();
         }
-        queue.wake("past");
-        queue.wake("waits");
+        queue.enqueue("past");
+        queue.enqueue("waits");
         work();
         assertThat(Collections.frequency(created, "past")).isEqualTo(2);
         assertThat(Collections.frequency(created, "waits")).isEqualTo(1);
@@ -47,7 +47,7 @@ class ReconcileQueueTest {
         ReconcileQueue<String> queue =
                 new ReconcileQueue<>(this::loop, _ -> Urgency.NORMAL, this::look);
         for (int i = 0; i < 2_000; i++) {
-            queue.wake("group-" + i % 1_000);
+            queue.enqueue("group-" + i % 1_000);
         }
         work();
         assertThat(created).hasSize(1_000).doesNotHaveDuplicates();
@@ -72,7 +72,7 @@ class ReconcileQueueTest {
         TenantExecutor executor =
                 new TenantExecutor() {
                     @Override
-                    public void take(Runnable work) {
+                    public void execute(Runnable work) {
                         tasks.add(work);
                     }
 

@@ -16,7 +16,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Uses recorded answers of LINSTOR 1.33.3. */
+/** Uses recorded responses of LINSTOR 1.33.3. */
 class LinstorApiTest {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -39,7 +39,7 @@ class LinstorApiTest {
     }
 
     @Test
-    void replicas_tell_whether_they_are_up_to_date() {
+    void replicas_report_whether_they_are_up_to_date() {
         answer = "510-drbd-view-resources-primary-at-prod";
         assertThat(linstor.replicas(List.of(DISK)))
                 .hasSize(3)
@@ -67,9 +67,9 @@ class LinstorApiTest {
                 .allMatch(s -> !s.isSuccessful() && !s.flags().isEmpty());
     }
 
-    /** The answer has 48 messages, and one of them is an error. */
+    /** The response has 48 messages, and one of them is an error. */
     @Test
-    void of_a_refusal_only_the_errors_are_told() {
+    void only_the_errors_of_a_rejection_are_reported() {
         answer = "430-drbd-multi-snapshot-command-fails-on-one-node";
         Future<Void> refused = linstor.takeSnapshots("tf-1", Map.of("b", "dr-1", "a", "dr-2"));
         assertThat(refused.cause())

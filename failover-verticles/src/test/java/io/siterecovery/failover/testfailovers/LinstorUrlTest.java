@@ -39,12 +39,13 @@ class LinstorUrlTest {
     void a_rotated_token_is_used_after_the_old_one_was_rejected() {
         store(Map.of("url", URL + "/\n", "token", "old\n"));
         LinstorApi linstor = at(URL);
-        linstor.askOnline();
+        linstor.onlineNodesAsync();
         store(Map.of("url", URL, "token", "new"));
         code = 401;
 
-        assertThat(linstor.askOnline().cause()).hasMessageContaining("Secret linstor-credentials");
-        linstor.askOnline();
+        assertThat(linstor.onlineNodesAsync().cause())
+                .hasMessageContaining("Secret linstor-credentials");
+        linstor.onlineNodesAsync();
         assertThat(sent).containsExactly("old", "old", "new");
     }
 
@@ -52,10 +53,10 @@ class LinstorUrlTest {
     void writes_can_be_resumed_after_the_secret_has_gone() {
         store(Map.of("url", URL, "token", "t"));
         LinstorApi linstor = at(URL);
-        linstor.askOnline();
+        linstor.onlineNodesAsync();
         quorum.delete(ResourceKind.SECRET, "dr-prod", LinstorSecret.NAME, null);
         code = 401;
-        linstor.askOnline();
+        linstor.onlineNodesAsync();
         quorum.hide(ResourceKind.SECRET);
         code = 200;
 
@@ -65,14 +66,14 @@ class LinstorUrlTest {
 
     @Test
     void a_controller_without_a_login_needs_no_secret() {
-        assertThat(at("http://linstor.example.com:3370").askOnline().succeeded()).isTrue();
+        assertThat(at("http://linstor.example.com:3370").onlineNodesAsync().succeeded()).isTrue();
         assertThat(sent).containsExactly("none");
     }
 
     @Test
     void a_redirect_names_the_https_address() {
         code = 302;
-        assertThat(at(URL).askOnline().cause())
+        assertThat(at(URL).onlineNodesAsync().cause())
                 .hasMessageContainingAll("redirect", "spec.linstor.url");
     }
 
@@ -80,8 +81,8 @@ class LinstorUrlTest {
     @CsvSource({
         "https://mine.example.com, https://linstor.example.com, token, s3cret, is not for https://mine",
         "https://a.example.com:1, https://a.example.com:2, token, s3cret, is not for",
-        "https://a.example.com, '', token, s3cret, set its key url",
-        "http://a.example.com, http://a.example.com, token, s3cret, not sent without TLS",
+        "https://a.example.com, '', token, s3cret, set its url key",
+        "http://a.example.com, http://a.example.com, token, s3cret, only sent over TLS",
         "https://a.example.com, https://a.example.com, token, Bearer s3cret, token with spaces",
         "https://a.example.com, https://a.example.com, tls.key, s3cret, only one of tls.crt and tls.key",
         "https://a.example.com:99999, https://a.example.com:99999, token, s3cret, invalid host or port",
@@ -91,7 +92,7 @@ class LinstorUrlTest {
             String zone, String url, String key, String value, String message) {
         store(Map.of("url", url, key, value));
 
-        assertThat(at(zone).askOnline().cause())
+        assertThat(at(zone).onlineNodesAsync().cause())
                 .isInstanceOf(LinstorRefusal.class)
                 .hasMessageContaining(message)
                 .hasMessageNotContaining("s3cret");

@@ -92,7 +92,7 @@ class SnapshotRequestTest {
     }
 
     @Test
-    void only_later_words_of_the_agents_count() {
+    void only_later_agent_reports_count() {
         say("disk-a", "no");
         say("disk-b", "user");
         beat(NOW);
@@ -106,7 +106,7 @@ class SnapshotRequestTest {
     }
 
     @Test
-    void a_disk_that_no_agent_speaks_of_is_not_taken_for_running() {
+    void a_disk_that_no_agent_reports_is_not_assumed_to_accept_writes() {
         say("disk-a", "no");
         beat(NOW.plusSeconds(2));
         refused.add("multi");
@@ -138,7 +138,7 @@ class SnapshotRequestTest {
     }
 
     private void beat(Instant at) {
-        view.applyBeats(
+        view.applyHeartbeats(
                 new RoutedBeats(
                         "east",
                         "site-1",

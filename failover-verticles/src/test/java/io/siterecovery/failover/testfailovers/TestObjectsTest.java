@@ -33,7 +33,7 @@ class TestObjectsTest {
                 .createDisk(new Disk("disk", "resource", 0, "node", "copy"), "shop", 1);
         var copy = site.kept(ResourceKind.PERSISTENT_VOLUME, "/copy").orElseThrow();
         assertThat(InMemoryCluster.text(copy, "/spec/csi/fsType")).isEqualTo(fileSystem);
-        var claims = new ReplicaClaims(new TenantView(_ -> {}), site, "shop");
+        var claims = new ReplicaPvcs(new TenantView(_ -> {}), site, "shop");
         assertThat(claims.backing("disk").driver()).isEqualTo(driver);
     }
 

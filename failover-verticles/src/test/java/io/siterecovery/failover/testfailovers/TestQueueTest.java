@@ -31,14 +31,12 @@ class TestQueueTest {
 
     /** The control plane may read only those namespaces that it may delete. */
     @Test
-    void a_namespace_that_may_not_be_looked_at_is_known_by_its_service_account() {
+    void an_unreadable_namespace_is_detected_by_its_service_account() {
         site.hide(ResourceKind.NAMESPACE);
         assertThat(turn())
                 .isEqualTo(
                         new Turn.Never(
-                                "the control plane may not make and delete the namespace payroll on"
-                                        + " west. Leave testNamespace out, or add this name where"
-                                        + " rbac-workload.yaml has dr-test-isolated"));
+                                "the control plane is not permitted to create and delete namespace payroll on west. Omit testNamespace, or add this name next to dr-test-isolated in rbac-workload.yaml"));
         make(ResourceKind.SERVICE_ACCOUNT, "payroll", "default", Map.of());
         assertThat(turn()).isEqualTo(exists());
     }
@@ -56,8 +54,7 @@ class TestQueueTest {
 
     private static Turn exists() {
         return new Turn.Never(
-                "namespace payroll exists on west, and a test makes and deletes its own. Leave"
-                        + " testNamespace out, or name one that does not exist");
+                "namespace payroll already exists on west, but a test creates and deletes its own namespace. Omit testNamespace, or set it to a namespace that does not exist");
     }
 
     private void make(ResourceKind kind, String in, String name, Map<String, String> labels) {

@@ -80,7 +80,7 @@ class WriteResumptionTest {
         assertThat(resumed).containsEntry("disk-b", NOW);
         assertThat(Duration.between(NOW, resumed.get("disk-a")))
                 .isLessThanOrEqualTo(Duration.ofSeconds(2));
-        assertThat(resumption.answered(DISKS)).isPresent();
+        assertThat(resumption.resumedAt(DISKS)).isPresent();
     }
 
     @Test
@@ -89,7 +89,7 @@ class WriteResumptionTest {
         pass(600);
         assertThat(resumed).containsOnlyKeys("disk-b").containsEntry("disk-b", NOW);
         assertThat(hanging).as("calls at a time").hasSizeLessThanOrEqualTo(2);
-        assertThat(resumption.answered(DISKS)).isEmpty();
+        assertThat(resumption.resumedAt(DISKS)).isEmpty();
     }
 
     /** The length of the outage does not matter. */
@@ -123,6 +123,6 @@ class WriteResumptionTest {
                         .findFirst()
                         .orElseThrow();
         patient.answer().complete(done());
-        assertThat(resumption.lastAnswer(DISKS)).isEqualTo(now);
+        assertThat(resumption.lastResponse(DISKS)).isEqualTo(now);
     }
 }

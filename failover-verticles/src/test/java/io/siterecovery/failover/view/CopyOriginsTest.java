@@ -11,14 +11,14 @@ import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.drbd.RoutedBeats;
 import io.siterecovery.failover.SampleTenant;
 import io.siterecovery.failover.core.definition.Findings;
-import io.siterecovery.failover.core.group.Departure;
-import io.siterecovery.failover.core.group.GroupEffect;
-import io.siterecovery.failover.core.group.GroupEffect.DeleteCopy;
-import io.siterecovery.failover.core.group.GroupEffect.MakeCopy;
-import io.siterecovery.failover.core.group.GroupEffect.RecordOrigin;
-import io.siterecovery.failover.core.group.GroupObservation;
 import io.siterecovery.failover.core.group.GroupPolicy;
-import io.siterecovery.failover.core.group.SpecReconciliation;
+import io.siterecovery.failover.core.group.membership.MemberRemoval;
+import io.siterecovery.failover.core.group.membership.SpecReconciliation;
+import io.siterecovery.failover.core.group.model.GroupEffect;
+import io.siterecovery.failover.core.group.model.GroupEffect.DeleteCopy;
+import io.siterecovery.failover.core.group.model.GroupEffect.MakeCopy;
+import io.siterecovery.failover.core.group.model.GroupEffect.RecordOrigin;
+import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Ownership;
@@ -183,11 +183,11 @@ class CopyOriginsTest {
 
     @Test
     void a_node_of_a_new_cluster_does_not_inherit_the_offset_of_its_namesake() {
-        view.applyBeats(beats("east-1", 900));
-        view.applyBeats(new RoutedBeats("east", "east-2", Map.of()));
-        view.applyBeats(beats("east-2", 3));
+        view.applyHeartbeats(beats("east-1", 900));
+        view.applyHeartbeats(new RoutedBeats("east", "east-2", Map.of()));
+        view.applyHeartbeats(beats("east-2", 3));
 
-        assertThat(view.seenThrough("east", "node1")).isEqualTo(3);
+        assertThat(view.acknowledgedOffset("east", "node1")).isEqualTo(3);
     }
 
     private static RoutedBeats beats(String siteId, long offset) {
@@ -210,11 +210,11 @@ class CopyOriginsTest {
     }
 
     /** What is released long after the original was last observed. */
-    private List<Departure.Step> departure() {
-        GroupObservation seen = views.observe(GROUP, "us", NOW);
+    private List<MemberRemoval.Step> departure() {
+        GroupObservation observed = views.observe(GROUP, "us", NOW);
         Optional<Instant> gone =
-                Optional.of(Instant.EPOCH).filter(_ -> seen.definition().isEmpty());
-        return Departure.decide(views.departing(seen, gone)).steps();
+                Optional.of(Instant.EPOCH).filter(_ -> observed.definition().isEmpty());
+        return MemberRemoval.decide(views.memberRemoval(observed, gone)).steps();
     }
 
     private void cluster(String name, String siteId, boolean listed) {
@@ -222,7 +222,7 @@ class CopyOriginsTest {
     }
 
     private void activeAt(ClusterId site) {
-        Ownership ownership = Ownership.unclaimed().takenBy("us").claimedBy(site);
+        Ownership ownership = Ownership.unclaimed().takenBy("us").ownedBy(site);
         put(
                 FactKey.QUORUM,
                 ResourceKind.GROUP_OWNERSHIP,
@@ -232,7 +232,7 @@ class CopyOriginsTest {
         Map<String, String> marks =
                 Map.of(
                         ApiGroups.CLAIM,
-                        ownership.claim("prod", GROUP).toString(),
+                        ownership.fencingToken("prod", GROUP).toString(),
                         ApiGroups.COPY_OF,
                         "vm",
                         ApiGroups.SEAL,

@@ -10,9 +10,9 @@ import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.events.cluster.ReachabilityFact;
 import io.siterecovery.failover.SampleTenant;
 import io.siterecovery.failover.core.definition.Findings;
-import io.siterecovery.failover.core.group.GroupObservation;
-import io.siterecovery.failover.core.group.Member;
-import io.siterecovery.failover.core.group.SpecReconciliation;
+import io.siterecovery.failover.core.group.membership.SpecReconciliation;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
@@ -82,8 +82,9 @@ class EditedCopiesTest {
         group("west", "vm", NOON.minusSeconds(98), Map.of(ApiGroups.COPY_OF, "east"));
         group("east", "vm\", \"namespace\": \"other", NOON.minusSeconds(99), Map.of());
         assertThat(members()).containsExactly("vm");
-        assertThat(views().fault(GROUP).orElseThrow()).contains("is other, but all VMs of a group");
-        assertThat(observe().definition().orElseThrow().wishesStopped()).isFalse();
+        assertThat(views().fault(GROUP).orElseThrow())
+                .contains("is other, but all VMs of the group must be in");
+        assertThat(observe().definition().orElseThrow().desiresStopped()).isFalse();
     }
 
     @Test
@@ -94,12 +95,13 @@ class EditedCopiesTest {
         String good = "vm\", \"namespace\": \"shop";
         String stray = "stray\", \"namespace\": \"other";
         group(FactKey.QUORUM, "dr-prod", good, NOON.minusSeconds(99), Map.of());
-        assertThat(views().isWrittenAtHub(GROUP)).isTrue();
+        assertThat(views().isDefinedOnQuorumCluster(GROUP)).isTrue();
         String both = good + "\"}, {\"name\": \"" + stray;
         group(FactKey.QUORUM, "dr-prod", both, NOON.minusSeconds(99), Map.of());
         assertThat(members()).containsExactly("vm");
-        assertThat(views().isWrittenAtHub(GROUP)).isTrue();
-        assertThat(views().fault(GROUP).orElseThrow()).contains("is other, but all VMs of a group");
+        assertThat(views().isDefinedOnQuorumCluster(GROUP)).isTrue();
+        assertThat(views().fault(GROUP).orElseThrow())
+                .contains("is other, but all VMs of the group must be in");
         group("east", "vm", NOON.minusSeconds(98), Map.of(ApiGroups.COPY_OF, "of another one"));
         group("west", "vm", NOON.minusSeconds(98), Map.of(ApiGroups.COPY_OF, "of another one"));
         assertThat(observe().definition()).isEmpty();

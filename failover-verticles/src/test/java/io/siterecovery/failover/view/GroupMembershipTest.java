@@ -54,31 +54,10 @@ class GroupMembershipTest {
         assertThat(with("a")).containsExactly(WEB);
     }
 
-    @Test
-    void the_members_of_many_groups_are_known_without_decompressing_their_facts() throws Exception {
-        for (int i = 0; i < 60; i++) {
-            write(new GroupId("shop", "group" + i), "vm" + i);
-        }
-        assertThat(with("vm7")).containsExactly(new GroupId("shop", "group7"));
-        rest();
-        assertThat(with("vm7")).containsExactly(new GroupId("shop", "group7"));
-        assertThat(view.isAtRest()).isTrue();
-        write(new GroupId("shop", "group7"), "other");
-        assertThat(with("vm7")).isEmpty();
-        assertThat(with("other")).containsExactly(new GroupId("shop", "group7"));
-    }
-
-    private void rest() {
-        view.rest();
-        view.rest();
-        assertThat(view.isAtRest()).isTrue();
-        views.rest();
-    }
-
     private List<GroupId> with(String... vms) {
         changes.forEach(views::changed);
         changes.clear();
-        return views.concerned(List.of(new Change.Machines("shop", Set.of(vms))));
+        return views.affected(List.of(new Change.Machines("shop", Set.of(vms))));
     }
 
     private void write(GroupId group, String... vms) throws JsonProcessingException {

@@ -12,8 +12,8 @@ import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.core.definition.Findings;
-import io.siterecovery.failover.core.group.GroupObservation;
-import io.siterecovery.failover.core.group.Member;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Ownership;
@@ -39,7 +39,7 @@ class LimitsTest {
     private static final GroupId WEB = new GroupId("shop", "web");
     private static final GroupId DB = new GroupId("shop", "db");
     private static final GroupId MAIL = new GroupId("shop", "mail");
-    private static final Ownership HELD = Ownership.unclaimed().takenBy("us").claimedBy(SOURCE);
+    private static final Ownership HELD = Ownership.unclaimed().takenBy("us").ownedBy(SOURCE);
 
     private final TenantView view = new TenantView(_ -> {});
     private final GroupViews views =
@@ -51,18 +51,18 @@ class LimitsTest {
         holds(DB, "d");
         stands("b", "c");
         defines(WEB, "a", "b", "c");
-        GroupObservation seen = seen(WEB);
-        assertThat(members(seen)).containsExactly("a", "b");
-        assertThat(seen.definition().orElseThrow().spec().virtualMachines())
+        GroupObservation observed = seen(WEB);
+        assertThat(members(observed)).containsExactly("a", "b");
+        assertThat(observed.definition().orElseThrow().spec().virtualMachines())
                 .as("nobody waits for one that is none")
                 .extracting(ProtectionGroupSpec.Member::name)
                 .containsExactly("a", "b");
-        assertThat(seen.definition().orElseThrow().spec().virtualMachines())
+        assertThat(observed.definition().orElseThrow().spec().virtualMachines())
                 .extracting(ProtectionGroupSpec.Member::startTimeoutSeconds)
                 .containsOnly(600);
-        assertThat(seen.standing().refusesMembers())
-                .contains("not protected: VM c; the deployment may protect 3 VMs and protects 2");
-        assertThat(seen.standing().refusesMoves()).isEmpty();
+        assertThat(observed.restrictions().refusesMembers())
+                .contains("VM limit reached (2 protected, limit 3); not protected: VM c");
+        assertThat(observed.restrictions().refusesFailovers()).isEmpty();
     }
 
     @Test
@@ -71,7 +71,7 @@ class LimitsTest {
         claimed(TARGET, WEB, "a");
         stands("a");
         assertThat(members(seen(WEB))).containsExactly("a", "b", "c", "d");
-        assertThat(seen(WEB).standing().refusesMembers()).isEmpty();
+        assertThat(seen(WEB).restrictions().refusesMembers()).isEmpty();
     }
 
     @Test
@@ -84,26 +84,27 @@ class LimitsTest {
     }
 
     @Test
-    void a_new_group_is_counted_before_it_is_claimed() {
+    void a_new_group_is_counted_before_it_has_an_active_site() {
         holds(WEB, "a", "b");
         stands("x", "y");
         owns(MAIL, Ownership.unclaimed());
         defines(MAIL, "x", "y");
-        assertThat(seen(MAIL).standing().refusesClaim())
-                .contains("the deployment may protect 3 VMs and protects 2; this group has 2");
+        assertThat(seen(MAIL).restrictions().refusesProtection())
+                .contains(
+                        "the deployment is limited to 3 VMs and already protects 2; this group has 2");
         defines(MAIL, "x");
-        assertThat(seen(MAIL).standing().refusesClaim()).isEmpty();
+        assertThat(seen(MAIL).restrictions().refusesProtection()).isEmpty();
         holds(DB, "d");
-        assertThat(seen(MAIL).standing().refusesClaim())
-                .contains("the deployment may have 2 groups and has 2");
+        assertThat(seen(MAIL).restrictions().refusesProtection())
+                .contains("the deployment is limited to 2 groups and already has 2");
     }
 
     private GroupObservation seen(GroupId group) {
         return views.observe(group, "us", NOW);
     }
 
-    private static List<String> members(GroupObservation seen) {
-        return seen.site(SOURCE).orElseThrow().members().stream().map(Member::name).toList();
+    private static List<String> members(GroupObservation observed) {
+        return observed.site(SOURCE).orElseThrow().members().stream().map(Member::name).toList();
     }
 
     private void holds(GroupId group, String... vms) {
@@ -144,7 +145,7 @@ class LimitsTest {
     }
 
     private void claimed(ClusterId site, GroupId group, String... vms) {
-        String claim = HELD.claim("prod", group).toString();
+        String claim = HELD.fencingToken("prod", group).toString();
         for (String vm : vms) {
             machine(site, vm, Map.of(ApiGroups.CLAIM, claim));
         }

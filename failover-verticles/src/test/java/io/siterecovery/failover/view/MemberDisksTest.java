@@ -47,12 +47,12 @@ class MemberDisksTest {
     }
 
     @Test
-    void another_group_has_a_say_on_its_disk_whether_it_runs_or_not() {
+    void a_vm_of_another_group_shares_the_disk_even_when_stopped() {
         machine("backup", "web-disk");
         groups.put("backup", new GroupId("shop", "archive"));
         assertThat(shared("web"))
                 .contains(
-                        "is also a disk of VM backup, which belongs to protection group"
+                        "is also used by VM backup, which belongs to protection group"
                                 + " shop/archive");
     }
 
@@ -64,15 +64,16 @@ class MemberDisksTest {
                 ResourceKind.VIRTUAL_MACHINE_INSTANCE,
                 "clone",
                 new VirtualMachineInstanceFact(META, "Running", "n", true, null));
-        assertThat(shared("web")).contains("is also a disk of VM clone, which is not in the group");
+        assertThat(shared("web")).contains("is also used by VM clone, which is not in the group");
     }
 
     @Test
-    void a_consistency_group_moves_as_a_whole() {
+    void a_consistency_group_fails_over_as_a_whole() {
         machine("db", "db-disk");
         volume("db-disk", "pv-2", "cg-1/1");
         assertThat(shared("web"))
-                .contains("its DRBD resource also holds PVC shop/db-disk, and moves as a whole");
+                .contains(
+                        "shares its DRBD resource with PVC shop/db-disk, so they can only fail over together");
         assertThat(shared("web", "db")).isEmpty();
     }
 
@@ -94,7 +95,7 @@ class MemberDisksTest {
     }
 
     @Test
-    void an_unbound_claim_has_the_one_volume_that_is_kept_for_it_and_none_of_several() {
+    void an_unbound_pvc_resolves_to_its_reserved_pv_only_if_there_is_one() {
         unbound("new-disk");
         reserved("new-disk", "pv-8");
         assertThat(volumeOf("new-disk")).contains("pv-8");
@@ -105,7 +106,7 @@ class MemberDisksTest {
     }
 
     @Test
-    void a_claim_that_a_silent_site_made_again_unheard_is_known_by_its_copy() {
+    void a_pvc_recreated_at_an_unreachable_site_is_identified_by_its_copy() {
         MemberDisks both =
                 new MemberDisks(view, List.of("cluster1", "cluster2"), (_, _) -> Optional.empty());
         copy("u", Instant.EPOCH.plusSeconds(1), "pv-1");
@@ -121,7 +122,7 @@ class MemberDisksTest {
     }
 
     @Test
-    void a_copy_that_a_late_write_made_of_a_former_claim_does_not_hide_the_new_disk() {
+    void a_late_copy_of_a_replaced_pvc_does_not_hide_the_new_disk() {
         MemberDisks both =
                 new MemberDisks(view, List.of("cluster1", "cluster2"), (_, _) -> Optional.empty());
         ObjectMeta again = new ObjectMeta("v", "2", 1, Instant.ofEpochSecond(10), null, Map.of());

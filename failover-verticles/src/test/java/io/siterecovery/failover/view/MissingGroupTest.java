@@ -27,7 +27,7 @@ class MissingGroupTest {
                     _ -> Findings.NONE);
 
     @Test
-    void a_site_that_is_silent_for_sure_is_not_waited_for() {
+    void a_site_that_is_confirmed_unreachable_is_not_waited_for() {
         site(FactKey.QUORUM, true, true, 60);
         site(TARGET.name(), true, true, 60);
         site(SOURCE.name(), false, false, 60);

@@ -49,7 +49,7 @@ class NodeFitTest {
                 .isEqualTo(
                         fits
                                 ? Optional.empty()
-                                : Optional.of("no taint " + taint + " (or a toleration of it)"));
+                                : Optional.of("no taint " + taint + " (or add a toleration)"));
     }
 
     @Test
@@ -62,13 +62,14 @@ class NodeFitTest {
                         node(List.of(), "Haswell", Map.of("memory", 8L << 30, GPU, 1L)));
         assertThat(lacking(nodes, "memory", 64L << 30)).isEmpty();
         assertThat(lacking(nodes, "memory", 65L << 30)).isEqualTo("66560 MiB of memory");
-        assertThat(lacking(nodes, "cpu", 16_500)).isEqualTo("17 processors");
+        assertThat(lacking(nodes, "cpu", 16_500)).isEqualTo("17 CPUs");
         assertThat(lacking(nodes, "hugepages-2Mi", 1L << 30))
                 .isEqualTo("1024 MiB of hugepages-2Mi");
         assertThat(lacking(nodes, GPU, 1)).isEmpty();
-        assertThat(lacking(nodes, GPU, 2)).isEqualTo("2 of the device " + GPU);
+        assertThat(lacking(nodes, GPU, 2)).isEqualTo("2 of device " + GPU);
         var processor = new HostNeeds(List.of("Haswell", "avx512f"), null, null);
-        assertThat(fit(processor, Map.of()).lackingOn(nodes)).contains("a processor with avx512f");
+        assertThat(fit(processor, Map.of()).lackingOn(nodes))
+                .contains("a CPU that supports avx512f");
         assertThat(fit(HostNeeds.NONE, Map.of("memory", 1L << 40)).lackingOn(nodes))
                 .as("the size of an instance type, as the guest has it")
                 .isPresent();
@@ -77,7 +78,7 @@ class NodeFitTest {
     @ParameterizedTest
     @CsvSource({
         "machine-type/pc-q35-9.2, machine-type/q35, machine type pc-q35-9.2",
-        "hyperv/synic, hyperv/ipi, a processor with Hyper-V's synic"
+        "hyperv/synic, hyperv/ipi, a CPU that supports Hyper-V synic"
     })
     void an_ability_counts_where_nodes_list_others_of_its_sort(
             String needed, String other, String lacking) {
@@ -105,7 +106,7 @@ class NodeFitTest {
         assertThat(
                         new NodeFit(vm, size, List.of("intel.com/vf", "intel.com/vf"), Set.of())
                                 .lackingOn(nodes))
-                .contains("2 of the device intel.com/vf");
+                .contains("2 of device intel.com/vf");
     }
 
     @Test

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.siterecovery.failover.core.ownership.Holder;
+import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.model.GroupOwnershipSpec;
 import io.siterecovery.model.ResourceJson;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class OwnershipsTest {
 
     @Test
-    void one_that_was_stored_before_vms_could_be_left_behind_has_them_all() {
+    void an_ownership_from_an_earlier_release_has_no_unrecovered_vms() {
         Ownership read =
                 Ownerships.read(
                         stored(
@@ -30,8 +30,8 @@ class OwnershipsTest {
                                  "history": [{"origin": "c/n", "name": "fo", "uid": "uid-1"}],
                                  "meant": "running"}
                                 """));
-        assertThat(read.holder()).isEqualTo(new Holder.At(TARGET));
-        assertThat(read.leftBehind()).isEmpty();
+        assertThat(read.owner()).isEqualTo(new Owner.At(TARGET));
+        assertThat(read.notRecovered()).isEmpty();
         assertThat(ResourceJson.write(Ownerships.write(GROUP, read)).has("leftBehind")).isFalse();
     }
 
@@ -40,8 +40,8 @@ class OwnershipsTest {
         Ownership left =
                 Ownership.unclaimed()
                         .takenBy("us")
-                        .claimedBy(SOURCE)
-                        .close(SOURCE, TARGET, plan().lock(), plan().record())
+                        .ownedBy(SOURCE)
+                        .close(SOURCE, TARGET, plan().lock(), plan().historyEntry())
                         .grant(TARGET, Set.of("a", "b"));
         assertThat(Ownerships.read(Ownerships.write(GROUP, left))).isEqualTo(left);
     }

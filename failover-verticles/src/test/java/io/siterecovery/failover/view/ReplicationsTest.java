@@ -24,9 +24,9 @@ import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.RoutedDrbdState;
 import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.SampleTenant;
-import io.siterecovery.failover.core.group.GroupObservation.Site;
-import io.siterecovery.failover.core.group.Member;
-import io.siterecovery.failover.core.group.Member.Disk;
+import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.model.Member.Disk;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.proof.Freshness;
 import io.siterecovery.failover.core.proof.Replication;
@@ -105,19 +105,19 @@ class ReplicationsTest {
                         Optional.empty(),
                         Optional.empty());
 
-        Replication seen =
+        Replication observed =
                 new Replications(view, SampleTenant.between(SOURCE.name(), TARGET.name()))
                         .of(List.of(lost, site(TARGET)), Optional.empty());
 
-        assertThat(seen.volumes())
+        assertThat(observed.volumes())
                 .singleElement()
                 .satisfies(volume -> assertThat(volume.resource()).contains(RESOURCE));
-        assertThat(seen.reportsOf(RESOURCE, SOURCE))
+        assertThat(observed.reportsOf(RESOURCE, SOURCE))
                 .singleElement()
                 .satisfies(
                         host -> {
                             assertThat(host.node()).isEqualTo("n1");
-                            assertThat(host.countsAt(NOW, Freshness.REPORT)).isFalse();
+                            assertThat(host.isCurrentAt(NOW, Freshness.REPORT)).isFalse();
                             assertThat(host.state().role().is(Role.SECONDARY)).isFalse();
                         });
     }

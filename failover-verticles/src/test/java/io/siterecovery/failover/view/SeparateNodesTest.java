@@ -45,7 +45,8 @@ class SeparateNodesTest {
         assertThat(lacking("db-3", "a", "b", "c")).isEmpty();
         assertThat(lacking("db-2", "a", "b")).isEmpty();
         assertThat(lacking("db-3", "a", "b"))
-                .contains("no other VM of app=db in its host (required podAntiAffinity)");
+                .contains(
+                        "no other VM matching app=db in the same host (required podAntiAffinity)");
         assertThat(lacking("db-3", "a", "b", "")).as("a node in no group").isEmpty();
         assertThat(lacking("web", "a")).as("of another kind").isEmpty();
         assertThat(lacking("db-1")).as("no node is known").isEmpty();
@@ -80,7 +81,7 @@ class SeparateNodesTest {
      * @param hosts label of each node; empty: a node without it
      */
     private Optional<String> lacking(String vm, String... hosts) {
-        view.shelf("west", ResourceKind.NODE, "").keySet().stream()
+        view.list("west", ResourceKind.NODE, "").keySet().stream()
                 .toList()
                 .forEach(node -> view.apply(node(node), null));
         for (String host : hosts) {

@@ -20,7 +20,7 @@ import io.siterecovery.events.drbd.RoutedBeats;
 import io.siterecovery.events.drbd.RoutedBeats.RoutedBeat;
 import io.siterecovery.events.drbd.RoutedDrbdState;
 import io.siterecovery.failover.core.diagnosis.Diagnosis;
-import io.siterecovery.failover.core.diagnosis.Verdict;
+import io.siterecovery.failover.core.diagnosis.SiteHealth;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.view.facts.TenantView;
 import java.time.Instant;
@@ -41,7 +41,7 @@ class SiteLivenessTest {
             say(ConnectionState.CONNECTING, NOW.plusSeconds(second));
         }
         Diagnosis diagnosis = diagnosis(NOW.plusSeconds(30));
-        assertThat(diagnosis.verdict()).isEqualTo(Verdict.SITE_DOWN);
+        assertThat(diagnosis.health()).isEqualTo(SiteHealth.SITE_DOWN);
         assertThat(diagnosis.confirmed()).isTrue();
         assertThat(diagnosis.since()).isEqualTo(NOW);
     }
@@ -52,21 +52,21 @@ class SiteLivenessTest {
         say(ConnectionState.CONNECTED, NOW.plusSeconds(28));
         say(ConnectionState.CONNECTING, NOW.plusSeconds(29));
         Diagnosis diagnosis = diagnosis(NOW.plusSeconds(30));
-        assertThat(diagnosis.verdict()).isEqualTo(Verdict.SITE_DOWN);
+        assertThat(diagnosis.health()).isEqualTo(SiteHealth.SITE_DOWN);
         assertThat(diagnosis.confirmed()).isFalse();
     }
 
     @Test
-    void an_agent_is_believed_for_ten_seconds_after_each_beat() {
-        view.applyBeats(beats(SOURCE.name(), "n1", NOW));
-        view.applyBeats(beats(TARGET.name(), "n2", NOW.plusSeconds(4)));
-        assertThat(signs.speaking(NOW.plusSeconds(5))).hasSize(2);
-        Instant next = signs.listenAgain(NOW.plusSeconds(5));
+    void agent_reports_are_valid_for_ten_seconds_after_each_heartbeat() {
+        view.applyHeartbeats(beats(SOURCE.name(), "n1", NOW));
+        view.applyHeartbeats(beats(TARGET.name(), "n2", NOW.plusSeconds(4)));
+        assertThat(signs.reportingAgents(NOW.plusSeconds(5))).hasSize(2);
+        Instant next = signs.nextAgentCheck(NOW.plusSeconds(5));
         assertThat(next).isEqualTo(NOW.plusSeconds(10).plusMillis(1));
-        assertThat(signs.speaking(next))
-                .containsExactly(new SiteLiveness.Speaker(TARGET, "n2", "run-1"));
-        assertThat(signs.speaking(NOW.plusSeconds(15))).isEmpty();
-        assertThat(signs.listenAgain(NOW.plusSeconds(15))).isEqualTo(NOW.plusSeconds(25));
+        assertThat(signs.reportingAgents(next))
+                .containsExactly(new SiteLiveness.ReportingAgent(TARGET, "n2", "run-1"));
+        assertThat(signs.reportingAgents(NOW.plusSeconds(15))).isEmpty();
+        assertThat(signs.nextAgentCheck(NOW.plusSeconds(15))).isEqualTo(NOW.plusSeconds(25));
     }
 
     /** Its module was unloaded, or its agent began anew: its old states lie in the topic. */
@@ -82,17 +82,18 @@ class SiteLivenessTest {
         Instant now = NOW.plusSeconds(30);
         RoutedBeat alive = new RoutedBeat(1, now, "run-1", 1, true, null);
         RoutedBeat unloaded = new RoutedBeat(1, now, "run-2", 0, false, null, NO_KERNEL_MODULE);
-        view.applyBeats(
+        view.applyHeartbeats(
                 new RoutedBeats(TARGET.name(), "site", Map.of("n2", alive, "n3", unloaded)));
-        assertThat(diagnosed(SOURCE, now).verdict()).isEqualTo(Verdict.SITE_DOWN);
-        assertThat(diagnosed(TARGET, now).witnesses())
-                .contains("agents speak, and DRBD's module is not loaded on n3");
-        view.applyBeats(new RoutedBeats(TARGET.name(), "site", Map.of("n2", alive, "n3", alive)));
-        assertThat(diagnosed(SOURCE, now).verdict()).isEqualTo(Verdict.API_ONLY_DOWN);
+        assertThat(diagnosed(SOURCE, now).health()).isEqualTo(SiteHealth.SITE_DOWN);
+        assertThat(diagnosed(TARGET, now).healthChecks())
+                .contains("node agents reporting, but the DRBD kernel module is not loaded on n3");
+        view.applyHeartbeats(
+                new RoutedBeats(TARGET.name(), "site", Map.of("n2", alive, "n3", alive)));
+        assertThat(diagnosed(SOURCE, now).health()).isEqualTo(SiteHealth.API_ONLY_DOWN);
     }
 
     @Test
-    void a_site_whose_nodes_were_forgotten_with_kafka_is_judged_by_the_peers_of_the_other() {
+    void after_kafka_data_loss_a_site_is_evaluated_from_the_peers_of_the_other() {
         reachable(SOURCE.name(), false);
         reachable(TARGET.name(), true);
 
@@ -113,13 +114,13 @@ class SiteLivenessTest {
         Diagnosis diagnosis = diagnosis(NOW.plusSeconds(30));
 
         assertThat(diagnosis.isLost()).isFalse();
-        assertThat(diagnosis.unread()).isEqualTo("HTTP 401");
+        assertThat(diagnosis.readError()).isEqualTo("HTTP 401");
     }
 
     private void lost() {
         reachable(SOURCE.name(), false);
         reachable(TARGET.name(), true);
-        view.applyBeats(beats(SOURCE.name(), "n1", NOW.minusSeconds(1)));
+        view.applyHeartbeats(beats(SOURCE.name(), "n1", NOW.minusSeconds(1)));
         say(ConnectionState.CONNECTING, NOW);
     }
 
@@ -140,7 +141,7 @@ class SiteLivenessTest {
     }
 
     private Diagnosis diagnosis(Instant now) {
-        view.applyBeats(beats(TARGET.name(), "n2", now));
+        view.applyHeartbeats(beats(TARGET.name(), "n2", now));
         return diagnosed(SOURCE, now);
     }
 

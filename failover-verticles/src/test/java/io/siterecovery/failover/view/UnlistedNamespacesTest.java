@@ -11,7 +11,7 @@ import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.ownership.Holder;
+import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ProtectionZoneSpec;
@@ -29,9 +29,9 @@ class UnlistedNamespacesTest {
     private final TenantView view = new TenantView(_ -> {});
 
     @Test
-    void groups_of_a_namespace_that_is_listed_no_more_are_let_go_before_it_is_given_back() {
+    void groups_in_an_unlisted_namespace_are_released_before_the_namespace() {
         zone("web");
-        group("shop", new Holder.At(SOURCE));
+        group("shop", new Owner.At(SOURCE));
         UnlistedNamespaces now = with("shop", "web");
         assertThat(now.kept()).containsExactly("shop", "web");
         assertThat(now.releases("shop")).isTrue();
@@ -43,10 +43,10 @@ class UnlistedNamespacesTest {
     @Test
     void while_a_group_is_away_from_home_its_namespace_is_protected_as_before() {
         zone("web");
-        group("shop", new Holder.At(TARGET));
+        group("shop", new Owner.At(TARGET));
         assertThat(with("shop", "web").releases("shop")).isFalse();
         assertThat(with("shop", "web").blockers()).containsKey("shop");
-        group("shop", new Holder.Moving(TARGET, SOURCE));
+        group("shop", new Owner.Moving(TARGET, SOURCE));
         assertThat(with("shop", "web").releases("shop")).isFalse();
         assertThat(with("shop", "web").kept()).contains("shop");
     }
@@ -54,7 +54,7 @@ class UnlistedNamespacesTest {
     @Test
     void a_request_that_was_refused_lets_nothing_go() {
         zone("web", "of-another");
-        group("shop", new Holder.At(SOURCE));
+        group("shop", new Owner.At(SOURCE));
         assertThat(with("shop", "web").releases("shop")).isFalse();
         assertThat(with("shop", "web").kept()).containsExactly("shop", "web");
     }
@@ -62,7 +62,7 @@ class UnlistedNamespacesTest {
     @Test
     void one_that_had_all_keeps_all_until_nothing_is_left_outside_its_list() {
         zone("web");
-        group("shop", new Holder.At(SOURCE));
+        group("shop", new Owner.At(SOURCE));
         assertThat(with().kept()).isNull();
         assertThat(with().releases("shop")).isTrue();
         view.apply(key(ResourceKind.GROUP_OWNERSHIP, "shop.g"), null);
@@ -86,7 +86,7 @@ class UnlistedNamespacesTest {
         tell(ResourceKind.PROTECTION_ZONE, "prod", spec(listed));
     }
 
-    private void group(String namespace, Holder holder) {
+    private void group(String namespace, Owner holder) {
         Ownership ownership =
                 new Ownership(
                         holder,

@@ -41,7 +41,7 @@ class LimitUsageTest {
 
     /** No fact about the waiting group shows that another one has made room. */
     @Test
-    void refused_groups_are_looked_at_again_when_another_one_is_given_up() {
+    void rejected_groups_are_reconciled_when_another_group_is_released() {
         view.apply(
                 FactKey.reachability(FactKey.QUORUM),
                 new ReachabilityFact(true, true, time.instant(), "quorum", ""));
@@ -59,13 +59,13 @@ class LimitUsageTest {
 
     private void count(LimitUsage usage) {
         time.pass(Duration.ofSeconds(10));
-        usage.wake();
+        usage.enqueue();
         time.pass(Duration.ZERO);
     }
 
     private void own(String name, boolean held) {
         GroupId group = new GroupId("shop", name);
-        Ownership ownership = Ownership.unclaimed().claimedBy(new ClusterId("east"));
+        Ownership ownership = Ownership.unclaimed().ownedBy(new ClusterId("east"));
         view.apply(
                 new FactKey(
                         FactKey.QUORUM,

@@ -45,7 +45,7 @@ class ZonesTest {
     private int version = 1;
 
     @Test
-    void the_return_of_the_agents_is_noticed_after_all_of_them_were_silent() {
+    void agents_that_resume_reporting_are_noticed_after_all_had_stopped() {
         start(true);
         beatFor(2, "east", "west");
         beatFor(20);
@@ -57,7 +57,7 @@ class ZonesTest {
     }
 
     @Test
-    void a_lost_site_becomes_unknown_only_if_the_other_site_stays_silent() {
+    void a_lost_site_becomes_unknown_only_if_the_other_site_stops_reporting() {
         cut();
         start(false);
         beatFor(10, "west");
@@ -112,8 +112,8 @@ class ZonesTest {
     private void beatFor(int seconds, String... sites) {
         for (int i = 0; i < seconds; i++) {
             for (String site : sites) {
-                RoutedBeat beat = new RoutedBeat(1, time.instant(), "run-1", 1, true, null);
-                view.applyBeats(new RoutedBeats(site, site, Map.of(site, beat)));
+                RoutedBeat heartbeat = new RoutedBeat(1, time.instant(), "run-1", 1, true, null);
+                view.applyHeartbeats(new RoutedBeats(site, site, Map.of(site, heartbeat)));
             }
             time.pass(Duration.ofSeconds(1));
         }

@@ -5,7 +5,7 @@ import java.net.URISyntaxException;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Parses the addresses that users write for servers and proxies. */
+/** Parses the server and proxy addresses that users enter. */
 public final class Addresses {
 
     public static final String RULE = "must have the form https://<host>[:<port>]";

@@ -1,75 +1,79 @@
 package io.siterecovery.pgctl.cluster;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.http.HttpClient;
+import io.fabric8.kubernetes.client.http.HttpRequest;
+import io.fabric8.kubernetes.client.http.HttpResponse;
+import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
-import io.siterecovery.model.SecretText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
-import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
 import java.net.Proxy;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
-import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLHandshakeException;
-import javax.net.ssl.SSLProtocolException;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests to one server that speaks the Kubernetes API's language: JSON, bearer tokens or client
- * certificates, and {@code Status} objects for errors.
+ * A client for one server that follows the Kubernetes API conventions: JSON, bearer tokens or
+ * client certificates, and {@code Status} objects for errors.
  */
 public final class ApiServer {
-
-    /** Time limit for connecting, because a host without power does not refuse connections. */
-    private static final Duration CONNECT = Duration.ofSeconds(5);
 
     private static final String JSON = "application/json";
     private static final String METADATA_ONLY =
             JSON + ";as=PartialObjectMetadataList;g=meta.k8s.io;v=v1," + JSON;
 
-    /** TLS alerts of a server, or a proxy, that is alive. */
+    /** These TLS alerts show that the server, or a proxy, is up. */
     private static final Pattern CLIENT_CERTIFICATE_REJECTED =
             Pattern.compile("Received fatal alert: (certificate_|bad_certificate|unknown_ca)");
 
-    /** Wider than DNS names, because roles and their bindings have other characters too. */
+    /** Looser than DNS names, because the names of roles and bindings allow more characters. */
     private static final Pattern SEGMENT = Pattern.compile("\\w[\\w.:-]*");
 
     private static final int TOO_MANY_REQUESTS = 429;
-    private static final int MOST_ATTEMPTS = 5;
-    private static final long MOST_SECONDS = 5;
+    private static final int MAX_ATTEMPTS = 5;
+    private static final long MAX_SECONDS = 5;
 
     private final String name;
-    private final ClusterAccess access;
-    private final @Nullable TlsSockets sockets;
+    private final Config access;
+    private final URI address;
+    private final Proxy proxy;
+    private final Transport transport;
     private final Duration timeout;
 
     /**
-     * Connects with the first request.
+     * Does not connect until the first request.
      *
-     * @param name that users know the cluster by, for messages
-     * @param timeout of one request
+     * @param name the cluster's name in messages
+     * @param timeout the timeout for each request
      */
-    public ApiServer(String name, ClusterAccess access, Duration timeout) {
+    public ApiServer(String name, Config access, Duration timeout) {
         this.name = name;
         this.access = access;
         this.timeout = timeout;
-        this.sockets = "https".equals(access.server().getScheme()) ? new TlsSockets(access) : null;
+        this.address = URI.create(access.getMasterUrl().replaceFirst("/$", ""));
+        this.proxy = Proxies.of(address, access.getHttpsProxy(), System.getenv());
+        this.transport = new Transport(access, proxy);
     }
 
     public String name() {
@@ -77,10 +81,10 @@ public final class ApiServer {
     }
 
     public URI address() {
-        return access.server();
+        return address;
     }
 
-    public ClusterAccess access() {
+    public Config access() {
         return access;
     }
 
@@ -100,42 +104,64 @@ public final class ApiServer {
     }
 
     /**
-     * A name as part of a path.
+     * Validates a name for use as a path segment.
      *
-     * @throws Failure if no object can have the name, which could select another path or a query
+     * @throws Failure if the name is invalid, since it could select another path or add a query
      */
     public static String segment(String what, String name) {
         if (!SEGMENT.matcher(name).matches()) {
             throw Failure.configuration(
-                    "the %s %s is invalid: it must consist of lowercase letters, digits, - and ."
+                    "invalid %s %s: it must consist of lowercase letters, digits, '-' and '.'"
                             .formatted(what, Failure.quoted(name)));
         }
         return name;
     }
 
     public JsonNode get(String path) {
-        return ask("GET", path, null);
+        return request("GET", path, null);
+    }
+
+    /** Returns the object, or empty if it does not exist. */
+    public Optional<JsonNode> find(String path) {
+        try {
+            return Optional.of(get(path));
+        } catch (Failure e) {
+            if (e.kind() != Failure.Kind.NOT_FOUND) {
+                throw e;
+            }
+            return Optional.empty();
+        }
     }
 
     public JsonNode create(String path, JsonNode object) {
-        return ask("POST", path, object);
+        return request("POST", path, object);
     }
 
     /** Replaces an object; its resourceVersion must be the latest. */
     public JsonNode replace(String path, JsonNode object) {
-        return ask("PUT", path, object);
+        return request("PUT", path, object);
+    }
+
+    /** Deletes an object, or fails with a conflict if it has changed since it was read. */
+    public void deleteUnchanged(String path, JsonNode metadata) {
+        ObjectNode options = JsonNodeFactory.instance.objectNode();
+        options.put("apiVersion", "v1").put("kind", "DeleteOptions");
+        options.putObject("preconditions")
+                .put("uid", metadata.path("uid").asText())
+                .put("resourceVersion", metadata.path("resourceVersion").asText());
+        request("DELETE", path, options);
     }
 
     public JsonNode delete(String path) {
-        return ask("DELETE", path, null);
+        return request("DELETE", path, null);
     }
 
-    /** The name of our user there; empty if the server does not report it. */
+    /** The authenticated user's name; empty if the server does not report it. */
     public Optional<String> user() {
-        ObjectNode question = JsonNodeFactory.instance.objectNode();
-        question.put("apiVersion", "authentication.k8s.io/v1").put("kind", "SelfSubjectReview");
+        ObjectNode review = JsonNodeFactory.instance.objectNode();
+        review.put("apiVersion", "authentication.k8s.io/v1").put("kind", "SelfSubjectReview");
         try {
-            JsonNode answer = create("/apis/authentication.k8s.io/v1/selfsubjectreviews", question);
+            JsonNode answer = create("/apis/authentication.k8s.io/v1/selfsubjectreviews", review);
             return Optional.of(answer.at("/status/userInfo/username").asText())
                     .filter(name -> !name.isEmpty());
         } catch (Failure e) {
@@ -154,143 +180,112 @@ public final class ApiServer {
 
     /** Only the {@code metadata} of each object, which is a small part of a VM. */
     public List<JsonNode> listMetadata(ResourceKind kind, @Nullable String namespace) {
-        return ask("GET", path(kind, namespace), null, METADATA_ONLY)
+        return request("GET", path(kind, namespace), null, METADATA_ONLY)
                 .path("items")
                 .valueStream()
                 .map(item -> item.path("metadata"))
                 .toList();
     }
 
-    private JsonNode ask(String method, String path, @Nullable JsonNode body) {
-        return ask(method, path, body, JSON);
+    private JsonNode request(String method, String path, @Nullable JsonNode body) {
+        return request(method, path, body, JSON);
     }
 
-    private JsonNode ask(String method, String path, @Nullable JsonNode body, String accept) {
+    private JsonNode request(String method, String path, @Nullable JsonNode body, String accept) {
         try (InputStream answer = send(method, path, body, timeout, accept)) {
-            return JsonTrees.read(answer.readAllBytes());
+            return read(answer);
         } catch (JsonProcessingException e) {
             throw new Failure(
                     Failure.Kind.REFUSED,
-                    name
-                            + " ("
-                            + access.server()
-                            + ") does not answer in JSON: is it the right address?");
+                    name + " (" + address + ") did not return JSON. Check the server address");
         } catch (IOException e) {
             throw unreachable(e);
         }
     }
 
     /** Opens a watch. Reads block until there is a change or the watch ends. */
-    public InputStream stream(String path, Duration silence) {
+    public InputStream stream(String path, Duration readTimeout) {
         try {
-            return send("GET", path, null, silence, JSON);
+            return send("GET", path, null, readTimeout, JSON);
         } catch (IOException e) {
             throw unreachable(e);
         }
     }
 
+    /**
+     * Honors Retry-After on HTTP 429. That is safe for writes, because the server did not process
+     * them.
+     */
     private InputStream send(
-            String method, String path, @Nullable JsonNode body, Duration silence, String accept)
+            String method,
+            String path,
+            @Nullable JsonNode body,
+            Duration readTimeout,
+            String accept)
+            throws IOException {
+        HttpClient client = transport.client(method, readTimeout);
+        HttpRequest request =
+                client.newHttpRequestBuilder()
+                        .uri(address + path)
+                        .method(
+                                method,
+                                body == null ? null : JSON,
+                                body == null ? null : body.toString())
+                        .header("Accept", accept)
+                        .build();
+        for (int attempt = 1; ; attempt++) {
+            HttpResponse<InputStream> response = sendOnce(client, request);
+            String pause = String.valueOf(response.header("Retry-After"));
+            if (response.code() != TOO_MANY_REQUESTS
+                    || attempt == MAX_ATTEMPTS
+                    || !pause.matches("\\d{1,9}")
+                    || Long.parseLong(pause) > MAX_SECONDS) {
+                return answer(response, path);
+            }
+            response.body().close();
+            LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(Long.parseLong(pause)));
+        }
+    }
+
+    private HttpResponse<InputStream> sendOnce(HttpClient client, HttpRequest request)
             throws IOException {
         try {
-            return request(method, path, body, silence, accept);
-        } catch (SSLHandshakeException | SSLProtocolException e) {
-            // The request was not sent, because TLS has not begun.
-            if (sockets == null || !sockets.offerAll()) {
-                throw e;
-            }
-            return request(method, path, body, silence, accept);
+            return client.sendAsync(request, InputStream.class).join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof IOException io ? io : new IOException(e.getCause());
+        } catch (IllegalArgumentException invalidHeader) {
+            throw Failure.configuration(
+                    name
+                            + ": token, as, as-uid and as-groups in the kubeconfig must be ASCII text on one line");
         }
     }
 
-    /** A server with too much work refuses requests unread, and says when to send them again. */
-    private InputStream request(
-            String method, String path, @Nullable JsonNode body, Duration silence, String accept)
-            throws IOException {
-        for (int attempt = 1; ; attempt++) {
-            HttpURLConnection connection = sendOnce(method, path, body, silence, accept);
-            if (connection.getResponseCode() != TOO_MANY_REQUESTS
-                    || attempt == MOST_ATTEMPTS
-                    || pause(connection) > MOST_SECONDS) {
-                return answer(connection, path);
-            }
-            LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(pause(connection)));
-        }
+    private static JsonNode read(InputStream body) throws IOException {
+        return ResourceJson.mapper()
+                .reader(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                .readTree(body);
     }
 
-    /** In seconds; endless if the server names none. */
-    private static long pause(HttpURLConnection refused) {
-        return refused.getHeaderFieldLong("Retry-After", Long.MAX_VALUE);
-    }
-
-    private HttpURLConnection sendOnce(
-            String method, String path, @Nullable JsonNode body, Duration silence, String accept)
-            throws IOException {
-        HttpURLConnection connection = open(method, path, silence, accept);
-        if (body != null) {
-            connection.setDoOutput(true);
-            connection.setRequestProperty("Content-Type", JSON);
-            try (var out = connection.getOutputStream()) {
-                out.write(body.toString().getBytes(StandardCharsets.UTF_8));
-            }
-        }
-        return connection;
-    }
-
-    private HttpURLConnection open(String method, String path, Duration silence, String accept)
-            throws IOException {
-        URI target = URI.create(access.server() + path);
-        HttpURLConnection connection =
-                (HttpURLConnection)
-                        target.toURL()
-                                .openConnection(
-                                        Proxies.of(target, access.proxy(), System.getenv()));
-        if (connection instanceof HttpsURLConnection https && sockets != null) {
-            sockets.use(https);
-        }
-        connection.setRequestMethod(method);
-        connection.setInstanceFollowRedirects(false);
-        connection.setConnectTimeout((int) CONNECT.toMillis());
-        connection.setReadTimeout((int) silence.toMillis());
-        connection.setRequestProperty("Accept", accept);
-        connection.setRequestProperty("User-Agent", "pgctl");
-        SecretText token = access.credential().token();
-        if (token != null) {
-            connection.setRequestProperty("Authorization", "Bearer " + token.text());
-        } else if (access.credential().basic() != null) {
-            connection.setRequestProperty("Authorization", "Basic " + access.credential().basic());
-        }
-        access.credential()
-                .impersonation()
-                .forEach(
-                        (header, values) ->
-                                values.forEach(
-                                        value -> connection.addRequestProperty(header, value)));
-        return connection;
-    }
-
-    private InputStream answer(HttpURLConnection connection, String path) throws IOException {
-        int code = connection.getResponseCode();
+    private InputStream answer(HttpResponse<InputStream> response, String path) throws IOException {
+        int code = response.code();
         if (code < 300) {
-            return connection.getInputStream();
+            return response.body();
         }
-        String said = "";
+        String serverMessage = "";
         String pointer = "";
-        try (InputStream error = connection.getErrorStream()) {
-            if (error != null) {
-                JsonNode status = JsonTrees.read(error.readAllBytes());
-                // A Status of Kubernetes, or a problem of the onboarding API.
-                pointer = status.path("pointer").asText();
-                said = status.path("message").asText(problem(status, pointer));
-            }
+        try (InputStream error = response.body()) {
+            JsonNode status = read(error);
+            // Either a Kubernetes Status or a problem document from the onboarding API.
+            pointer = status.path("pointer").asText();
+            serverMessage = status.path("message").asText(problem(status, pointer));
         } catch (JsonProcessingException e) {
-            // The answer does not come from the API server. The code is sufficient.
+            // The response is not from the API server, so only the status code is reported.
         }
-        Failure refusal = refused(code, said, path);
+        Failure refusal = refused(code, serverMessage, path);
         throw new Failure(refusal.kind(), refusal.sentence(), pointer);
     }
 
-    /** The text of a problem of the onboarding API, beginning with the field that it is about. */
+    /** Formats a problem document from the onboarding API, starting with the affected field. */
     private static String problem(JsonNode problem, String pointer) {
         String detail = problem.path("detail").asText("");
         String field = pointer.isEmpty() ? "" : Failure.field(pointer);
@@ -300,41 +295,45 @@ public final class ApiServer {
         return text.toString();
     }
 
-    private Failure refused(int code, String said, String path) {
+    private Failure refused(int code, String serverMessage, String path) {
         return switch (code) {
             case 401 ->
                     new Failure(
                             Failure.Kind.UNAUTHORIZED,
                             name
-                                    + " does not accept the credential of the kubeconfig: it has"
-                                    + " expired, or belongs to another cluster. Log in again, or"
+                                    + " rejected the credential in the kubeconfig: it has"
+                                    + " expired or belongs to another cluster. Log in again, or"
                                     + " get a new kubeconfig");
             case 403 ->
                     new Failure(
                             Failure.Kind.FORBIDDEN,
                             name
-                                    + ": you lack a right: "
-                                    + said
-                                    + ". The roles for people are in deploy/rbac-people.yaml");
+                                    + ": permission denied: "
+                                    + serverMessage
+                                    + ". Ask an administrator for one of the roles in deploy/rbac-people.yaml");
             case 404 ->
                     new Failure(
-                            Failure.Kind.NOT_FOUND, name + ": " + or(said, path + " not found"));
+                            Failure.Kind.NOT_FOUND,
+                            name + ": " + or(serverMessage, path + " not found"));
             case 409 ->
                     new Failure(
-                            said.contains("already exists")
+                            serverMessage.contains("already exists")
                                     ? Failure.Kind.ALREADY_EXISTS
                                     : Failure.Kind.CONFLICT,
-                            name + ": " + or(said, "conflict"));
-            case 410 -> new Failure(Failure.Kind.EXPIRED, name + ": " + or(said, "too old"));
+                            name + ": " + or(serverMessage, "conflict"));
+            case 410 ->
+                    new Failure(
+                            Failure.Kind.EXPIRED,
+                            name + ": " + or(serverMessage, "the resource version is too old"));
             default ->
                     new Failure(
                             Failure.Kind.REFUSED,
-                            name + ": " + or(said, "the server answered with " + code));
+                            name + ": " + or(serverMessage, "the server returned HTTP " + code));
         };
     }
 
-    private static String or(String said, String otherwise) {
-        return said.isEmpty() ? otherwise : said;
+    private static String or(String serverMessage, String otherwise) {
+        return serverMessage.isEmpty() ? otherwise : serverMessage;
     }
 
     private Failure unreachable(IOException e) {
@@ -344,25 +343,31 @@ public final class ApiServer {
         }
         String why =
                 switch (e) {
-                    case SocketTimeoutException _ -> "no answer in time";
-                    case NoRouteToHostException _ -> "no route to it";
+                    case SocketTimeoutException _ -> "request timed out";
+                    // A timeout while the body is read.
+                    case IOException _ when e.getCause() instanceof SocketTimeoutException ->
+                            "request timed out";
+                    case NoRouteToHostException _ -> "no route to host";
                     case ConnectException _ -> "connection refused";
-                    case UnknownHostException _ -> "its name is unknown here";
+                    case UnknownHostException _ -> "no such host";
+                    case SSLPeerUnverifiedException _ ->
+                            "TLS: the server's certificate is not valid for "
+                                    + Objects.requireNonNullElse(
+                                            access.getTlsServerName(), address.getHost());
                     case SSLException tls when String.valueOf(tls.getMessage()).contains("PKIX") ->
-                            "its certificate is not from an authority that the kubeconfig trusts";
+                            "TLS: the server's certificate is not signed by a CA that the kubeconfig trusts";
                     case SSLException tls -> "TLS: " + tls.getMessage();
                     default -> String.valueOf(e.getMessage());
                 };
-        Proxy proxy = Proxies.of(access.server(), access.proxy(), System.getenv());
         return new Failure(
                 Failure.Kind.UNREACHABLE,
                 name
                         + " ("
-                        + access.server()
+                        + address
                         + (proxy.address() instanceof InetSocketAddress at
                                 ? ", through the proxy " + at.getHostString() + ":" + at.getPort()
                                 : "")
-                        + ") does not answer: "
+                        + ") is unreachable: "
                         + why);
     }
 }

@@ -17,7 +17,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.yaml.snakeyaml.error.YAMLException;
 
-/** A request for the onboarding API in a JSON or YAML file, with the line of each field. */
+/** An onboarding API request read from a JSON or YAML file, with the line number of each field. */
 public final class DeploymentFile {
 
     private static final int MAX_DEPTH = 20;
@@ -47,7 +47,7 @@ public final class DeploymentFile {
         return content;
     }
 
-    /** Adds the line to a refusal of the API; for a missing field, that of its parent. */
+    /** Adds the line number to an API error. A missing field gets the line of its parent. */
     public Failure located(Failure refusal) {
         String pointer = refusal.pointer();
         if (pointer.isEmpty()) {
@@ -88,31 +88,32 @@ public final class DeploymentFile {
             // A closing --- of YAML begins an empty document.
             for (JsonToken next = parser.nextToken(); next != null; next = parser.nextToken()) {
                 if (next != JsonToken.VALUE_NULL && !parser.getText().isEmpty()) {
-                    throw refused(parser, "a second document begins here. Use one file for each");
+                    throw refused(
+                            parser, "a second document starts here. Use one file per deployment");
                 }
             }
             return document;
         } catch (IOException e) {
             throw e.getCause() instanceof YAMLException yaml
-                    ? YamlText.malformed(file, text, yaml)
+                    ? YamlMap.malformed(file, text, yaml)
                     : malformedJson(parser, e);
         }
     }
 
-    /** Jackson's message is not shown: it quotes the file, which has credentials. */
+    /** Jackson's message is not shown, because it quotes the file, which contains credentials. */
     private Failure malformedJson(JsonParser parser, IOException e) {
         String field = parser.getParsingContext().pathAsPointer().toString();
         String message = String.valueOf(e.getMessage());
         String rule =
                 e instanceof JsonEOFException || message.contains("end-of-input")
-                        ? "the file ends before every \", [ and { is closed"
+                        ? "unexpected end of file. Close every \", [ and {"
                         : message.contains("CTRL-CHAR")
-                                ? "a string must end in the line where it begins; write a line break as \\n"
-                                : "values need straight \" quotes, and a comma between them";
+                                ? "a string cannot span lines. Write a line break as \\n"
+                                : "use straight \" quotes, and separate values with commas";
         return Failure.at(
                 file,
                 parser.currentLocation().getLineNr(),
-                "not JSON at column %d%s: %s"
+                "invalid JSON at column %d%s: %s"
                         .formatted(
                                 parser.currentLocation().getColumnNr(),
                                 field.isEmpty() ? "" : ", near " + Failure.field(field),
@@ -125,7 +126,10 @@ public final class DeploymentFile {
         }
         // Jackson would return the name of the anchor as the value.
         if (parser instanceof YAMLParser yaml && yaml.isCurrentAlias()) {
-            throw refused(parser, Failure.field(pointer) + " is a YAML alias. Write out its value");
+            throw refused(
+                    parser,
+                    Failure.field(pointer)
+                            + " is a YAML alias, which is not supported. Replace it with its value");
         }
         return switch (parser.currentToken()) {
             case START_OBJECT -> object(parser, pointer, depth);
@@ -147,7 +151,10 @@ public final class DeploymentFile {
             if (earlier != null) {
                 throw refused(
                         parser,
-                        Failure.field(at) + " is already set in line " + earlier + ". Delete one");
+                        Failure.field(at)
+                                + " is already set on line "
+                                + earlier
+                                + ". Remove the duplicate");
             }
             parser.nextToken();
             object.set(name, value(parser, at, depth + 1));

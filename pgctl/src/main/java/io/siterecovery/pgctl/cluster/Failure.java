@@ -6,23 +6,23 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/** A failure that users can act on: one sentence for them, and no stack trace. */
+/** An error that the user can act on. It is printed as a message, without a stack trace. */
 public final class Failure extends RuntimeException {
 
-    /** The kind of failure, for commands that continue without the answer. */
+    /** The kind of failure, for commands that can continue after some of them. */
     public enum Kind {
-        /** No answer: connection refused, time-out, unknown host, wrong certificate. */
+        /** Connection refused, timeout, unknown host or untrusted certificate. */
         UNREACHABLE,
         UNAUTHORIZED,
         FORBIDDEN,
         NOT_FOUND,
         ALREADY_EXISTS,
         CONFLICT,
-        /** The history that a watch asked for is gone. */
+        /** The resourceVersion of a watch is too old. */
         EXPIRED,
         /** The API server refused the request, or failed. */
         REFUSED,
-        /** A configuration file or an option is wrong. */
+        /** A configuration file or an option is invalid. */
         CONFIGURATION
     }
 
@@ -43,12 +43,12 @@ public final class Failure extends RuntimeException {
         this.pointer = pointer;
     }
 
-    /** A fault in a line of a file, counted from 1. */
+    /** An error at a 1-based line of a file. */
     public static Failure at(Path file, int line, String message) {
         return configuration(file + ", line " + line + ": " + message);
     }
 
-    /** A user's value for a message: in quotes, shortened, and on one line. */
+    /** Quotes user input for a message, truncated and on one line. */
     public static String quoted(String value) {
         boolean cut = value.length() > MAX_QUOTED_CHARACTERS;
         return "\""
@@ -56,12 +56,12 @@ public final class Failure extends RuntimeException {
                 + "\"";
     }
 
-    /** A JSON pointer as users write a field: {@code clusters.dr.aliases[0]}. */
+    /** Formats a JSON pointer as a field path, such as {@code clusters.dr.aliases[0]}. */
     static String field(String pointer) {
         return pointer.substring(1).replaceAll("/(\\d+)(?=/|$)", "[$1]").replace('/', '.');
     }
 
-    /** A wrong or missing setting. */
+    /** An invalid or missing setting. */
     public static Failure configuration(String message) {
         return new Failure(Kind.CONFIGURATION, message);
     }
@@ -69,7 +69,7 @@ public final class Failure extends RuntimeException {
     /**
      * A file that could not be read or written.
      *
-     * @param what was to be done with it, and its name
+     * @param what the operation and the file name, such as {@code read config}
      */
     public static Failure file(String what, IOException e) {
         return configuration(
@@ -77,7 +77,7 @@ public final class Failure extends RuntimeException {
                         + what
                         + ": "
                         + switch (e) {
-                            case NoSuchFileException _ -> "there is no such file";
+                            case NoSuchFileException _ -> "no such file";
                             case AccessDeniedException _ -> "permission denied";
                             default -> e.getMessage();
                         });
@@ -97,7 +97,7 @@ public final class Failure extends RuntimeException {
         return kind == Kind.UNAUTHORIZED || kind == Kind.FORBIDDEN;
     }
 
-    /** The sentence for users. */
+    /** The message to show to the user. */
     public String sentence() {
         return String.valueOf(getMessage());
     }

@@ -1,8 +1,8 @@
 package io.siterecovery.pgctl.cluster;
 
-import io.siterecovery.model.SecretText;
-import io.siterecovery.pgctl.cluster.ClusterAccess.Credential;
-import io.siterecovery.pgctl.cluster.ClusterAccess.Trust;
+import io.fabric8.kubernetes.api.model.ContextBuilder;
+import io.fabric8.kubernetes.api.model.NamedContext;
+import io.fabric8.kubernetes.client.Config;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,58 +17,24 @@ import org.jspecify.annotations.Nullable;
 /**
  * One or more kubeconfig files, merged as kubectl merges them: the first file that sets a value
  * wins, and paths are relative to the file that names them.
+ *
+ * <p>The result is a fabric8 configuration. fabric8's own reader reports no line numbers, and
+ * silently uses the current context if the requested one does not exist.
  */
 public final class Kubeconfig {
 
-    /** A map of a kubeconfig, and the file that it is in. */
-    private record Entry(Map<?, ?> content, YamlText source) {
-
-        Path folder() {
-            return source.file().toAbsolutePath().resolveSibling("");
-        }
-
-        /** Null if the key is missing or empty. */
-        @Nullable String text(String key) {
-            Object value = content.get(key);
-            if (value instanceof Map || value instanceof List) {
-                throw refused(key, key + " must be a single value, not a list or a map");
-            }
-            return value == null || value.toString().isBlank() ? null : value.toString().strip();
-        }
-
-        String required(String key, String of) {
-            String value = text(key);
-            if (value == null) {
-                throw refused(key, of + " has no " + key + ". Add it, or check the indentation");
-            }
-            return value;
-        }
-
-        /** Refuses the placeholders that kubectl prints instead of secrets. */
-        @Nullable String secret(String key) {
-            String value = text(key);
-            if ("REDACTED".equals(value) || "DATA+OMITTED".equals(value)) {
-                throw refused(
-                        key,
-                        key + " is " + value + ". Export the file with kubectl config view --raw");
-            }
-            return value;
-        }
-
-        Failure refused(String key, String reason) {
-            return Failure.at(source.file(), source.line(content, key), reason);
-        }
-    }
+    public static final String TOKEN_RULE =
+            "the token must be one line of ASCII characters without spaces. Copy it again";
 
     private static final String CURRENT = "current-context";
 
     private final String origin;
-    private final Map<String, Entry> clusters = new LinkedHashMap<>();
-    private final Map<String, Entry> users = new LinkedHashMap<>();
-    private final Map<String, Entry> contexts = new LinkedHashMap<>();
+    private final Map<String, YamlMap> clusters = new LinkedHashMap<>();
+    private final Map<String, YamlMap> users = new LinkedHashMap<>();
+    private final Map<String, YamlMap> contexts = new LinkedHashMap<>();
 
     /** The first file that sets current-context. */
-    private @Nullable Entry current;
+    private @Nullable YamlMap current;
 
     private Kubeconfig(String origin) {
         this.origin = origin;
@@ -88,9 +54,9 @@ public final class Kubeconfig {
         }
         if (!found) {
             throw Failure.configuration(
-                    "there is no kubeconfig "
+                    "kubeconfig "
                             + merged.origin
-                            + ": set KUBECONFIG or --kubeconfig, or register clusters: pgctl init");
+                            + " not found. Set KUBECONFIG or --kubeconfig, or register your clusters, starting with: pgctl init");
         }
         return merged;
     }
@@ -99,41 +65,30 @@ public final class Kubeconfig {
         if (Files.notExists(file)) {
             return false;
         }
-        YamlText source = new YamlText(file);
-        Object content = source.read();
-        if (content instanceof Map<?, ?> config) {
-            Entry root = new Entry(config, source);
+        YamlMap root = YamlMap.read(file).orElse(null);
+        if (root != null) {
             collect(root, "clusters", "cluster", clusters);
             collect(root, "users", "user", users);
             collect(root, "contexts", "context", contexts);
             if (current == null && root.text(CURRENT) != null) {
                 current = root;
             }
-        } else if (content != null) {
-            throw Failure.at(
-                    file, 1, "not a kubeconfig: expected the fields clusters, users and contexts");
         }
         return true;
     }
 
-    private static void collect(Entry root, String list, String what, Map<String, Entry> into) {
-        Object entries = root.content().get(list);
-        if (entries == null) {
-            return;
-        }
-        if (!(entries instanceof List<?> items)) {
-            throw root.refused(list, list + " must be a list. Begin each entry with -");
-        }
-        for (Object item : items) {
-            if (item instanceof Map<?, ?> named) {
-                String name = new Entry(named, root.source()).text("name");
-                if (name != null) {
-                    // Without content, messages still need the line of the entry.
-                    Map<?, ?> content = named.get(what) instanceof Map<?, ?> map ? map : named;
-                    into.putIfAbsent(name, new Entry(content, root.source()));
-                }
+    private static void collect(YamlMap root, String list, String what, Map<String, YamlMap> into) {
+        for (YamlMap named : root.maps(list)) {
+            String name = named.text("name");
+            if (name != null) {
+                // Keep an empty entry, so that errors can report its line.
+                into.putIfAbsent(name, named.map(what).orElse(named));
             }
         }
+    }
+
+    public static boolean isToken(String text) {
+        return text.matches("[!-~]+");
     }
 
     /** Names of all contexts, for completion. */
@@ -142,41 +97,54 @@ public final class Kubeconfig {
     }
 
     /**
-     * Where a context leads.
+     * Resolves a context to a server and a credential.
      *
      * @param chosen null for the current context
-     * @throws Failure if a part is missing or a plugin gives no credential
+     * @throws Failure if an entry is missing or a credential plugin fails
      */
-    public ClusterAccess access(@Nullable String chosen) {
+    public Config access(@Nullable String chosen) {
         String name = chosen != null ? chosen : current == null ? null : current.text(CURRENT);
         if (name == null || name.isEmpty()) {
             throw Failure.configuration(
                     "the kubeconfig "
                             + origin
-                            + " has no current context: name one with --context");
+                            + " has no current context. Select one with --context");
         }
-        Entry context = entry(contexts, "context", name, chosen == null ? current : null, CURRENT);
+        YamlMap context =
+                entry(contexts, "context", name, chosen == null ? current : null, CURRENT);
         String clusterName = context.required("cluster", "context " + name);
-        Entry cluster = entry(clusters, "cluster", clusterName, context, "cluster");
-        URI server = server(cluster, clusterName);
-        Trust trust =
-                new Trust(
-                        data(cluster, "certificate-authority"),
-                        "true".equals(cluster.text("insecure-skip-tls-verify")),
-                        cluster.text("tls-server-name"));
-        String user = context.text("user");
-        return new ClusterAccess(
-                clusterName,
-                server,
-                trust,
-                user == null
-                        ? Credential.NONE
-                        : credential(entry(users, "user", user, context, "user"), cluster),
-                proxy(cluster),
-                context.text("namespace"));
+        YamlMap cluster = entry(clusters, "cluster", clusterName, context, "cluster");
+        Config config = Config.empty();
+        config.setCurrentContext(
+                new NamedContext(new ContextBuilder().withCluster(clusterName).build(), name));
+        config.setNamespace(context.text("namespace"));
+        config.setMasterUrl(server(cluster, clusterName).toString());
+        config.setCaCertData(data(cluster, "certificate-authority"));
+        config.setTrustCerts(cluster.isTrue("insecure-skip-tls-verify"));
+        config.setTlsServerName(serverName(cluster));
+        config.setHttpsProxy(proxy(cluster));
+        String userName = context.text("user");
+        if (userName != null) {
+            YamlMap user = entry(users, "user", userName, context, "user");
+            impersonate(user, config);
+            user.map("exec")
+                    .ifPresentOrElse(
+                            exec -> ExecPlugin.run(exec, cluster, config),
+                            () -> authenticate(user, config));
+        }
+        return config;
     }
 
-    private static URI server(Entry cluster, String name) {
+    /**
+     * Strips the brackets of an IPv6 address and the trailing dot of a DNS name, to match
+     * certificates.
+     */
+    private static @Nullable String serverName(YamlMap cluster) {
+        String name = cluster.text("tls-server-name");
+        return name == null ? null : name.replaceAll("^\\[|[].]$", "");
+    }
+
+    private static URI server(YamlMap cluster, String name) {
         String server = cluster.required("server", "cluster " + name);
         return Addresses.server(server)
                 .orElseThrow(
@@ -189,7 +157,7 @@ public final class Kubeconfig {
                                                 + Addresses.RULE));
     }
 
-    private static @Nullable String proxy(Entry cluster) {
+    private static @Nullable String proxy(YamlMap cluster) {
         String proxy = cluster.text("proxy-url");
         if (proxy != null && Addresses.proxy(proxy).isEmpty()) {
             throw cluster.refused(
@@ -199,71 +167,62 @@ public final class Kubeconfig {
         return proxy;
     }
 
-    private static Credential credential(Entry user, Entry cluster) {
-        Map<?, ?> content = user.content();
-        Map<String, List<String>> impersonation = impersonation(user);
-        if (content.get("exec") instanceof Map<?, ?> exec) {
-            new Entry(exec, user.source()).required("command", "exec");
-            return ExecPlugin.run(exec, user.folder(), cluster.content(), impersonation);
-        }
-        if (content.get("auth-provider") != null) {
+    private static void authenticate(YamlMap user, Config config) {
+        if (user.has("auth-provider")) {
             throw user.refused(
                     "auth-provider",
-                    "auth-provider is not supported, as in kubectl. Use an exec plugin");
+                    "auth-provider is not supported. Use an exec plugin, as kubectl requires");
         }
-        String key = data(user, "client-key");
-        String name = user.text("username");
-        return new Credential(
-                token(user),
-                data(user, "client-certificate"),
-                key == null ? null : SecretText.of(key),
-                name == null
-                        ? null
-                        : Base64.getEncoder()
-                                .encodeToString(
-                                        (name + ":" + content.get("password"))
-                                                .getBytes(StandardCharsets.UTF_8)),
-                impersonation);
+        config.setClientKeyData(data(user, "client-key"));
+        config.setClientCertData(data(user, "client-certificate"));
+        config.setOauthToken(token(user));
+        if (config.getOauthToken() == null) {
+            config.setUsername(user.text("username"));
+            config.setPassword(user.verbatim("password"));
+        }
     }
 
-    private static @Nullable SecretText token(Entry user) {
+    private static @Nullable String token(YamlMap user) {
         String inFile = content(user, "tokenFile");
-        String token = inFile != null ? inFile.strip() : user.secret("token");
+        String token = inFile != null ? inFile.strip() : secret(user, "token");
         if (token == null || token.isEmpty()) {
             return null;
         }
-        if (!Credential.isToken(token)) {
-            throw user.refused(inFile != null ? "tokenFile" : "token", Credential.TOKEN_RULE);
+        if (!isToken(token)) {
+            throw user.refused(inFile != null ? "tokenFile" : "token", TOKEN_RULE);
         }
-        return SecretText.of(token);
+        return token;
     }
 
-    private static Map<String, List<String>> impersonation(Entry user) {
-        Map<String, List<String>> headers = new LinkedHashMap<>();
-        String name = user.text("as");
-        if (name != null) {
-            headers.put("Impersonate-User", List.of(name));
-        }
+    private static void impersonate(YamlMap user, Config config) {
+        config.setImpersonateUsername(user.text("as"));
+        config.setImpersonateGroups(user.texts("as-groups").toArray(String[]::new));
         String uid = user.text("as-uid");
         if (uid != null) {
-            headers.put("Impersonate-Uid", List.of(uid));
+            config.setCustomHeaders(Map.of("Impersonate-Uid", uid));
         }
-        if (user.content().get("as-groups") instanceof List<?> groups) {
-            headers.put("Impersonate-Group", groups.stream().map(String::valueOf).toList());
+    }
+
+    /** Rejects the placeholders that kubectl prints instead of secrets. */
+    private static @Nullable String secret(YamlMap entry, String key) {
+        String value = entry.text(key);
+        if ("REDACTED".equals(value) || "DATA+OMITTED".equals(value)) {
+            throw entry.refused(
+                    key, key + " is " + value + ". Export the file with kubectl config view --raw");
         }
-        return headers;
+        return value;
     }
 
     /**
-     * @param referrer the map whose key has the name; null if it is from the command line
+     * @param referrer the map that refers to the entry; null if the name is from the command line
      */
-    private Entry entry(
-            Map<String, Entry> all,
+    private YamlMap entry(
+            Map<String, YamlMap> all,
             String what,
             String name,
-            @Nullable Entry referrer,
+            @Nullable YamlMap referrer,
             String key) {
-        Entry entry = all.get(name);
+        YamlMap entry = all.get(name);
         if (entry != null) {
             return entry;
         }
@@ -272,16 +231,16 @@ public final class Kubeconfig {
                         + what
                         + " "
                         + name
-                        + (all.isEmpty() ? "" : "; it has " + String.join(", ", all.keySet()));
+                        + (all.isEmpty() ? "" : ". Available: " + String.join(", ", all.keySet()));
         throw referrer == null
                 ? Failure.configuration("the kubeconfig " + origin + missing)
                 : referrer.refused(key, "the kubeconfig" + missing);
     }
 
     /** The embedded data, or the content of the file. */
-    private static @Nullable String data(Entry entry, String key) {
+    private static @Nullable String data(YamlMap entry, String key) {
         String field = key + "-data";
-        String embedded = entry.secret(field);
+        String embedded = secret(entry, field);
         if (embedded == null) {
             return content(entry, key);
         }
@@ -298,10 +257,10 @@ public final class Kubeconfig {
     }
 
     /** The content of the file that a key names; null if it names none. */
-    private static @Nullable String content(Entry entry, String key) {
+    private static @Nullable String content(YamlMap entry, String key) {
         String file = entry.text(key);
         try {
-            return file == null ? null : TextFile.read(entry.folder().resolve(file));
+            return file == null ? null : TextFile.read(entry.resolve(file));
         } catch (Failure | InvalidPathException e) {
             throw entry.refused(key, key + ": " + e.getMessage());
         }

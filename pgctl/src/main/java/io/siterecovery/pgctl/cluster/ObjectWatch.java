@@ -12,26 +12,41 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows one object, also through an outage of its API server, because the operation behind the
- * object continues meanwhile.
+ * Watches one object. It keeps retrying through an API server outage, because the operation behind
+ * the object continues in the meantime.
  */
 public final class ObjectWatch {
 
     /** The server ends a watch after this time, so a dead connection is noticed soon after it. */
     private static final Duration ROUND = Duration.ofSeconds(20);
 
-    private static final Duration SILENCE = ROUND.plusSeconds(10);
+    private static final Duration READ_TIMEOUT = ROUND.plusSeconds(10);
     private static final Duration RETRY = Duration.ofSeconds(1);
 
     private final ApiServer api;
     private final ResourceKind kind;
     private final String namespace;
     private final String name;
+    private final Supplier<Optional<JsonNode>> fallback;
 
     public ObjectWatch(ApiServer api, ResourceKind kind, String namespace, String name) {
+        this(api, kind, namespace, name, Optional::empty);
+    }
+
+    /**
+     * @param fallback reads an object with the same status elsewhere, during an outage
+     */
+    public ObjectWatch(
+            ApiServer api,
+            ResourceKind kind,
+            String namespace,
+            String name,
+            Supplier<Optional<JsonNode>> fallback) {
+        this.fallback = fallback;
         this.api = api;
         this.kind = kind;
         this.namespace = namespace;
@@ -39,15 +54,15 @@ public final class ObjectWatch {
     }
 
     /**
-     * Waits for a state of the object.
+     * Waits until the object matches a predicate.
      *
-     * @param trouble called with the reason while the object cannot be read
+     * @param onError receives the error while the object cannot be read
      * @param timeout null to wait without a limit
-     * @return the state; empty if the timeout ended first
+     * @return the matching object; empty on timeout
      * @throws Failure if the object does not exist, or is deleted
      */
     public Optional<JsonNode> until(
-            Predicate<JsonNode> wanted, Consumer<String> trouble, @Nullable Duration timeout) {
+            Predicate<JsonNode> wanted, Consumer<String> onError, @Nullable Duration timeout) {
         long began = System.nanoTime();
         while (true) {
             Duration left = timeout == null ? ROUND : timeout.minusNanos(System.nanoTime() - began);
@@ -63,7 +78,11 @@ public final class ObjectWatch {
                 if (e.kind() != Failure.Kind.UNREACHABLE && e.kind() != Failure.Kind.REFUSED) {
                     throw e;
                 }
-                trouble.accept(e.sentence());
+                onError.accept(e.sentence());
+                Optional<JsonNode> elsewhere = fallback.get().filter(wanted);
+                if (elsewhere.isPresent()) {
+                    return elsewhere;
+                }
                 LockSupport.parkNanos(RETRY.toNanos());
             }
         }
@@ -85,7 +104,7 @@ public final class ObjectWatch {
         try (var lines =
                 new BufferedReader(
                         new InputStreamReader(
-                                api.stream(changes, SILENCE), StandardCharsets.UTF_8))) {
+                                api.stream(changes, READ_TIMEOUT), StandardCharsets.UTF_8))) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 JsonNode event = ResourceJson.mapper().readTree(line);
                 JsonNode object = event.path("object");
@@ -94,8 +113,8 @@ public final class ObjectWatch {
                             throw new Failure(
                                     Failure.Kind.NOT_FOUND,
                                     kind.kind() + " " + name + " was deleted");
-                    // The server has forgotten the changes since the last write of the object, and
-                    // will say so until the next one. The object is read again meanwhile.
+                    // The object's resourceVersion has expired, and every watch will fail until the
+                    // object is written again. Poll until then.
                     case "ERROR" -> {
                         LockSupport.parkNanos(RETRY.toNanos());
                         return Optional.empty();
@@ -108,7 +127,7 @@ public final class ObjectWatch {
                 }
             }
         } catch (IOException e) {
-            // The connection was lost or silent for too long, so the object is read again.
+            // The connection was lost or timed out, so read the object again.
             return Optional.empty();
         }
         return Optional.empty();

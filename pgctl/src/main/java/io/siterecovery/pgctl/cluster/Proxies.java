@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The proxy for a server: the kubeconfig's, or that of the environment, as kubectl reads it. */
+/** Selects the proxy for a server from the kubeconfig or the environment, as kubectl does. */
 final class Proxies {
 
     private static final int DEFAULT_PORT = 8080;
@@ -24,7 +24,7 @@ final class Proxies {
         URI proxy = Addresses.proxy(address.strip()).orElse(null);
         if (proxy == null) {
             throw Failure.configuration(
-                    "the proxy %s of HTTPS_PROXY or HTTP_PROXY must have the form http://<host>[:<port>]"
+                    "the proxy %s in HTTPS_PROXY or HTTP_PROXY must have the form http://<host>[:<port>]"
                             .formatted(Addresses.quoted(address)));
         }
         return new Proxy(

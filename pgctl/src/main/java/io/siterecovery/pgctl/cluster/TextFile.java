@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Reads every file that a user gives pgctl, however an editor or a shell has saved it. */
+/** Reads user-supplied text files in any common encoding and with any line ending. */
 public final class TextFile {
 
     private static final int MAX_MEBIBYTES = 8;

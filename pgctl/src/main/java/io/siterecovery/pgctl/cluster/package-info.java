@@ -1,4 +1,4 @@
-/** Kubeconfigs as kubectl reads them, and requests to the API servers that they lead to. */
+/** Reads kubeconfigs as kubectl does, and sends requests to their API servers. */
 @NullMarked
 package io.siterecovery.pgctl.cluster;
 

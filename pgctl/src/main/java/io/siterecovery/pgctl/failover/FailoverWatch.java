@@ -11,33 +11,39 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Follows one Failover until it has ended. */
+/** Watches one Failover until it finishes. */
 public final class FailoverWatch {
 
     private final ObjectWatch watch;
+
+    public FailoverWatch(ObjectWatch watch) {
+        this.watch = watch;
+    }
 
     public FailoverWatch(ApiServer api, String namespace, String name) {
         this.watch = new ObjectWatch(api, ResourceKind.FAILOVER, namespace, name);
     }
 
     /**
-     * Waits for the end.
+     * Waits for the Failover to finish.
      *
-     * @param seen is told each state, also the last one
-     * @param trouble is told why nothing is seen at the moment
-     * @param timeout null to wait as long as it takes
-     * @return the last state; empty if the timeout ended first
+     * @param observed receives each status, including the final one
+     * @param onError receives the error while the Failover cannot be read
+     * @param timeout null to wait indefinitely
+     * @return the final status; empty on timeout
      */
     public Optional<FailoverStatus> untilEnd(
-            Consumer<FailoverStatus> seen, Consumer<String> trouble, @Nullable Duration timeout) {
+            Consumer<FailoverStatus> observed,
+            Consumer<String> onError,
+            @Nullable Duration timeout) {
         return watch.until(
                         failover -> {
                             Optional<FailoverStatus> status =
                                     ResourceJson.status(failover, FailoverStatus.class);
-                            status.ifPresent(seen);
+                            status.ifPresent(observed);
                             return status.filter(one -> one.state() != null).isPresent();
                         },
-                        trouble,
+                        onError,
                         timeout)
                 .flatMap(failover -> ResourceJson.status(failover, FailoverStatus.class));
     }

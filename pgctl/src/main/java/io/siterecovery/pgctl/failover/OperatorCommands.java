@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * The DRBD commands for which failovers wait, and which only a person may give. There is one line
- * to type for each node, whatever the number of failovers.
+ * The DRBD commands that an operator must run before failovers can continue, merged into one line
+ * per node.
  */
 public final class OperatorCommands {
 
@@ -23,7 +23,7 @@ public final class OperatorCommands {
 
     private final Map<String, Set<String>> byNode = new TreeMap<>();
 
-    /** The commands in messages of failovers. */
+    /** Extracts the commands from Failover status messages. */
     public static OperatorCommands in(Iterable<String> messages) {
         OperatorCommands all = new OperatorCommands();
         for (String message : messages) {
@@ -46,7 +46,8 @@ public final class OperatorCommands {
     /** For example {@code on n1: drbdadm primary --force r && drbdadm secondary r}. */
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
-        byNode.forEach((node, typed) -> lines.add("on " + node + ":  " + String.join("; ", typed)));
+        byNode.forEach(
+                (node, commands) -> lines.add("on " + node + ":  " + String.join("; ", commands)));
         return lines;
     }
 }

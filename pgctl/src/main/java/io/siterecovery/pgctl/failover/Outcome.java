@@ -6,17 +6,17 @@ import io.siterecovery.model.FailoverStatus.MemberProgress;
 import java.util.List;
 import java.util.Objects;
 
-/** How a failover ended, and the exit code that tells scripts so. */
+/** The result of a failover, and its exit code. */
 public enum Outcome {
-    MOVED(0),
+    SUCCEEDED(0),
     /** Nothing was changed. */
     REFUSED(1),
-    /** It had begun, and the group was given back. */
-    GIVEN_BACK(3),
-    /** The target holds the group, and not all of its VMs run. */
-    NOT_ALL_RUN(4),
-    /** It goes on, and pgctl no longer waits. */
-    NO_ANSWER(5);
+    /** The failover started and was rolled back. */
+    ROLLED_BACK(3),
+    /** The target owns the group, but some of its VMs are not running. */
+    INCOMPLETE(4),
+    /** pgctl stopped waiting. The failover continues. */
+    TIMED_OUT(5);
 
     private final int code;
 
@@ -28,26 +28,26 @@ public enum Outcome {
         return code;
     }
 
-    /** The outcome of a Failover that has ended. */
+    /** The outcome of a finished Failover. */
     public static Outcome of(FailoverStatus status) {
         if (isCompleted(status)) {
-            return leftBehind(status).isEmpty() ? MOVED : NOT_ALL_RUN;
+            return notRecovered(status).isEmpty() ? SUCCEEDED : INCOMPLETE;
         }
         if (is(status, "Granted")) {
-            return NOT_ALL_RUN;
+            return INCOMPLETE;
         }
         return conditions(status).stream().anyMatch(c -> c.type().equals("LockHeld"))
-                ? GIVEN_BACK
+                ? ROLLED_BACK
                 : REFUSED;
     }
 
-    /** True if it was carried out, or would be after a dry run. */
+    /** True if the failover completed, or the dry run passed. */
     public static boolean isCompleted(FailoverStatus status) {
         return "Completed".equals(status.state());
     }
 
-    /** VMs that do not come along, with the reason. */
-    public static List<MemberProgress> leftBehind(FailoverStatus status) {
+    /** The VMs that were not recovered. */
+    public static List<MemberProgress> notRecovered(FailoverStatus status) {
         return Objects.requireNonNullElse(status.virtualMachines(), List.<MemberProgress>of())
                 .stream()
                 .filter(vm -> vm.state().equals("LeftBehind"))
@@ -68,7 +68,7 @@ public enum Outcome {
                 .orElse("");
     }
 
-    /** Why it failed, as one word of the runbook. */
+    /** The reason code of the result, which {@code pgctl explain} can look up. */
     public static String reason(FailoverStatus status) {
         return reason(status, "Succeeded");
     }

@@ -12,8 +12,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Tells the states of one Failover as the five steps that the product's pages describe. A state may
- * be missed or seen twice; each line is printed once, in its order.
+ * Prints a Failover's progress as the five steps in the product documentation. A status may be
+ * missed or observed twice, but each line is printed once and in order.
  */
 public final class Progress {
 
@@ -35,40 +35,38 @@ public final class Progress {
     private static final int DONE = STEPS.size();
 
     private final Terminal terminal;
-    private final int proofSeconds;
-    private final Set<String> told = new HashSet<>();
-    private volatile String waiting = "waiting for the control plane to take it on";
-    private volatile boolean granted;
+    private final int drbdWaitSeconds;
+    private final Set<String> printed = new HashSet<>();
+    private volatile String waiting = "waiting for the control plane";
+    private volatile boolean ownershipTransferred;
 
     /**
-     * Tells on a terminal.
-     *
-     * @param proofSeconds the longest that DRBD is waited for
+     * @param drbdWaitSeconds the timeout for verifying replication
      */
-    public Progress(Terminal terminal, int proofSeconds) {
+    public Progress(Terminal terminal, int drbdWaitSeconds) {
         this.terminal = terminal;
-        this.proofSeconds = proofSeconds;
+        this.drbdWaitSeconds = drbdWaitSeconds;
     }
 
-    /** The names of the VMs for which the failover waits now. */
+    /** What the failover is currently waiting for. */
     public String waiting() {
         return waiting;
     }
 
-    /** True once there is no way back. */
-    public boolean granted() {
-        return granted;
+    /** True once ownership has been transferred, after which the failover cannot be cancelled. */
+    public boolean ownershipTransferred() {
+        return ownershipTransferred;
     }
 
-    /** Prints what is new. */
+    /** Prints the lines for this status that have not been printed yet. */
     public void accept(FailoverStatus status) {
-        granted |= Outcome.is(status, "Granted");
+        ownershipTransferred |= Outcome.is(status, "Granted");
         if (status.message() != null) {
             waiting = status.message();
         }
         String step = Objects.requireNonNullElse(status.step(), "");
         if (step.equals("RollingBack")) {
-            once("back", () -> terminal.step("Giving the group back to " + source(status)));
+            once("rollback", () -> terminal.step("Rolling back to " + source(status)));
             return;
         }
         boolean completed = "Completed".equals(status.state());
@@ -80,23 +78,25 @@ public final class Progress {
         if (reached >= PROVING) {
             once(
                     "step 2",
-                    () -> terminal.step("Step 2: Waiting for DRBD locks (" + proofSeconds + "s)"));
+                    () ->
+                            terminal.step(
+                                    "Step 2: Waiting for DRBD locks (" + drbdWaitSeconds + "s)"));
         }
         if (step.equals("AwaitingOperator")) {
             askForCommands(status);
         }
         if (reached >= GRANTING) {
-            if (told.contains("silent")) {
-                once("proof", () -> terminal.good(Outcome.message(status, "SourceStopped")));
+            if (printed.contains("unreachable")) {
+                once("verified", () -> terminal.success(Outcome.message(status, "SourceStopped")));
             }
-            once("released", () -> terminal.good("Locks released; " + cost(status)));
+            once("released", () -> terminal.success("Locks released; " + dataLoss(status)));
         }
         if (reached >= REMOVING) {
             starting(status, reached);
         }
     }
 
-    /** The commands change if hosts fail or return while a user types. */
+    /** The commands can change if nodes fail or return while the operator is running them. */
     private void askForCommands(FailoverStatus status) {
         List<String> commands =
                 OperatorCommands.in(List.of(Objects.requireNonNullElse(status.message(), "")))
@@ -104,12 +104,8 @@ public final class Progress {
         once(
                 "operator " + commands,
                 () -> {
-                    terminal.warning(
-                            "Now it is your turn: DRBD on "
-                                    + target(status)
-                                    + " waits for commands that only a person may give. Type on"
-                                    + " each node:");
-                    commands.forEach(line -> terminal.say("  " + line));
+                    terminal.warning(OperatorCommands.HEADING);
+                    commands.forEach(line -> terminal.println("  " + line));
                 });
     }
 
@@ -120,17 +116,17 @@ public final class Progress {
             if (vm.cluster().equals(source) && vm.state().equals("Stopped")) {
                 once(
                         "stopped " + vm.name(),
-                        () -> terminal.good(vm.name() + " stopped" + took(vm)));
+                        () -> terminal.success(vm.name() + " stopped" + took(vm)));
             }
         }
-        if (Outcome.reason(status, "SourceStopped").equals("P") && !told.contains("step 2")) {
-            // The states in between were missed, and by now all of them have stopped.
+        if (Outcome.reason(status, "SourceStopped").equals("P") && !printed.contains("step 2")) {
+            // The intermediate states were missed, but all VMs have stopped by now.
             members(status)
                     .forEach(
                             vm ->
                                     once(
                                             "stopped " + vm.name(),
-                                            () -> terminal.good(vm.name() + " stopped")));
+                                            () -> terminal.success(vm.name() + " stopped")));
         }
         if (reached >= PROVING
                 && members(status).stream()
@@ -139,11 +135,11 @@ public final class Progress {
                                         vm.cluster().equals(source)
                                                 && vm.state().equals("Unknown"))) {
             once(
-                    "silent",
+                    "unreachable",
                     () ->
                             terminal.warning(
                                     source
-                                            + " does not answer: DRBD has to prove that it cannot"
+                                            + " is unreachable. Checking with DRBD that it can no longer"
                                             + " write"));
         }
     }
@@ -158,15 +154,13 @@ public final class Progress {
         once(
                 "taints",
                 () ->
-                        terminal.good(
+                        terminal.success(
                                 "Taints removed"
-                                        + (taints.isEmpty()
-                                                ? ": none was in the way"
-                                                : ": " + taints)));
+                                        + (taints.isEmpty() ? " (none found)" : ": " + taints)));
         once("step 4", () -> terminal.step("Step 4: Starting VMs on " + target));
         for (MemberProgress vm : members(status)) {
             if (vm.cluster().equals(target) && !vm.state().equals("LeftBehind")) {
-                once("starting " + vm.name(), () -> terminal.good(vm.name() + " starting..."));
+                once("starting " + vm.name(), () -> terminal.success(vm.name() + " starting..."));
             }
         }
         once("step 5", () -> terminal.step("Step 5: Monitoring startup"));
@@ -174,25 +168,20 @@ public final class Progress {
             if (vm.cluster().equals(target) && vm.state().equals("Running")) {
                 once(
                         "running " + vm.name(),
-                        () -> terminal.good(vm.name() + " running" + took(vm)));
+                        () -> terminal.success(vm.name() + " running" + took(vm)));
             }
         }
     }
 
     private void once(String line, Runnable print) {
-        if (told.add(line)) {
+        if (printed.add(line)) {
             print.run();
         }
     }
 
     /** For example "Data loss: none". */
-    public static String cost(FailoverStatus status) {
+    public static String dataLoss(FailoverStatus status) {
         return DataLossText.sentence(status);
-    }
-
-    /** A size in binary units. */
-    public static String bytes(long bytes) {
-        return DataLossText.bytes(bytes);
     }
 
     private static String took(MemberProgress vm) {
@@ -213,7 +202,7 @@ public final class Progress {
         return Objects.requireNonNullElse(status.virtualMachines(), List.of());
     }
 
-    /** Whole seconds from the start of the work to its end. */
+    /** The failover's duration in seconds, rounded up. */
     public static long seconds(FailoverStatus status) {
         return status.startedAt() == null || status.finishedAt() == null
                 ? 0

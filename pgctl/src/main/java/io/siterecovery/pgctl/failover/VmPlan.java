@@ -10,15 +10,15 @@ import java.util.Optional;
 /**
  * What a failover will do with one VM.
  *
- * @param staysOff its owner switched it off, so it changes sites without being started
- * @param why what keeps it from failing over; empty if nothing does, or the whole group is refused
- * @param warning what to know before confirming; may be empty
+ * @param staysOff its owner powered it off, so it fails over without being started
+ * @param why what blocks its failover; empty if nothing does, or the whole group is refused
+ * @param warning shown before the confirmation prompt; may be empty
  */
 public record VmPlan(String name, Kind kind, boolean staysOff, String why, String warning) {
 
     public enum Kind {
         READY("ready"),
-        NEEDS_CONFIRMATION("to confirm"),
+        NEEDS_CONFIRMATION("awaiting confirmation"),
         /** Ready when the replication to the target has caught up. */
         WAITING("waiting for resync"),
         IN_PROGRESS("in progress"),
@@ -41,7 +41,7 @@ public record VmPlan(String name, Kind kind, boolean staysOff, String why, Strin
     }
 
     /**
-     * Reads a dry run that has ended.
+     * Reads the plans from a finished dry run.
      *
      * @param members the group's VMs, for a dry run without a forecast: that of an older control
      *     plane, or of a group that the control plane does not know
@@ -60,7 +60,7 @@ public record VmPlan(String name, Kind kind, boolean staysOff, String why, Strin
                 : forecast;
     }
 
-    /** The site that the VMs would leave; empty without a forecast. */
+    /** The source site; empty without a forecast. */
     public static Optional<String> source(FailoverStatus dryRun) {
         return reported(dryRun).stream()
                 .flatMap(vm -> Optional.ofNullable(vm.forecast()).stream())
@@ -68,7 +68,7 @@ public record VmPlan(String name, Kind kind, boolean staysOff, String why, Strin
                 .findFirst();
     }
 
-    /** The site that the VMs would go to, which a refused dry run names only in its forecast. */
+    /** The target site. A refused dry run reports it only in its forecast. */
     public static Optional<String> target(FailoverStatus dryRun) {
         return reported(dryRun).stream().map(MemberProgress::cluster).findFirst();
     }
@@ -93,7 +93,7 @@ public record VmPlan(String name, Kind kind, boolean staysOff, String why, Strin
 
     private static VmPlan derived(FailoverStatus dryRun, String name) {
         if (Outcome.isCompleted(dryRun)) {
-            return Outcome.leftBehind(dryRun).stream()
+            return Outcome.notRecovered(dryRun).stream()
                     .filter(vm -> vm.name().equals(name))
                     .map(
                             vm ->

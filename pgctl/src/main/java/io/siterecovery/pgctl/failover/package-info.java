@@ -1,4 +1,4 @@
-/** Follows a Failover and tells how it goes. */
+/** Watches a Failover and reports its progress and result. */
 @NullMarked
 package io.siterecovery.pgctl.failover;
 

@@ -1,7 +1,6 @@
 package io.siterecovery.pgctl.output;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.siterecovery.pgctl.cluster.Failure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -11,10 +10,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Templates of {@code -o jsonpath=}, as kubectl has them: {@code {.items[*].metadata.name}}, {@code
- * {range …}…{end}}, texts in quotes, and filters such as {@code [?(@.type=="Ready")]}.
+ * Evaluates kubectl-style {@code -o jsonpath=} templates: {@code {.items[*].metadata.name}}, {@code
+ * {range …}…{end}}, quoted literals, and filters such as {@code [?(@.type=="Ready")]}.
  */
-final class JsonPath {
+public final class JsonPath {
 
     private static final Pattern PART =
             Pattern.compile("\\{\\s*((?:\"(?:[^\"\\\\]|\\\\.)*\"|'[^']*'|[^}\"'])*?)\\s*}|([^{]+)");
@@ -37,14 +36,14 @@ final class JsonPath {
             at = part.end();
         }
         if (at < template.length()) {
-            throw unknown(template.substring(at));
+            throw new Unsupported(template.substring(at));
         }
     }
 
     /**
-     * Fills a template.
+     * Evaluates a template.
      *
-     * @throws Failure if it has a part that is unknown here
+     * @throws Unsupported if it uses syntax that pgctl does not implement
      */
     static String fill(String template, JsonNode root) {
         JsonPath path = new JsonPath(template.contains("{") ? template : "{" + template + "}");
@@ -88,7 +87,7 @@ final class JsonPath {
                 return i;
             }
         }
-        throw unknown("range without {end}");
+        throw new Unsupported("range without {end}");
     }
 
     private static List<JsonNode> select(String path, JsonNode root) {
@@ -105,7 +104,7 @@ final class JsonPath {
             at = step.end();
         }
         if (at < steps.length()) {
-            throw unknown(path);
+            throw new Unsupported(path);
         }
         return found;
     }
@@ -138,10 +137,16 @@ final class JsonPath {
                         == select(key, node).stream().anyMatch(one -> one.asText().equals(value));
     }
 
-    private static Failure unknown(String what) {
-        return Failure.configuration(
-                "pgctl does not understand this part of the jsonpath: "
-                        + what
-                        + ". Take -o json, and filter it with jq");
+    /** The template has a part that pgctl cannot evaluate. */
+    public static final class Unsupported extends RuntimeException {
+
+        private static final long serialVersionUID = 1;
+
+        private Unsupported(String what) {
+            super(
+                    "unsupported jsonpath expression: "
+                            + what
+                            + ". Use -o json and filter the output with jq");
+        }
     }
 }

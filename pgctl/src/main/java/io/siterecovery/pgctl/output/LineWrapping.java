@@ -6,9 +6,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * Breaks text between words, so that no line is longer than the terminal is wide. A command is
- * never broken: a shell would run its first line alone. Terminals copy a line that is too long as
- * one.
+ * Wraps text at word boundaries to fit the terminal. Commands are never wrapped, because a shell
+ * would run the first line on its own. An overlong line is still copied as a single line.
  */
 final class LineWrapping {
 
@@ -21,10 +20,10 @@ final class LineWrapping {
                             + "|[^ ]+)(?: |$)");
 
     /**
-     * The lines of a text.
+     * Wraps a text into lines.
      *
-     * @param first what the first line begins with
-     * @param further what all others begin with
+     * @param first the prefix of the first line
+     * @param further the prefix of all other lines
      */
     static List<String> lines(String first, String further, String text, int width) {
         List<String> lines = new ArrayList<>();
@@ -51,7 +50,7 @@ final class LineWrapping {
         return lines.isEmpty() ? List.of(first.stripTrailing()) : lines;
     }
 
-    /** Columns that a text takes; colours take none. */
+    /** The display width of a text, ignoring colour codes. */
     static int length(CharSequence text) {
         String visible = COLOUR.matcher(text).replaceAll("");
         return visible.codePointCount(0, visible.length());

@@ -11,9 +11,9 @@ import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.Yaml;
 
 /**
- * The form of a result, as {@code -o} names it. JSON and YAML are the resources themselves.
+ * The output format selected with {@code -o}. JSON and YAML print the full resources.
  *
- * @param template of a jsonpath; empty otherwise
+ * @param template the jsonpath template; empty for other formats
  */
 public record OutputFormat(Kind kind, String template) {
 
@@ -35,13 +35,13 @@ public record OutputFormat(Kind kind, String template) {
     /**
      * Reads the value of {@code -o}.
      *
-     * @throws IllegalArgumentException if there is no such form
+     * @throws IllegalArgumentException if the format is unknown
      */
-    public static OutputFormat read(String word) {
-        if (word.startsWith(JSONPATH)) {
-            return new OutputFormat(Kind.JSONPATH, word.substring(JSONPATH.length()));
+    public static OutputFormat read(String value) {
+        if (value.startsWith(JSONPATH)) {
+            return new OutputFormat(Kind.JSONPATH, value.substring(JSONPATH.length()));
         }
-        Kind kind = Kind.valueOf(word.toUpperCase(Locale.ROOT));
+        Kind kind = Kind.valueOf(value.toUpperCase(Locale.ROOT));
         if (kind == Kind.JSONPATH) {
             throw new IllegalArgumentException("jsonpath needs a template");
         }
@@ -52,15 +52,16 @@ public record OutputFormat(Kind kind, String template) {
         return kind == Kind.WIDE;
     }
 
-    /** True if the resources are printed and no table. */
+    /** True for every format except the tables. */
     public boolean raw() {
         return kind != Kind.TABLE && kind != Kind.WIDE;
     }
 
-    /** Text of one resource, or of a list of them. */
+    /** Renders one resource, or a list of resources. */
     public String of(List<JsonNode> resources, boolean single) {
         return switch (kind) {
-            case TABLE, WIDE -> throw new IllegalStateException("a table has columns");
+            case TABLE, WIDE ->
+                    throw new IllegalStateException("tables are rendered by the caller");
             case NAME -> String.join("\n", resources.stream().map(OutputFormat::name).toList());
             case JSON -> json(single ? resources.getFirst() : list(resources));
             case YAML -> yaml(single ? resources.getFirst() : list(resources));
@@ -70,7 +71,10 @@ public record OutputFormat(Kind kind, String template) {
         };
     }
 
-    /** Picocli asks for it at each start; the generated method would be compiled for that first. */
+    /**
+     * Written by hand because picocli calls it at startup, and the generated method is slow to
+     * link.
+     */
     @Override
     public String toString() {
         return kind == Kind.JSONPATH ? JSONPATH + template : kind.name().toLowerCase(Locale.ROOT);
@@ -93,7 +97,7 @@ public record OutputFormat(Kind kind, String template) {
         return list;
     }
 
-    /** JSON for people, which programs read as well. */
+    /** Pretty-prints JSON. */
     public static String json(JsonNode node) {
         try {
             return ResourceJson.mapper().writerWithDefaultPrettyPrinter().writeValueAsString(node);

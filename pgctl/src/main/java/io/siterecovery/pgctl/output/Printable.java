@@ -5,8 +5,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Escapes control characters, with which text from a resource could move the cursor, hide a warning
- * or reorder a command. The escapes are those of JSON, so JSON output keeps its meaning.
+ * Escapes control characters, so that text from a resource cannot move the cursor, hide a warning
+ * or reorder a command. It uses JSON escapes, so JSON output keeps its meaning.
  */
 public final class Printable {
 
@@ -14,8 +14,8 @@ public final class Printable {
             "[\\p{Cc}\\u061c\\u200e\\u200f\\u2028-\\u202e\\u2066-\\u2069]";
 
     /**
-     * Begins the colours that pgctl sets itself, until they are printed. Text from elsewhere cannot
-     * know the number, so it cannot set a colour.
+     * Marks pgctl's own colour codes until they are printed. External text cannot guess the random
+     * number, so it cannot set a colour.
      */
     private static final String OWN_COLOUR =
             "\u001b[" + (ThreadLocalRandom.current().nextLong() >>> 1) + ";";
@@ -45,7 +45,7 @@ public final class Printable {
         return OWN_COLOUR + code + "m" + text + OWN_COLOUR + "0m";
     }
 
-    /** Turns pgctl's own colours in an escaped text into those of the terminal. */
+    /** Converts pgctl's colour markers in an escaped text to ANSI codes. */
     static String withColours(String escaped) {
         return escaped.replace(OWN_COLOUR, "\u001b[");
     }

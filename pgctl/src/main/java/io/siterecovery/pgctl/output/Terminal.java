@@ -10,8 +10,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Standard output and the person in front of it. Colours, a line that is drawn again, and questions
- * exist on a terminal only.
+ * Writes pgctl's output and reads confirmations. Colours, the status line and prompts are used only
+ * on an interactive terminal.
  */
 public final class Terminal {
 
@@ -20,7 +20,7 @@ public final class Terminal {
 
     private final PrintStream out;
     private final PrintStream errors;
-    private final @Nullable Console person;
+    private final @Nullable Console console;
     private final boolean colours;
     private final boolean redraws;
     private final int width;
@@ -29,22 +29,22 @@ public final class Terminal {
     Terminal(
             PrintStream out,
             PrintStream errors,
-            @Nullable Console person,
+            @Nullable Console console,
             boolean colours,
             boolean redraws,
             int width) {
         this.out = out;
         this.errors = errors;
-        this.person = person;
+        this.console = console;
         this.colours = colours;
         this.redraws = redraws;
         this.width = width;
     }
 
-    /** The terminal of this process, or the files and pipes in its place. */
+    /** The standard streams of this process, which may be a terminal, files or pipes. */
     @SuppressWarnings("SystemConsoleNull") // With the provider java.base it still is null.
     public static Terminal ofProcess() {
-        // The other console of the JDK loads an editor for lines, which takes longer than all else.
+        // The JDK's default console loads a line editor, which would dominate the startup time.
         System.setProperty("jdk.console", "java.base");
         Console console = System.console();
         boolean interactive = console != null && console.isTerminal();
@@ -58,7 +58,7 @@ public final class Terminal {
                 interactive ? columns() : Integer.MAX_VALUE);
     }
 
-    /** Output to be read by a program or a test: no colours, no questions. */
+    /** Output for a program or a test: no colours and no prompts. */
     public static Terminal plain(PrintStream out, PrintStream errors) {
         return new Terminal(out, errors, null, false, false, Integer.MAX_VALUE);
     }
@@ -85,9 +85,9 @@ public final class Terminal {
         }
     }
 
-    /** True if a person can answer a question. */
+    /** True if the user can answer a prompt. */
     public boolean interactive() {
-        return person != null;
+        return console != null;
     }
 
     public int width() {
@@ -95,7 +95,7 @@ public final class Terminal {
     }
 
     /** Prints one line without wrapping it. Control characters and line breaks are escaped. */
-    public void say(String line) {
+    public void println(String line) {
         print(out, Printable.line(line));
     }
 
@@ -112,44 +112,52 @@ public final class Terminal {
         to.println(Printable.withColours(escaped));
     }
 
-    /** True if standard output has no reader any longer, as behind {@code | head}. */
+    /** True if standard output was closed by its reader, as with {@code | head}. */
     public synchronized boolean isClosed() {
         return out.checkError();
     }
 
-    /** Prints a sentence, broken between words where the terminal ends. */
+    /** Prints a message, wrapped to the terminal width. */
     public void sentence(String first, String further, String text) {
         for (String line : LineWrapping.lines(first, further, Printable.text(text), width)) {
             print(out, line);
         }
     }
 
-    /** Prints what is good news. */
-    public void good(String text) {
+    public void success(String text) {
         sentence(green("✓") + " ", "  ", text);
     }
 
-    /** Prints what went wrong. */
-    public void bad(String text) {
+    public void failure(String text) {
         sentence(red("✗") + " ", "  ", text);
     }
 
-    /** Prints what people should know before they go on. */
     public void warning(String text) {
         sentence(yellow("⚠") + " ", "  ", text);
     }
 
-    /** Prints the title of what begins now. */
+    /** Prints the heading of a step. */
     public void step(String text) {
-        say(bold("▶ " + text));
+        println(bold("▶ " + text));
     }
 
-    /** Prints to standard error: it does not belong to the result. */
+    /** Prints to standard error. */
     public void error(String text) {
         print(errors, Printable.message(text));
     }
 
-    /** Shows what is waited for, in one line that the next output replaces. */
+    /**
+     * Reports that a command stopped because it could not prompt.
+     *
+     * @param flags the flags that replace the prompt
+     */
+    public void confirmationRequired(String flags) {
+        error(
+                "pgctl: nothing was changed: cannot ask for confirmation without a terminal. Add "
+                        + flags);
+    }
+
+    /** Shows a status line, which the next output replaces. */
     public synchronized void wait(String text) {
         if (redraws) {
             String line = Printable.text(text.lines().findFirst().orElse(""));
@@ -167,14 +175,14 @@ public final class Terminal {
         }
     }
 
-    /** Asks a question that can be answered with yes; without a terminal the answer is no. */
+    /** Asks a yes-or-no question. Without a terminal, the answer is no. */
     public boolean confirm(String question) {
-        if (person == null) {
+        if (console == null) {
             return false;
         }
         out.print(Printable.withColours(Printable.line(question)) + " [y/N]: ");
         out.flush();
-        String answer = person.readLine();
+        String answer = console.readLine();
         return answer != null
                 && (answer.strip().toLowerCase(Locale.ROOT).equals("y")
                         || answer.strip().toLowerCase(Locale.ROOT).equals("yes"));

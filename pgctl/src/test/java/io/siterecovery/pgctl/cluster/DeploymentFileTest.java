@@ -23,7 +23,7 @@ class DeploymentFileTest {
                 "// demo\n{name: 'demo', /* few */ \"limits\": {\"groups\": 5,},}",
                 "# demo\n---\nname: demo # a test\nlimits:\n\tgroups: 5\n---\n"
             })
-    void reads_json_and_yaml_as_people_write_them(String text) throws IOException {
+    void reads_json_and_yaml_as_users_write_them(String text) throws IOException {
         assertThat(read(text).content())
                 .hasToString("{\"name\":\"demo\",\"limits\":{\"groups\":5}}");
     }
@@ -34,17 +34,17 @@ class DeploymentFileTest {
             quoteCharacter = '`',
             textBlock =
                     """
-                    {\\n"kubeconfig": s3cret}          | line 2: not JSON at column
-                    {\\n"a": {"b": "s3cret\\n"}}        | line 2: not JSON at column 20, near a.b: a string must end in
-                    {"a": [1,\\n2                      | line 2: not JSON at column 2, near a[1]: the file ends before
-                    {"name": "a",\\n"name": "b"}       | line 2: name is already set in line 1
+                    {\\n"kubeconfig": s3cret}          | line 2: invalid JSON at column
+                    {\\n"a": {"b": "s3cret\\n"}}        | line 2: invalid JSON at column 20, near a.b: a string cannot span lines
+                    {"a": [1,\\n2                      | line 2: invalid JSON at column 2, near a[1]: unexpected end of file
+                    {"name": "a",\\n"name": "b"}       | line 2: name is already set on line 1
                     {}\\n{}                            | line 2: a second document
                     name: a\\n---\\nname: b             | line 3: a second document
-                    name: a\\ntoken: s3cret: x         | line 2: not YAML
+                    name: a\\ntoken: s3cret: x         | line 2: invalid YAML
                     a: &x b\\nname: *x                 | line 2: name is a YAML alias
                     ``                                | line 1: expected an object
                     """)
-    void a_refusal_names_the_line_and_no_secret(String text, String refusal) {
+    void an_error_names_the_line_and_no_secret(String text, String refusal) {
         assertThatThrownBy(() -> read(text.translateEscapes()))
                 .hasMessageContaining("demo, " + refusal)
                 .hasMessageNotContaining("s3cret");
@@ -52,8 +52,7 @@ class DeploymentFileTest {
 
     @ParameterizedTest
     @CsvSource({"/namespaces/1, 4", "/clusters/dr/name, 6", "/clusters/dr/kubeconfig, 6", "/x, 1"})
-    void a_refusal_of_the_api_gets_the_line_of_its_field(String pointer, int line)
-            throws IOException {
+    void an_api_error_gets_the_line_of_its_field(String pointer, int line) throws IOException {
         DeploymentFile file = read("name: a\nnamespaces:\n- a\n- B\nclusters:\n  dr: {name: b}\n");
 
         assertThat(file.located(new Failure(Failure.Kind.REFUSED, "invalid", pointer)))

@@ -3,7 +3,7 @@ package io.siterecovery.pgctl.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.siterecovery.model.SecretText;
+import io.fabric8.kubernetes.client.Config;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -51,17 +51,16 @@ class KubeconfigTest {
                         """);
         Files.writeString(folder.resolve("token"), "secret\n");
 
-        ClusterAccess access =
+        Config access =
                 Kubeconfig.read(List.of(first, folder.resolve("missing"), second)).access(null);
 
-        assertThat(access.server()).hasToString("https://one:6443");
-        assertThat(access.namespace()).isEqualTo("staging");
-        assertThat(access.trust().authorities()).isEqualTo("authorities");
-        assertThat(access.trust().serverName()).isEqualTo("api");
-        assertThat(access.credential().token()).isEqualTo(SecretText.of("secret"));
-        assertThat(access.credential().impersonation())
-                .containsEntry("Impersonate-User", List.of("boss"))
-                .containsEntry("Impersonate-Group", List.of("a", "b"));
+        assertThat(access.getMasterUrl()).isEqualTo("https://one:6443/");
+        assertThat(access.getNamespace()).isEqualTo("staging");
+        assertThat(access.getCaCertData()).isEqualTo("authorities");
+        assertThat(access.getTlsServerName()).isEqualTo("api");
+        assertThat(access.getOauthToken()).isEqualTo("secret");
+        assertThat(access.getImpersonateUsername()).isEqualTo("boss");
+        assertThat(access.getImpersonateGroups()).containsExactly("a", "b");
     }
 
     @Test
@@ -80,12 +79,12 @@ class KubeconfigTest {
                         - {name: 1e3, user: {token: 0123}}
                         """);
 
-        ClusterAccess access = Kubeconfig.read(List.of(file)).access(null);
+        Config access = Kubeconfig.read(List.of(file)).access(null);
 
-        assertThat(access.cluster()).isEqualTo("007");
-        assertThat(access.namespace()).isEqualTo("010");
-        assertThat(access.credential().token()).isEqualTo(SecretText.of("0123"));
-        assertThat(access.trust().insecure()).isTrue();
+        assertThat(access.getCurrentContext().getContext().getCluster()).isEqualTo("007");
+        assertThat(access.getNamespace()).isEqualTo("010");
+        assertThat(access.getOauthToken()).isEqualTo("0123");
+        assertThat(access.isTrustCerts()).isTrue();
     }
 
     @Test
@@ -95,15 +94,16 @@ class KubeconfigTest {
                         folder.resolve("login"),
                         """
                         #!/bin/sh
+                        echo 'a message for the user' >&2
                         echo "$KUBERNETES_EXEC_INFO" | grep -q '"server":"https://one' || exit 7
                         echo "{\\"kind\\":\\"ExecCredential\\",\\"status\\":{\\"token\\":\\"$1-$WHO\\"}}"
                         """);
         assertThat(plugin.toFile().setExecutable(true)).isTrue();
         Path config = exec("./login");
 
-        ClusterAccess access = Kubeconfig.read(List.of(config)).access(null);
+        Config access = Kubeconfig.read(List.of(config)).access(null);
 
-        assertThat(access.credential().token()).isEqualTo(SecretText.of("for-me"));
+        assertThat(access.getOauthToken()).isEqualTo("for-me");
     }
 
     @Test
@@ -111,21 +111,22 @@ class KubeconfigTest {
         Path config = exec("./not-there");
         assertThatThrownBy(() -> Kubeconfig.read(List.of(config)).access(null))
                 .isInstanceOf(Failure.class)
-                .hasMessageContaining("not-there gave no credential")
+                .hasMessageContaining("not-there failed")
                 .hasMessageContaining("install it from the wiki");
     }
 
     @Test
-    void wrong_configurations_are_told_in_a_sentence() throws IOException {
+    void invalid_configurations_get_a_clear_error() throws IOException {
         assertThatThrownBy(() -> Kubeconfig.read(List.of(folder.resolve("none"))))
-                .hasMessageContaining("there is no kubeconfig");
+                .hasMessageContaining("not found. Set KUBECONFIG");
         Path broken = Files.writeString(folder.resolve("broken"), "clusters: [");
-        assertThatThrownBy(() -> Kubeconfig.read(List.of(broken))).hasMessageContaining("not YAML");
+        assertThatThrownBy(() -> Kubeconfig.read(List.of(broken)))
+                .hasMessageContaining("invalid YAML");
         Path good = Files.writeString(folder.resolve("good"), CLUSTER);
         assertThatThrownBy(() -> Kubeconfig.read(List.of(good)).access("nowhere"))
-                .hasMessageEndingWith("has no context nowhere; it has here, elsewhere");
+                .hasMessageEndingWith("has no context nowhere. Available: here, elsewhere");
         assertThatThrownBy(() -> Kubeconfig.read(List.of(good)).access("elsewhere"))
-                .hasMessageEndingWith("has no cluster two; it has one");
+                .hasMessageEndingWith("has no cluster two. Available: one");
     }
 
     private static final String COMPLETE =
@@ -155,10 +156,10 @@ class KubeconfigTest {
                         text.replace("\n", "\r\n"),
                         Charset.forName(encoding));
 
-        ClusterAccess access = Kubeconfig.read(List.of(file)).access(null);
+        Config access = Kubeconfig.read(List.of(file)).access(null);
 
-        assertThat(access.server()).hasToString("https://one:6443");
-        assertThat(access.credential().token()).isEqualTo(SecretText.of("s3cret"));
+        assertThat(access.getMasterUrl()).isEqualTo("https://one:6443/");
+        assertThat(access.getOauthToken()).isEqualTo("s3cret");
     }
 
     @ParameterizedTest
@@ -171,16 +172,16 @@ class KubeconfigTest {
                     https://one:6443 | https://one:64430000 | line 5: server is "https://one:64430000"
                     https://one:6443 | [a, b]              | line 5: server must be a single value
                     server:          | sever:              | line 5: cluster one has no server
-                    user: me         | user: you           | line 8: the kubeconfig has no user you; it has me
+                    user: me         | user: you           | line 8: the kubeconfig has no user you. Available: me
                     context: here    | context: there      | line 1: the kubeconfig has no context there
                     s3cret           | s3cret again        | line 12: the token must be one line
                     s3cret           | REDACTED            | line 12: token is REDACTED
-                    s3cret           | s3cret: x           | line 12: not YAML: mapping values are not allowed here
+                    s3cret           | s3cret: x           | line 12: invalid YAML: mapping values are not allowed here
                     token:           | tokenFile: missing # | line 12: tokenFile: cannot read
                     token:           | client-key-data:    | line 12: client-key-data must be a complete PEM file
                     users:           | ---\\nusers:         | line 10: a second YAML document
                     """)
-    void a_refusal_names_the_line_the_field_and_no_secret(String old, String by, String refusal)
+    void an_error_names_the_line_the_field_and_no_secret(String old, String by, String refusal)
             throws IOException {
         Path file =
                 Files.writeString(
@@ -192,15 +193,39 @@ class KubeconfigTest {
     }
 
     @Test
-    void aliases_cannot_expand_without_a_limit() throws IOException {
+    void aliases_are_not_expanded() throws IOException {
         StringBuilder text = new StringBuilder("a0: &a0 [x]\n");
         for (int i = 1; i < 16; i++) {
             text.append("a%1$d: &a%1$d [*a%2$d, *a%2$d, *a%2$d]\n".formatted(i, i - 1));
         }
-        Path file = Files.writeString(folder.resolve("config"), text);
+        Path file =
+                Files.writeString(
+                        folder.resolve("config"), text + COMPLETE.replace("s3cret", "*a15"));
 
-        assertThatThrownBy(() -> Kubeconfig.read(List.of(file)))
-                .hasMessageContaining("aliases expand");
+        assertThatThrownBy(() -> Kubeconfig.read(List.of(file)).access(null))
+                .hasMessageEndingWith("line 28: token must be a single value, not a list or a map");
+    }
+
+    @Test
+    void a_map_may_merge_itself() throws IOException {
+        Path file =
+                Files.writeString(
+                        folder.resolve("config"),
+                        COMPLETE.replace("token: s3cret", "<<: &a {<<: [*a, {token: s3cret}]}"));
+
+        assertThat(Kubeconfig.read(List.of(file)).access(null).getOauthToken()).isEqualTo("s3cret");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"[fd00::1], fd00::1", "api.example., api.example"})
+    void tls_server_name_is_read_as_certificates_have_it(String written, String name)
+            throws IOException {
+        Path file =
+                Files.writeString(
+                        folder.resolve("config"),
+                        COMPLETE.replace(":6443", ":6443\n    tls-server-name: '" + written + "'"));
+
+        assertThat(Kubeconfig.read(List.of(file)).access(null).getTlsServerName()).isEqualTo(name);
     }
 
     private Path exec(String command) throws IOException {

@@ -20,7 +20,7 @@ class OutcomeTest {
         "Failed, LockHeld, 3",
         "Failed, LockHeld Granted, 4"
     })
-    void the_exit_code_tells_where_the_group_is(String state, String held, int code) {
+    void the_exit_code_shows_which_site_owns_the_group(String state, String held, int code) {
         List<Condition> conditions =
                 Stream.of(held.split(" ", -1))
                         .filter(type -> !type.isEmpty())

@@ -24,7 +24,7 @@ class ProgressTest {
     private final Progress progress = new Progress(Terminal.plain(stream, stream), 30);
 
     @Test
-    void tells_a_planned_failover_in_the_five_steps_of_the_products_pages() throws IOException {
+    void prints_a_planned_failover_in_the_five_documented_steps() throws IOException {
         recorded("planned").forEach(progress::accept);
         assertThat(out.toString(StandardCharsets.UTF_8))
                 .isEqualTo(
@@ -36,7 +36,7 @@ class ProgressTest {
                         ▶ Step 2: Waiting for DRBD locks (30s)
                         ✓ Locks released; Data loss: none
                         ▶ Step 3: Removing quorum taints on cluster1
-                        ✓ Taints removed: none was in the way
+                        ✓ Taints removed (none found)
                         ▶ Step 4: Starting VMs on cluster1
                         ✓ app-server-1 starting...
                         ✓ app-server-2 starting...
@@ -49,7 +49,7 @@ class ProgressTest {
     }
 
     @Test
-    void tells_the_same_lines_if_only_the_last_state_was_seen() throws IOException {
+    void prints_the_same_lines_if_only_the_final_status_was_observed() throws IOException {
         recorded("planned").forEach(progress::accept);
         List<String> all = out.toString(StandardCharsets.UTF_8).lines().toList();
         out.reset();
@@ -63,13 +63,13 @@ class ProgressTest {
     }
 
     @Test
-    void says_why_a_lost_site_was_not_asked() throws IOException {
+    void reports_that_the_source_is_unreachable() throws IOException {
         recorded("emergency").forEach(progress::accept);
         assertThat(out.toString(StandardCharsets.UTF_8))
                 .startsWith(
                         """
                         ▶ Step 1: Stopping VMs on cluster1
-                        ⚠ cluster1 does not answer: DRBD has to prove that it cannot write
+                        ⚠ cluster1 is unreachable. Checking with DRBD that it can no longer write
                         ▶ Step 2: Waiting for DRBD locks (30s)
                         ✓ DRBD's quorum lets nothing on cluster1 write any more
                         ✓ Locks released; Data loss: none
@@ -78,10 +78,11 @@ class ProgressTest {
     }
 
     @Test
-    void the_way_back_ends_with_the_grant() throws IOException {
+    void cancelling_is_possible_until_ownership_is_transferred() throws IOException {
         for (FailoverStatus status : recorded("planned")) {
             progress.accept(status);
-            assertThat(progress.granted()).isEqualTo(status.message() != null && granted(status));
+            assertThat(progress.ownershipTransferred())
+                    .isEqualTo(status.message() != null && granted(status));
         }
     }
 

@@ -14,14 +14,14 @@ class PrintableTest {
 
     @Test
     void control_characters_are_printed_as_escapes() {
-        Terminal.plain(out, out).bad("a\033[2Jb\rc\u009bd\ne");
+        Terminal.plain(out, out).failure("a\033[2Jb\rc\u009bd\ne");
         assertThat(bytes.toString(UTF_8)).isEqualTo("✗ a\\u001b[2Jb\\u000dc\\u009bd\n  e\n");
     }
 
     @Test
     void a_terminal_keeps_its_colours_but_text_cannot_conceal_itself() {
         Terminal terminal = new Terminal(out, out, null, true, true, 80);
-        terminal.say(terminal.red("a\033[8mb"));
+        terminal.println(terminal.red("a\033[8mb"));
         assertThat(bytes.toString(UTF_8)).isEqualTo("\033[31ma\\u001b[8mb\033[0m\n");
     }
 
@@ -32,14 +32,14 @@ class PrintableTest {
 
     @Test
     void text_cannot_set_a_colour() {
-        new Terminal(out, out, null, true, true, 80).say("\033[32m✓");
+        new Terminal(out, out, null, true, true, 80).println("\033[32m✓");
         assertThat(bytes.toString(UTF_8)).isEqualTo("\\u001b[32m✓\n");
     }
 
     @Test
     void text_cannot_begin_a_line() {
         Terminal terminal = Terminal.plain(out, out);
-        terminal.say("Target: a\nReady for failover: YES");
+        terminal.println("Target: a\nReady for failover: YES");
         terminal.error("pgctl: a\nb");
         assertThat(bytes.toString(UTF_8))
                 .isEqualTo("Target: a\\u000aReady for failover: YES\npgctl: a\n  b\n");

@@ -5,38 +5,36 @@ import io.siterecovery.platform.Urgency;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the concurrent calls to one physical API server, for all deployments of this process
- * together. {@link FairQueue} gives each deployment a fair share. Further calls wait here and not
- * in the server, so that urgent ones can overtake them.
+ * Limits concurrent calls to one physical API server across all deployments in this process. {@link
+ * FairQueue} gives each deployment a fair share. Excess calls queue here rather than in the server,
+ * so that urgent ones can go first.
  *
- * <p>Calls wait as long as the server answers. When a call fails and its deployment has had no
- * answer since it was sent, all waiting calls of that deployment fail as well. They would otherwise
- * wait for a silent server.
+ * <p>Calls stay queued as long as the server responds. If a call fails and its deployment has had
+ * no response since it was sent, all of that deployment's queued calls fail too, rather than wait
+ * for an unreachable server.
  */
 final class ClusterCallLimiter {
 
     /**
-     * Enough to keep a server busy that answers within 0.1 s. The slowest part in the path of a
-     * write are KubeVirt's webhooks, with 200 requests per second. They answer this many calls in a
-     * fraction of a call's deadline.
+     * Enough to saturate a server that responds within 0.1 s. The slowest part of the write path is
+     * KubeVirt's webhooks, at 200 requests per second, which handle this many calls well within the
+     * deadline.
      */
-    private static final int CALLS_AT_ONCE = 32;
+    private static final int MAX_CONCURRENT_CALLS = 32;
 
-    private static final int WAITING_CALLS = 2_000;
+    private static final int MAX_QUEUED_CALLS = 2_000;
 
-    private final SpinLock lock = new SpinLock();
     private final FairQueue<Call<?>> queue;
     private final Map<String, Long> answered = new HashMap<>();
 
     ClusterCallLimiter() {
-        this(CALLS_AT_ONCE, WAITING_CALLS);
+        this(MAX_CONCURRENT_CALLS, MAX_QUEUED_CALLS);
     }
 
     /**
@@ -58,25 +56,20 @@ final class ClusterCallLimiter {
     <T> CompletableFuture<T> submit(
             String tenant, Urgency urgency, Supplier<CompletableFuture<T>> make) {
         Call<T> call = new Call<>(tenant, make);
-        Optional<List<Call<?>>> next =
-                lock.during(
-                        () ->
-                                queue.isFull(tenant, urgency)
-                                        ? Optional.empty()
-                                        : Optional.of(queue.add(tenant, urgency, call)));
-        if (next.isEmpty()) {
-            return CompletableFuture.failedFuture(notSent("too many calls are waiting"));
+        List<Call<?>> next;
+        synchronized (queue) {
+            if (queue.isFull(tenant, urgency)) {
+                return CompletableFuture.failedFuture(notSent("too many calls are waiting"));
+            }
+            next = queue.add(tenant, urgency, call);
         }
-        next.get().forEach(Call::send);
+        next.forEach(Call::send);
         return call.result;
     }
 
     private static KubernetesFailure notSent(String why) {
         return new KubernetesFailure(KubernetesFailure.Reason.UNREACHABLE, 0, "not sent: " + why);
     }
-
-    /** Calls that may start after one has ended, and waiting calls that fail. */
-    private record Released(List<Call<?>> failed, List<Call<?>> next) {}
 
     private final class Call<T> {
 
@@ -117,30 +110,29 @@ final class ClusterCallLimiter {
         }
 
         private void leave(Outcome outcome) {
-            Released released =
-                    lock.during(
-                            () -> {
-                                List<Call<?>> failed = failed(outcome);
-                                return new Released(failed, queue.release(tenant));
-                            });
-            released.next().forEach(Call::send);
-            released.failed()
-                    .forEach(
-                            call ->
-                                    call.result.completeExceptionally(
-                                            notSent("the server does not answer")));
+            List<Call<?>> failed;
+            List<Call<?>> next;
+            synchronized (queue) {
+                failed = failed(outcome);
+                next = queue.release(tenant);
+            }
+            next.forEach(Call::send);
+            failed.forEach(
+                    call ->
+                            call.result.completeExceptionally(
+                                    notSent("the API server is unreachable")));
         }
 
         private List<Call<?>> failed(Outcome outcome) {
             if (outcome == Outcome.ANSWERED) {
                 answered.put(tenant, System.nanoTime());
             }
-            return outcome == Outcome.FAILED && isSilent()
+            return outcome == Outcome.FAILED && isUnresponsive()
                     ? queue.removeWaiting(tenant)
                     : List.of();
         }
 
-        private boolean isSilent() {
+        private boolean isUnresponsive() {
             Long last = answered.get(tenant);
             return last == null || last < sent;
         }

@@ -11,9 +11,9 @@ import java.util.PriorityQueue;
 /**
  * Distributes a fixed number of permits among tenants.
  *
- * <p>Each tenant with work may hold an equal share, at least one permit. A tenant that never
- * releases its permits therefore cannot starve another, and a new tenant never waits. A single
- * tenant may use all permits. Within a tenant, urgent work goes first, then older work. Status
+ * <p>Each tenant with work may hold an equal share, and at least one permit. A tenant that never
+ * releases its permits therefore cannot starve another, and a new tenant never waits. A tenant that
+ * is alone may use all permits. Within a tenant, work is ordered by urgency, then by age. Status
  * updates may use a quarter of the tenant's share.
  *
  * <p>Pure: methods return the work that may start, and nothing waits here.

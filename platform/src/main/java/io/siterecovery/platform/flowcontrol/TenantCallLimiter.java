@@ -17,7 +17,7 @@ public final class TenantCallLimiter {
     private final String tenant;
     private volatile ClusterCallLimiter limiter = new ClusterCallLimiter();
     private volatile ClusterCallLimiter services = new ClusterCallLimiter();
-    private volatile ClusterCallLimiter patient = new ClusterCallLimiter();
+    private volatile ClusterCallLimiter slowServices = new ClusterCallLimiter();
 
     /**
      * Starts with a limiter that is not shared.
@@ -33,7 +33,7 @@ public final class TenantCallLimiter {
     public void setSite(String site) {
         limiter = limiters.of(site);
         services = limiters.of(site + " services");
-        patient = limiters.of(site + " services, long");
+        slowServices = limiters.of(site + " services, long");
     }
 
     public <T> CompletableFuture<T> submit(Urgency urgency, Supplier<CompletableFuture<T>> call) {
@@ -41,14 +41,15 @@ public final class TenantCallLimiter {
     }
 
     /**
-     * Limits requests to services inside the cluster on their own: a service that hangs must not
-     * use up the calls to the API server.
+     * Limits requests to in-cluster services separately, so that a hung service cannot exhaust the
+     * API server's permits.
      *
-     * @param deadline of the request; those that may take long do not hold up the others
+     * @param deadline of the request; long-running requests have their own limit, so that they do
+     *     not block short ones
      */
     public <T> CompletableFuture<T> submitToService(
             Urgency urgency, Duration deadline, Supplier<CompletableFuture<T>> request) {
-        ClusterCallLimiter by = deadline.compareTo(SHORT) > 0 ? patient : services;
+        ClusterCallLimiter by = deadline.compareTo(SHORT) > 0 ? slowServices : services;
         return by.submit(tenant, urgency, request);
     }
 }

@@ -6,10 +6,9 @@ import java.util.concurrent.locks.LockSupport;
 import jdk.management.VirtualThreadSchedulerMXBean;
 
 /**
- * Shares the processors among deployments. A virtual thread keeps its processor until it waits for
- * something. A deployment with a constant backlog may never wait, and as many such deployments as
- * there are processors would stop all others. So each one lets the others run after a slice of
- * time. Belongs to one context.
+ * Shares CPU time among deployments. A virtual thread keeps its carrier until it blocks, and a
+ * deployment with a constant backlog may never block. One such deployment per CPU would starve all
+ * others, so each yields after a time slice. Confined to one context.
  */
 public final class TimeSlice {
 
@@ -18,15 +17,7 @@ public final class TimeSlice {
     private static final VirtualThreadSchedulerMXBean SCHEDULER =
             ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
 
-    /** With so many waiting threads, each slice is followed by a wait of about four slices. */
-    private static final int LONG_BACKLOG = 4 * Runtime.getRuntime().availableProcessors();
-
     private long used;
-
-    /** Whether so many threads wait for a processor that more work would only delay them. */
-    public static boolean isBacklogLong() {
-        return SCHEDULER.getQueuedVirtualThreadCount() > LONG_BACKLOG;
-    }
 
     /** Runs work; afterwards waiting threads run first if the slice is used up. */
     public void run(Runnable work) {

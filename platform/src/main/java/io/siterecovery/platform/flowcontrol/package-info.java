@@ -1,4 +1,4 @@
-/** Limits of concurrent calls and their fair order among tenants. */
+/** Concurrency limits and fair scheduling between tenants. */
 @NullMarked
 package io.siterecovery.platform.flowcontrol;
 

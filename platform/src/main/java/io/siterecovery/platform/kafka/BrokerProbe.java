@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.errors.AuthenticationException;
 
 /**
- * Finds out whether the brokers are reachable, so that an outage is not blamed on the node agents.
- * It probes only while it is asked, once for all deployments. Any thread may ask.
+ * Checks whether the brokers are reachable, so that an outage is not blamed on the node agents. It
+ * probes on demand, once for all deployments. Thread-safe.
  */
 final class BrokerProbe {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -58,7 +58,7 @@ final class BrokerProbe {
         failedAt = probedAt;
         String reason =
                 cause instanceof AuthenticationException
-                        ? "its brokers reject the control plane's login"
+                        ? "the brokers rejected the control plane's credentials"
                         : "no broker responds";
         outage = Optional.of(new KafkaOutage(reason, false));
     }

@@ -49,21 +49,9 @@ final class KafkaEventReader implements EventReader {
 
     private static final Logger LOG = LoggerFactory.getLogger(KafkaEventReader.class);
     private static final Duration POLL = Duration.ofMillis(500);
-
-    /**
-     * Between polls of topics that only this process writes, as a rule: its own subscribers have
-     * its records already, and its records come back in batches. A new subscription does not wait
-     * for it.
-     */
-    private static final Duration REST = Duration.ofSeconds(1);
-
-    private static final Duration POLL_BETWEEN_RESTS = Duration.ofMillis(100);
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
     private static final Duration RETRY_AFTER_REFUSAL = Duration.ofSeconds(5);
     private static final Duration OFFSETS_TIMEOUT = Duration.ofDays(1);
-
-    /** How long a second subscription of a deployment's topic is expected. */
-    private static final Duration KEEP_RECORDS = Duration.ofSeconds(10);
 
     /** Header of a parked record: the reason why it was parked. */
     static final String REASON = "siterecovery-poison-reason";
@@ -76,91 +64,56 @@ final class KafkaEventReader implements EventReader {
     private final KafkaConsumer<String, byte[]> consumer;
     private final TopicOffsets offsets;
     private final KafkaEventWriter writer;
-    private final LocalLoopback loopback;
-    private final boolean rests;
     private final MeterRegistry metrics;
     private final Meters totals;
     private final Map<String, TopicReading> topics = new HashMap<>();
-    private final HeaderDecoder headerDecoder = new HeaderDecoder();
     private final List<TopicSubscription> added = new ArrayList<>();
 
     /**
-     * Topics whose subscriptions may have closed, filled up or emptied. Checking thousands of
-     * topics after each poll would take too long.
+     * Topics whose subscriptions may have closed, filled up or emptied. Only these are checked
+     * after a poll.
      */
     private final Set<TopicReading> changedTopics = new HashSet<>();
 
     private boolean assignmentChanged;
     private boolean polling;
-    private long rest = -1;
     private boolean changesPending;
     private boolean closed;
 
-    /**
-     * @param rests false: a record of another process is delivered at once
-     */
     KafkaEventReader(
             Vertx vertx,
             Configuration.Kafka kafka,
             TopicOffsets offsets,
             KafkaEventWriter writer,
-            LocalLoopback loopback,
-            boolean rests,
             MeterRegistry metrics) {
         this.vertx = vertx;
         this.offsets = offsets;
         this.writer = writer;
-        this.loopback = loopback;
-        this.rests = rests;
         this.metrics = metrics;
         this.totals = new Meters(metrics, Map.of());
-        Map<String, String> settings = KafkaSettings.consumer(kafka);
-        if (!rests) {
-            // These topics are few and stay, so no new one waits for a fetch that found nothing.
-            settings.put("fetch.max.wait.ms", String.valueOf(POLL.toMillis()));
-        }
         this.consumer =
                 KafkaConsumer.create(
-                        vertx, settings, new StringDeserializer(), new ByteArrayDeserializer());
+                        vertx,
+                        KafkaSettings.consumer(kafka),
+                        new StringDeserializer(),
+                        new ByteArrayDeserializer());
         this.context = vertx.getOrCreateContext();
     }
 
     @Override
     public Subscription subscribe(
             String topic, @Nullable String tenant, Handler<ReceivedEvent> handler) {
-        TopicSubscription subscription = subscription(topic, tenant, handler);
-        read(subscription);
-        return subscription;
-    }
-
-    @Override
-    public Subscription subscribeAhead(
-            String topic, @Nullable String tenant, Handler<ReceivedEvent> handler) {
-        TopicSubscription subscription = subscription(topic, tenant, handler);
-        loopback.open(subscription);
-        read(subscription);
-        return subscription;
-    }
-
-    private TopicSubscription subscription(
-            String topic, @Nullable String tenant, Handler<ReceivedEvent> handler) {
-        return new TopicSubscription(
-                topic, tenant, vertx.getOrCreateContext(), handler, this::changed);
-    }
-
-    /**
-     * Adds a subscription. It has caught up only after all records that this process published
-     * before are in the topic.
-     */
-    private void read(TopicSubscription subscription) {
+        TopicSubscription subscription =
+                new TopicSubscription(
+                        topic, tenant, vertx.getOrCreateContext(), handler, this::changed);
         context.runOnContext(
                 start -> {
                     added.add(subscription);
                     applyChanges();
                 });
-        writer.settled(subscription.topic())
-                .compose(_ -> offsets.range(subscription.topic(), OFFSETS_TIMEOUT))
+        offsets.range(topic, OFFSETS_TIMEOUT)
                 .onSuccess(range -> subscription.caughtUpAt(range.first(), range.end()));
+        return subscription;
     }
 
     Future<Void> close() {
@@ -196,13 +149,11 @@ final class KafkaEventReader implements EventReader {
             return;
         }
         polling = true;
-        vertx.cancelTimer(rest);
         changesPending = false;
         Future<Void> applied = apply();
         boolean idle = readable().findAny().isEmpty();
         // The client completes these on its own thread, but our state belongs to our context.
-        Duration poll = rests ? POLL_BETWEEN_RESTS : POLL;
-        applied.compose(ready -> idle ? Future.succeededFuture() : consumer.poll(poll))
+        applied.compose(ready -> idle ? Future.succeededFuture() : consumer.poll(POLL))
                 .onComplete(result -> context.runOnContext(now -> polled(result, idle)));
     }
 
@@ -211,34 +162,17 @@ final class KafkaEventReader implements EventReader {
         if (closed) {
             return;
         }
-        boolean needed = false;
         if (result.succeeded()) {
             if (result.result() != null) {
-                for (ConsumerRecord<String, byte[]> record : result.result().records()) {
-                    needed |= read(record);
-                }
+                result.result().records().forEach(this::read);
             }
         } else if (!(result.cause() instanceof WakeupException)) {
             failed(result.cause());
             return;
         }
-        if (rests
-                && !needed
-                && !changesPending
-                && result.result() != null
-                && isRead(result.result())) {
-            rest = vertx.setTimer(REST.toMillis(), fired -> context.runOnContext(now -> next()));
-        } else if (!idle || changesPending) {
+        if (!idle || changesPending) {
             next();
         }
-    }
-
-    /** Whether all topics were read to their ends. */
-    private boolean isRead(KafkaConsumerRecords<String, byte[]> polled) {
-        return polled.size() < KafkaSettings.MOST_POLLED
-                && topics.values().stream()
-                        .flatMap(reading -> reading.subscriptions().stream())
-                        .allMatch(subscription -> subscription.caughtUp().isComplete());
     }
 
     private Future<Void> apply() {
@@ -282,17 +216,6 @@ final class KafkaEventReader implements EventReader {
                 reading = new TopicReading(subscription.topic(), meters(subscription));
                 topics.put(subscription.topic(), reading);
                 assignmentChanged = true;
-                RecentRecords recent = reading.recent();
-                if (rests) {
-                    vertx.setTimer(
-                            KEEP_RECORDS.toMillis(),
-                            fired -> context.runOnContext(now -> recent.end()));
-                } else {
-                    recent.end();
-                }
-            } else if (reading.recent().isComplete()) {
-                reading.recent().deliver(subscription);
-                reading.recent().end();
             } else if (!reading.refused()) {
                 reading.rewound();
                 rewind.add(reading.partition());
@@ -317,9 +240,6 @@ final class KafkaEventReader implements EventReader {
 
     private void removeClosed() {
         for (TopicReading reading : List.copyOf(changedTopics)) {
-            reading.subscriptions().stream()
-                    .filter(TopicSubscription::isClosed)
-                    .forEach(loopback::close);
             reading.subscriptions().removeIf(TopicSubscription::isClosed);
             if (reading.subscriptions().isEmpty()) {
                 topics.remove(reading.partition().getTopic());
@@ -364,45 +284,36 @@ final class KafkaEventReader implements EventReader {
                                         }));
     }
 
-    /** Passes a record on. Returns whether a subscriber needed it. */
-    private boolean read(ConsumerRecord<String, byte[]> record) {
+    private void read(ConsumerRecord<String, byte[]> record) {
         TopicReading reading = topics.get(record.topic());
         if (reading == null) {
-            return false;
+            return;
         }
-        if (reading.startsOver(record.offset())) {
+        if (reading.startsOver(record.offset(), record.timestamp())) {
             LOG.atWarn()
                     .addKeyValue("topic", record.topic())
-                    .log("topic was created again; reading it from the start");
-        }
-        Header header = record.headers().lastHeader("ce_id");
-        String id =
-                header == null || header.value() == null
-                        ? ""
-                        : new String(header.value(), StandardCharsets.UTF_8);
-        List<TopicSubscription> listeners =
-                reading.listeners(record.key() == null ? "" : record.key(), id, record.offset());
-        if (listeners.isEmpty() && !reading.recent().isComplete()) {
-            return false;
+                    .log("topic was recreated; reading it from the beginning");
         }
         try {
-            ReceivedEvent event = event(record, headerDecoder.decode(record.headers()));
-            reading.recent().keep(record.offset(), event);
-            listeners.forEach(listener -> listener.offer(event));
+            ReceivedEvent event = event(record);
+            reading.subscriptions().forEach(subscription -> subscription.offer(event));
             changedTopics.add(reading);
         } catch (EventCodec.Unreadable unreadable) {
             if (reading.park(record.offset())) {
                 park(reading, record, String.valueOf(unreadable.getMessage()));
             }
-            reading.recent().keep(record.offset(), null);
             reading.skip(record.offset());
         }
-        return !listeners.isEmpty();
     }
 
-    private static ReceivedEvent event(
-            ConsumerRecord<String, byte[]> record, Map<String, String> headers)
+    private static ReceivedEvent event(ConsumerRecord<String, byte[]> record)
             throws EventCodec.Unreadable {
+        Map<String, String> headers = new HashMap<>();
+        for (Header header : record.headers()) {
+            if (header.value() != null) {
+                headers.put(header.key(), new String(header.value(), StandardCharsets.UTF_8));
+            }
+        }
         byte[] value = record.value();
         String key = record.key() == null ? "" : record.key();
         Record data =
@@ -428,7 +339,7 @@ final class KafkaEventReader implements EventReader {
                     .addKeyValue("topic", record.topic())
                     .addKeyValue("offset", record.offset())
                     .addKeyValue("reason", reason)
-                    .log("record fits no schema; parked");
+                    .log("skipping a record that matches no schema");
         }
         String tenant = reading.tenant();
         if (tenant == null) {
@@ -447,6 +358,7 @@ final class KafkaEventReader implements EventReader {
                                 LOG.atError()
                                         .addKeyValue("tenant", tenant)
                                         .addKeyValue("origin", origin)
-                                        .log("cannot park a record that fits no schema"));
+                                        .log(
+                                                "failed to copy an invalid record to the poison topic"));
     }
 }

@@ -10,13 +10,9 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import java.util.OptionalInt;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The Kafka clients of this process: an admin client, a consumer for agents' topics, and a producer
- * and a consumer for each hundred deployments.
- */
+/** The Kafka clients of this process: an admin client, a producer and two consumers. */
 public final class KafkaEvents {
 
     private final Vertx vertx;
@@ -27,16 +23,11 @@ public final class KafkaEvents {
     public KafkaEvents(Vertx vertx, Configuration.Kafka kafka, MeterRegistry metrics) {
         this.vertx = vertx;
         this.offsets = new TopicOffsets(vertx, kafka);
-        LocalLoopback loopback = new LocalLoopback();
-        this.writer = new KafkaEventWriter(vertx, kafka, offsets, loopback);
-        Function<Boolean, KafkaEventReader> reader =
-                rests ->
-                        new KafkaEventReader(
-                                vertx, kafka, offsets, writer, loopback, rests, metrics);
+        this.writer = new KafkaEventWriter(vertx, kafka, offsets);
         this.readers =
                 new Readers(
-                        new KafkaClientPool<>(() -> reader.apply(true), KafkaEventReader::close),
-                        reader.apply(false));
+                        new KafkaEventReader(vertx, kafka, offsets, writer, metrics),
+                        new KafkaEventReader(vertx, kafka, offsets, writer, metrics));
     }
 
     public EventReader reader() {
@@ -59,7 +50,7 @@ public final class KafkaEvents {
                 : writer;
     }
 
-    /** Succeeds if the brokers answer. */
+    /** Succeeds if the brokers are reachable. */
     public Future<Void> reachable() {
         return offsets.reachable();
     }
@@ -73,23 +64,13 @@ public final class KafkaEvents {
      * Agent topics have their own consumer. On a shared one, heartbeats would wait behind the
      * deployments' topics at start, and agents would be reported as down.
      */
-    private record Readers(KafkaClientPool<KafkaEventReader> deployments, KafkaEventReader sites)
+    private record Readers(KafkaEventReader deployments, KafkaEventReader sites)
             implements EventReader {
 
         @Override
         public Subscription subscribe(
                 String topic, @Nullable String tenant, Handler<ReceivedEvent> handler) {
-            return of(tenant).subscribe(topic, tenant, handler);
-        }
-
-        @Override
-        public Subscription subscribeAhead(
-                String topic, @Nullable String tenant, Handler<ReceivedEvent> handler) {
-            return of(tenant).subscribeAhead(topic, tenant, handler);
-        }
-
-        private EventReader of(@Nullable String tenant) {
-            return tenant == null ? sites : deployments.of(tenant);
+            return (tenant == null ? sites : deployments).subscribe(topic, tenant, handler);
         }
 
         Future<Void> close() {

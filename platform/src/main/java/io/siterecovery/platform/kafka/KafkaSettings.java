@@ -15,23 +15,19 @@ public final class KafkaSettings {
     /**
      * The records of a poll are handled in one turn of an event loop that other work needs, too.
      */
-    static final int MOST_POLLED = 100;
+    private static final int MAX_POLLED = 100;
 
     private static final int ADMIN_TIMEOUT_MS = 10_000;
 
     /** How long a send may block while the producer reads the metadata of an existing topic. */
     private static final int PRODUCER_BLOCK_MS = 10_000;
 
-    private static final int PRODUCER_BUFFER_BYTES = 4 << 20;
-
     static Map<String, String> producer(Configuration.Kafka kafka) {
         Map<String, String> settings = client(kafka);
         settings.put("acks", "all");
         settings.put("enable.idempotence", "true");
-        // No work in this process waits for a record to return, so records are sent in batches.
-        settings.put("linger.ms", "50");
-        // The producer never gives back the memory of a burst. Further records wait in its callers.
-        settings.put("buffer.memory", String.valueOf(PRODUCER_BUFFER_BYTES));
+        // Each step of a failover waits for facts to pass through the broker.
+        settings.put("linger.ms", "0");
         settings.put("max.block.ms", String.valueOf(PRODUCER_BLOCK_MS));
         long deliveryMs = kafka.deliveryTimeout().toMillis();
         settings.put("delivery.timeout.ms", String.valueOf(deliveryMs));
@@ -48,7 +44,7 @@ public final class KafkaSettings {
         settings.put("fetch.min.bytes", "1");
         // A newly assigned topic waits until the running fetch ends.
         settings.put("fetch.max.wait.ms", "100");
-        settings.put("max.poll.records", String.valueOf(MOST_POLLED));
+        settings.put("max.poll.records", String.valueOf(MAX_POLLED));
         return settings;
     }
 
@@ -105,17 +101,18 @@ public final class KafkaSettings {
         settings.put("metric.reporters", "");
         settings.put("enable.metrics.push", "false");
         if (kafka.loginDir() != null && KafkaLogin.hasPassword(kafka.securityProtocol())) {
-            settings.put("sasl.client.callback.handler.class", PresentPassword.class.getName());
-            settings.put(PresentPassword.FOLDER, kafka.loginDir().toString());
+            settings.put(
+                    "sasl.client.callback.handler.class", ReloadingLoginHandler.class.getName());
+            settings.put(ReloadingLoginHandler.FOLDER, kafka.loginDir().toString());
         }
         boolean hasFiles = kafka.loginDir() != null || kafka.caFile() != null;
         if (hasFiles && KafkaLogin.isEncrypted(kafka.securityProtocol())) {
-            settings.put("ssl.engine.factory.class", PresentCertificates.class.getName());
+            settings.put("ssl.engine.factory.class", ReloadingSslEngineFactory.class.getName());
             if (kafka.loginDir() != null) {
-                settings.put(PresentCertificates.FOLDER, kafka.loginDir().toString());
+                settings.put(ReloadingSslEngineFactory.FOLDER, kafka.loginDir().toString());
             }
             if (kafka.caFile() != null) {
-                settings.put(PresentCertificates.AUTHORITY, kafka.caFile().toString());
+                settings.put(ReloadingSslEngineFactory.AUTHORITY, kafka.caFile().toString());
             }
         }
         return settings;

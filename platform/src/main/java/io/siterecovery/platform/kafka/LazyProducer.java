@@ -3,17 +3,15 @@ package io.siterecovery.platform.kafka;
 import io.siterecovery.events.KafkaLogin;
 import java.time.Duration;
 import java.util.function.Supplier;
-import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.Producer;
-import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A producer that is opened for the first record. Its topic has been found by then, so a broker has
- * accepted its user. Another broker may not know the user yet and refuse it. Such a producer fails
- * for every further record, so it is replaced with the next one.
+ * The producer that all topics share. It is opened after the first topic has been found, so a
+ * broker has accepted its user. Another broker may not know the user yet and refuse it. Such a
+ * producer fails for every further record and must be discarded. All methods may block.
  */
 final class LazyProducer {
 
@@ -27,24 +25,7 @@ final class LazyProducer {
         this.opening = opening;
     }
 
-    void send(ProducerRecord<String, byte[]> record, Callback sent) {
-        Producer<String, byte[]> producer = opened();
-        try {
-            var _ = producer.send(record, sent);
-        } catch (RuntimeException e) {
-            discard(producer, e);
-            throw e;
-        }
-    }
-
-    synchronized void close(Duration timeout) {
-        closed = true;
-        if (opened != null) {
-            opened.close(timeout);
-        }
-    }
-
-    private synchronized Producer<String, byte[]> opened() {
+    synchronized Producer<String, byte[]> get() {
         if (closed) {
             throw new IllegalStateException("closed");
         }
@@ -54,13 +35,21 @@ final class LazyProducer {
         return opened;
     }
 
-    private synchronized void discard(Producer<String, byte[]> producer, RuntimeException cause) {
+    /** Closes a producer that has failed, unless it was replaced already. */
+    synchronized void discard(Producer<String, byte[]> producer, Throwable cause) {
         if (producer.equals(opened) && !closed) {
             LOG.atWarn()
                     .addKeyValue("reason", KafkaLogin.reason(cause))
-                    .log("Kafka producer failed; the next record opens a new one");
+                    .log("Kafka producer failed; it will be recreated for the next record");
             opened = null;
             producer.close(Duration.ZERO);
+        }
+    }
+
+    synchronized void close(Duration timeout) {
+        closed = true;
+        if (opened != null) {
+            opened.close(timeout);
         }
     }
 }

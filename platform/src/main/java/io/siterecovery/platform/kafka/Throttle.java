@@ -2,7 +2,8 @@ package io.siterecovery.platform.kafka;
 
 import io.github.bucket4j.Bucket;
 import io.siterecovery.events.TenantTopic;
-import io.siterecovery.events.TenantTopic.Keeping;
+import io.siterecovery.events.cluster.FactKey;
+import io.siterecovery.model.ResourceKind;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -12,14 +13,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Limits the bytes per second that are written for the states of a deployment's clusters. Above the
- * limit, records wait, and only the latest state of each key is kept. Readers in this process have
- * received it by then. While a failover writes its steps, no record waits. May be used from any
- * thread.
+ * limit, records wait, and only the latest state of each key is kept. May be used from any thread.
+ *
+ * <p>The limit must not delay a failover or hide a fault. So DRBD states, heartbeats and a
+ * cluster's reachability never wait, and no record waits while a failover is requested or running.
  */
 final class Throttle {
 
@@ -37,15 +37,16 @@ final class Throttle {
      */
     private static final Duration OPERATION_TIMEOUT = Duration.ofMinutes(1);
 
+    private static final Set<String> FAILOVERS =
+            Set.of(ResourceKind.FAILOVER.qualified(), ResourceKind.ALIAS_FAILOVER.qualified());
+
     private final Vertx vertx;
     private final Bucket bytes;
     private final String operations;
-    private final Set<String> states;
-    private final Map<Key, Waiting> waiting = new LinkedHashMap<>();
+    private final String facts;
+    private final Map<String, Waiting> waiting = new LinkedHashMap<>();
     private boolean pausing;
     private long operationEnds = System.nanoTime();
-
-    private record Key(String topic, String key) {}
 
     private record Waiting(int size, Supplier<Future<Long>> sending, Promise<Long> sent) {}
 
@@ -60,11 +61,7 @@ final class Throttle {
                                                         bytesPerSecond, Duration.ofSeconds(1)))
                         .build();
         this.operations = TenantTopic.OPERATIONS.of(deployment);
-        this.states =
-                Stream.of(TenantTopic.values())
-                        .filter(topic -> topic.keeping() instanceof Keeping.LatestOfKey)
-                        .map(topic -> topic.of(deployment))
-                        .collect(Collectors.toUnmodifiableSet());
+        this.facts = TenantTopic.CLUSTERS.of(deployment);
     }
 
     /**
@@ -75,27 +72,28 @@ final class Throttle {
      */
     synchronized Future<Long> send(
             String topic, String key, int size, Supplier<Future<Long>> sending) {
-        if (topic.equals(operations)) {
+        String kind = topic.equals(facts) ? FactKey.parse(key).kind() : "";
+        if (topic.equals(operations) || FAILOVERS.contains(kind)) {
             operationEnds = System.nanoTime() + OPERATION_TIMEOUT.toNanos();
             sendWaiting();
         }
-        if (!states.contains(topic)) {
+        if (kind.isEmpty()) {
             return sending.get();
         }
         if (maySend()) {
             return sendNow(size, sending);
         }
         Promise<Long> sent = Promise.promise();
-        Waiting before = waiting.put(new Key(topic, key), new Waiting(size, sending, sent));
+        Waiting before = waiting.put(key, new Waiting(size, sending, sent));
         if (before != null) {
-            before.sent().fail("overtaken by a later state of " + key);
+            before.sent().fail("superseded by a newer state of " + key);
         }
         return sent.future();
     }
 
     /** Discards all waiting records. */
     synchronized void drop() {
-        waiting.values().forEach(each -> each.sent().fail("its writer has stopped"));
+        waiting.values().forEach(each -> each.sent().fail("the writer was stopped"));
         waiting.clear();
     }
 

@@ -3,7 +3,6 @@ package io.siterecovery.platform.kafka;
 import io.siterecovery.platform.Meters;
 import io.siterecovery.platform.Metric;
 import io.vertx.kafka.client.common.TopicPartition;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -19,8 +18,9 @@ final class TopicReading {
     // Metrics count them on another thread.
     private final List<TopicSubscription> subscriptions = new CopyOnWriteArrayList<>();
     private final Meters meters;
-    private final RecentRecords recent = new RecentRecords();
     private long lastRead = -1;
+    private long highestOffset = -1;
+    private long latestTimestamp = Long.MIN_VALUE;
     private long parkedUpTo = -1;
     private long nextLog = Long.MIN_VALUE;
     private boolean paused;
@@ -38,10 +38,6 @@ final class TopicReading {
     /** The metrics of this topic; closed with its last subscription. */
     Meters meters() {
         return meters;
-    }
-
-    RecentRecords recent() {
-        return recent;
     }
 
     TopicPartition partition() {
@@ -84,30 +80,19 @@ final class TopicReading {
     }
 
     /**
-     * Whether the offset went back without a rewind. The topic was then deleted and created again.
+     * Whether the topic was deleted and created again: the offset went back without a rewind, or an
+     * offset that was read before has a newer record now.
      */
-    boolean startsOver(long offset) {
-        boolean over = offset <= lastRead;
+    boolean startsOver(long offset, long timestamp) {
+        boolean over =
+                offset <= lastRead || (offset <= highestOffset && timestamp > latestTimestamp);
         lastRead = offset;
+        highestOffset = over ? offset : Math.max(highestOffset, offset);
+        latestTimestamp = Math.max(latestTimestamp, timestamp);
         if (over) {
-            recent.end();
             subscriptions.forEach(TopicSubscription::startOver);
         }
         return over;
-    }
-
-    /**
-     * The subscriptions that need a record. The others have already received it, or a later one of
-     * its key, from this process.
-     */
-    List<TopicSubscription> listeners(String key, String id, long offset) {
-        List<TopicSubscription> listeners = new ArrayList<>();
-        for (TopicSubscription subscription : subscriptions) {
-            if (!subscription.canSkip(key, id, offset)) {
-                listeners.add(subscription);
-            }
-        }
-        return listeners;
     }
 
     /** Skips a record that fits no schema. */

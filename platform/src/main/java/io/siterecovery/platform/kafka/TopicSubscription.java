@@ -7,8 +7,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -21,11 +19,6 @@ import org.slf4j.LoggerFactory;
 /**
  * Passes records from the reader's context to the subscriber's, in order and one at a time, even if
  * the handler waits.
- *
- * <p>Records of this process may be delivered before the broker returns them. Until the broker has
- * returned the last of them for a key, its other records of that key are older and are skipped. The
- * subscriber therefore ends with the last record in the topic, also if another process writes
- * there.
  */
 final class TopicSubscription implements Subscription {
 
@@ -46,18 +39,10 @@ final class TopicSubscription implements Subscription {
     private final AtomicInteger queued = new AtomicInteger();
     private final AtomicBoolean draining = new AtomicBoolean();
     private final TimeSlice slice = new TimeSlice();
-
-    /**
-     * Id ({@code ce_id}) of the last record of each key that was delivered ahead and that the
-     * broker has not returned yet.
-     */
-    private final Map<String, String> expected = new HashMap<>();
-
     private long offered = -1;
     private volatile long position;
     private volatile long endAtStart = Long.MAX_VALUE;
     private volatile boolean closed;
-    private volatile @Nullable String skippedPrefix;
 
     /**
      * Prepares the subscription.
@@ -85,11 +70,6 @@ final class TopicSubscription implements Subscription {
     @Override
     public long position() {
         return position;
-    }
-
-    @Override
-    public void passOver(String idPrefix) {
-        skippedPrefix = idPrefix;
     }
 
     @Override
@@ -130,63 +110,8 @@ final class TopicSubscription implements Subscription {
         context.runOnContext(now -> checkCaughtUp());
     }
 
-    /**
-     * Whether the subscriber does not need a record: it may be skipped, was delivered ahead, or is
-     * older than one that was. Called on the reader's context.
-     */
-    boolean canSkip(String key, String id, long offset) {
-        String prefix = skippedPrefix;
-        if (prefix != null && id.startsWith(prefix)) {
-            add(new Item(offset, null));
-            return true;
-        }
-        synchronized (expected) {
-            String last = expected.get(key);
-            if (last == null) {
-                return false;
-            }
-            if (last.equals(id)) {
-                expected.remove(key);
-            }
-            add(new Item(offset, null));
-            return true;
-        }
-    }
-
     void offer(ReceivedEvent event) {
-        synchronized (expected) {
-            if (!canSkip(event.key(), id(event), event.offset())) {
-                add(new Item(event.offset(), event));
-            }
-        }
-    }
-
-    /** Delivers a record before the broker returns it. Called on the writer's context. */
-    void deliverAhead(ReceivedEvent event) {
-        synchronized (expected) {
-            if (!closed) {
-                expected.put(event.key(), id(event));
-                enqueue(new Item(ReceivedEvent.AHEAD, event));
-            }
-        }
-    }
-
-    /** Delivers a record that the broker will never return. */
-    void deliverOnly(ReceivedEvent event) {
-        if (!closed) {
-            enqueue(new Item(ReceivedEvent.AHEAD, event));
-        }
-    }
-
-    /** Stops waiting for the broker to return a record that was delivered ahead. */
-    void stopExpecting(ReceivedEvent event) {
-        synchronized (expected) {
-            expected.remove(event.key(), id(event));
-        }
-    }
-
-    private static String id(ReceivedEvent event) {
-        return event.headers().getOrDefault("ce_id", "");
+        add(new Item(event.offset(), event));
     }
 
     /** Skips a record that fits no schema. */
@@ -196,9 +121,6 @@ final class TopicSubscription implements Subscription {
 
     void startOver() {
         offered = -1;
-        synchronized (expected) {
-            expected.clear();
-        }
     }
 
     private void add(Item item) {
@@ -206,10 +128,6 @@ final class TopicSubscription implements Subscription {
             return;
         }
         offered = item.offset();
-        enqueue(item);
-    }
-
-    private void enqueue(Item item) {
         queue.add(item);
         queued.incrementAndGet();
         drainSoon();
@@ -229,9 +147,7 @@ final class TopicSubscription implements Subscription {
             }
             boolean wasFull = queued.getAndDecrement() == RESUME_BELOW + 1;
             slice.run(() -> handle(item.event()));
-            if (item.offset() != ReceivedEvent.AHEAD) {
-                position = item.offset() + 1;
-            }
+            position = item.offset() + 1;
             checkCaughtUp();
             if (wasFull) {
                 changed.accept(this);

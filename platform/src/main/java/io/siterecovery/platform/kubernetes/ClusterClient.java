@@ -3,6 +3,10 @@ package io.siterecovery.platform.kubernetes;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.client.dsl.EditReplacePatchable;
+import io.fabric8.kubernetes.client.dsl.Resource;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.AddressRules;
 import io.siterecovery.platform.ClusterIdentity;
@@ -18,70 +22,39 @@ import io.siterecovery.platform.ObjectName;
 import io.siterecovery.platform.Selector;
 import io.siterecovery.platform.ServiceAnswer;
 import io.siterecovery.platform.ServiceRequest;
+import io.siterecovery.platform.Urgency;
 import io.siterecovery.platform.Watch;
 import io.siterecovery.platform.flowcontrol.TenantCallLimiter;
-import io.siterecovery.platform.kubernetes.http.ApiAnswers;
-import io.siterecovery.platform.kubernetes.http.ApiCalls;
-import io.siterecovery.platform.kubernetes.http.ApiConnection;
-import io.siterecovery.platform.kubernetes.http.ApiConnection.Answer;
-import io.siterecovery.platform.kubernetes.http.ApiConnection.Body;
-import io.siterecovery.platform.kubernetes.http.ApiPath;
-import io.siterecovery.platform.kubernetes.http.PauseTolerantTimeout;
-import io.siterecovery.platform.kubernetes.http.WatchSource;
-import io.siterecovery.platform.kubernetes.watch.NameTrackingFollower;
-import io.siterecovery.platform.kubernetes.watch.ObjectCache;
-import io.siterecovery.platform.kubernetes.watch.Reflectors;
-import io.siterecovery.platform.kubernetes.watch.WatchMultiplexer;
-import io.vertx.core.Context;
+import io.siterecovery.platform.kubernetes.transport.ApiConnection;
+import io.siterecovery.platform.kubernetes.transport.ApiResponses;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A client of one API server with one credential, based on {@link ApiConnection}. */
+/** A client of one API server with one credential, based on fabric8's client. */
 final class ClusterClient extends KubernetesCluster {
 
     private final Vertx vertx;
     private final String name;
     private final ApiCalls calls;
     private final ApiConnection connection;
-    private final @Nullable WatchMultiplexer sharedWatches;
+    private final String server;
     private final ObjectCache objects;
-    private final RecentProbe recentProbe;
     private final Reflectors reflectors;
     private final ClusterIdentification identification;
     private volatile boolean suspected;
-
-    private ClusterClient(
-            Vertx vertx,
-            String name,
-            ApiConnection connection,
-            ApiCalls calls,
-            TenantCallLimiter limiter,
-            ObjectCache objects,
-            RecentProbe recentProbe,
-            @Nullable WatchMultiplexer sharedWatches) {
-        this.vertx = vertx;
-        this.name = name;
-        this.connection = connection;
-        this.calls = calls;
-        this.objects = objects;
-        this.recentProbe = recentProbe;
-        this.sharedWatches = sharedWatches;
-        this.reflectors =
-                new Reflectors(
-                        name,
-                        calls,
-                        connection.executor(),
-                        (kind, object, event) -> objects.put(this, kind, object, event));
-        this.identification = new ClusterIdentification(calls, limiter, reflectors);
-    }
 
     /**
      * Creates a client; nothing is sent yet.
@@ -93,7 +66,7 @@ final class ClusterClient extends KubernetesCluster {
      * @param addresses checked now and at each connection; null: all addresses are allowed
      * @throws AddressRules.Forbidden if the server's address is forbidden
      */
-    static ClusterClient of(
+    ClusterClient(
             Vertx vertx,
             String name,
             Kubeconfig kubeconfig,
@@ -109,42 +82,31 @@ final class ClusterClient extends KubernetesCluster {
                 // The name may become resolvable later. It is checked again at each connection.
             }
         }
-        ApiConnection connection = new ApiConnection(vertx, kubeconfig, addresses);
-        ClusterClient cluster =
-                new ClusterClient(
-                        vertx,
+        this.vertx = vertx;
+        this.name = name;
+        this.server = server(kubeconfig);
+        this.connection = new ApiConnection(vertx, kubeconfig, deadline, addresses);
+        this.calls = new ApiCalls(connection, deadline, limiter);
+        this.objects = objects;
+        this.reflectors =
+                new Reflectors(
                         name,
-                        connection,
-                        new ApiCalls(connection, deadline, limiter),
-                        limiter,
-                        objects,
-                        new RecentProbe(),
-                        null);
+                        calls,
+                        (kind, object, event) -> objects.put(this, kind, object, event));
+        this.identification = new ClusterIdentification(calls, limiter, reflectors);
         if (expectedUid != null) {
-            cluster.identification.expect(expectedUid);
+            identification.expect(expectedUid);
         }
-        return cluster;
     }
 
-    /**
-     * Creates a client for another tenant, with the same credential and connection. Closing it ends
-     * only its own calls and watches.
-     *
-     * @param sharedWatches serves its watches from one watch of all namespaces
-     */
-    ClusterClient forTenant(TenantCallLimiter tenant, WatchMultiplexer sharedWatches) {
-        ClusterClient other =
-                new ClusterClient(
-                        vertx,
-                        name,
-                        connection,
-                        calls.through(tenant),
-                        tenant,
-                        objects,
-                        recentProbe,
-                        sharedWatches);
-        other.identification.copy(identification);
-        return other;
+    private static String server(Kubeconfig kubeconfig) {
+        try {
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            digest.update(kubeconfig.certificateAuthority().getBytes(StandardCharsets.UTF_8));
+            return kubeconfig.server() + "#" + HexFormat.of().formatHex(digest.digest());
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     @Override
@@ -173,15 +135,15 @@ final class ClusterClient extends KubernetesCluster {
     @Override
     public Future<Optional<GenericKubernetesResource>> get(
             ResourceKind kind, String namespace, String name) {
-        if (ApiPath.leavesSegment(namespace) || ApiPath.leavesSegment(name)) {
+        if (Resources.leavesSegment(namespace) || Resources.leavesSegment(name)) {
             return Future.succeededFuture(Optional.empty());
         }
         return onCallersContext(
-                calls.object(ApiPath.object(kind, namespace, name), null)
+                calls.call(object(kind, namespace, name)::get)
                         .thenApply(Optional::of)
                         .exceptionally(
                                 thrown -> {
-                                    KubernetesFailure failure = ApiAnswers.ofThrown(thrown);
+                                    KubernetesFailure failure = ApiResponses.ofThrown(thrown);
                                     if (failure.reason() == Reason.NOT_FOUND) {
                                         return Optional.empty();
                                     }
@@ -206,8 +168,15 @@ final class ClusterClient extends KubernetesCluster {
     @Override
     public Future<List<GenericKubernetesResource>> list(
             ResourceKind kind, @Nullable String namespace, Selector selector) {
-        ApiPath path = ApiPath.collection(kind, namespace).selecting(selector);
-        return onCallersContext(calls.pages(path, kind, "", new ArrayList<>()));
+        List<GenericKubernetesResource> found = new ArrayList<>();
+        return onCallersContext(
+                        pages(
+                                Urgency.FIRST,
+                                new Resources(kind, namespace),
+                                selector,
+                                "",
+                                found::add))
+                .map(found);
     }
 
     @Override
@@ -216,68 +185,97 @@ final class ClusterClient extends KubernetesCluster {
             @Nullable String namespace,
             @Nullable String labelSelector,
             Predicate<JsonNode> condition) {
-        ApiPath path =
-                ApiPath.collection(kind, namespace)
-                        .selecting(new Selector(labelSelector, null, false));
-        return onCallersContext(calls.find(path, "", new ArrayList<>(), condition));
+        List<String> found = new ArrayList<>();
+        Consumer<GenericKubernetesResource> test =
+                object -> {
+                    if (condition.test(KubernetesJson.tree(object))) {
+                        found.add(object.getMetadata().getName());
+                    }
+                };
+        Selector selector = new Selector(labelSelector, null, false);
+        return onCallersContext(
+                        pages(
+                                Urgency.current(),
+                                new Resources(kind, namespace),
+                                selector,
+                                "",
+                                test))
+                .map(found);
+    }
+
+    /** Passes on the objects of a list. Its pages are not kept. */
+    private CompletableFuture<Void> pages(
+            Urgency urgency,
+            Resources resources,
+            Selector selector,
+            String token,
+            Consumer<GenericKubernetesResource> reader) {
+        return calls.page(urgency, resources, selector, ApiCalls.PAGE_SIZE, token)
+                .thenCompose(
+                        page -> {
+                            page.items().forEach(reader);
+                            String next = page.continueToken();
+                            return next.isEmpty()
+                                    ? CompletableFuture.completedFuture(null)
+                                    : pages(urgency, resources, selector, next, reader);
+                        });
     }
 
     @Override
     public Future<GenericKubernetesResource> create(
             ResourceKind kind, GenericKubernetesResource object) {
-        ApiPath path = ApiPath.collection(kind, object.getMetadata().getNamespace());
-        return write(path, ApiCalls.post(KubernetesJson.tree(object)));
+        // The call may wait for its turn, and the caller may change the object meanwhile.
+        GenericKubernetesResource copy = KubernetesJson.object(KubernetesJson.tree(object));
+        Resources resources = new Resources(kind, copy.getMetadata().getNamespace());
+        return onCallersContext(
+                calls.call(() -> resources.at(connection.client()).resource(copy).create()));
     }
 
     @Override
     public Future<GenericKubernetesResource> patch(
             ResourceKind kind, String namespace, String name, JsonPatch patch) {
-        return jsonPatch(ApiPath.object(kind, namespace, name), patch);
+        return jsonPatch(object(kind, namespace, name), patch);
     }
 
     @Override
     public Future<GenericKubernetesResource> patchStatus(
             ResourceKind kind, String namespace, String name, JsonPatch patch) {
-        return jsonPatch(ApiPath.object(kind, namespace, name).child("status"), patch);
+        return jsonPatch(object(kind, namespace, name).subresource("status"), patch);
     }
 
     @Override
     public Future<GenericKubernetesResource> dryRunPatch(
             ResourceKind kind, String namespace, String name, JsonPatch patch) {
-        return jsonPatch(ApiPath.object(kind, namespace, name).with("dryRun", "All"), patch);
+        return jsonPatch(object(kind, namespace, name).dryRun(), patch);
     }
 
     @Override
     public Future<GenericKubernetesResource> mergePatch(
             ResourceKind kind, String namespace, String name, ObjectNode patch) {
-        return write(ApiPath.object(kind, namespace, name), ApiCalls.merge(patch));
+        return onCallersContext(patch(object(kind, namespace, name), PatchType.JSON_MERGE, patch));
     }
 
     @Override
     public Future<GenericKubernetesResource> mergePatchStatus(
             ResourceKind kind, String namespace, String name, ObjectNode patch) {
-        return write(ApiPath.object(kind, namespace, name).child("status"), ApiCalls.merge(patch));
+        return onCallersContext(
+                patch(
+                        object(kind, namespace, name).subresource("status"),
+                        PatchType.JSON_MERGE,
+                        patch));
     }
 
     @Override
     public Future<Void> delete(
             ResourceKind kind, String namespace, String name, @Nullable String uid) {
-        return delete(kind, namespace, name, "uid", uid);
+        return delete(new Resources(kind, namespace), name, options("uid", uid));
     }
 
     @Override
     public Future<Void> deleteUnchanged(
             ResourceKind kind, String namespace, String name, String resourceVersion) {
-        return delete(kind, namespace, name, "resourceVersion", resourceVersion);
-    }
-
-    private Future<Void> delete(
-            ResourceKind kind,
-            String namespace,
-            String name,
-            String precondition,
-            @Nullable String value) {
-        return delete(ApiPath.object(kind, namespace, name), options(precondition, value));
+        return delete(
+                new Resources(kind, namespace), name, options("resourceVersion", resourceVersion));
     }
 
     private static ObjectNode options(String precondition, @Nullable String value) {
@@ -289,28 +287,30 @@ final class ClusterClient extends KubernetesCluster {
         return options;
     }
 
-    private Future<Void> delete(ApiPath object, ObjectNode options) {
-        Body body = new Body("DELETE", "application/json", ApiCalls.text(options));
-        return onCallersContext(calls.call(object, body)).mapEmpty();
+    /** The DSL has no precondition on the uid, and does not report a missing object. */
+    private Future<Void> delete(Resources resources, String name, ObjectNode options) {
+        return onCallersContext(calls.raw("DELETE", resources.path(name), options)).mapEmpty();
     }
 
     /** With 0 seconds its object would go at once, whether it has ended or not. */
     @Override
     public Future<Void> endPod(String namespace, String name, String uid) {
         return delete(
-                ApiPath.object(ResourceKind.POD, namespace, name),
+                new Resources(ResourceKind.POD, namespace),
+                name,
                 options("uid", uid).put("gracePeriodSeconds", 1));
     }
 
     @Override
     public Future<Void> put(String path, ObjectNode order) {
-        Body body = new Body("PUT", "application/json", ApiCalls.text(order));
-        return onCallersContext(calls.order(ApiPath.of(path), body));
+        String body = ApiConnection.text(order);
+        return onCallersContext(calls.call(() -> connection.client().raw(path, "PUT", body)))
+                .mapEmpty();
     }
 
     @Override
     public Future<JsonNode> read(String path) {
-        return onCallersContext(calls.call(ApiPath.of(path), null));
+        return onCallersContext(calls.raw("GET", path, null));
     }
 
     @Override
@@ -320,57 +320,27 @@ final class ClusterClient extends KubernetesCluster {
 
     @Override
     public Future<JsonNode> review(String path, ObjectNode question) {
-        return onCallersContext(calls.call(ApiPath.of(path), ApiCalls.post(question)));
+        return onCallersContext(calls.raw("POST", path, question));
     }
 
     @Override
     public String server() {
-        return connection.identity();
+        return server;
     }
 
     @Override
     public Future<Void> tryToList(ResourceKind kind) {
-        return onCallersContext(calls.tryToList(ApiPath.collection(kind, null)));
+        return onCallersContext(
+                        calls.page(Urgency.FIRST, new Resources(kind, null), Selector.ALL, 1, ""))
+                .mapEmpty();
     }
 
     @Override
     public Future<Void> probe(Duration within) {
-        return probed(sendProbe(within));
-    }
-
-    @Override
-    public Future<Void> probeWithOthers(Duration within) {
-        return probed(recentProbe.orElse(() -> sendProbe(within)));
-    }
-
-    private Future<Void> probed(CompletableFuture<Void> answered) {
         return onCallersContext(
-                answered.whenComplete((ignored, failure) -> probed(failure == null)));
-    }
-
-    private CompletableFuture<Void> sendProbe(Duration within) {
-        ApiPath version = ApiPath.of("/version");
-        return PauseTolerantTimeout.of(within, connection.sendOnEach(version))
-                .exceptionallyCompose(
-                        thrown ->
-                                ApiAnswers.isNotConnected(thrown)
-                                        ? CompletableFuture.failedFuture(thrown)
-                                        : probeOnNewConnection(version, within))
-                .thenApply(
-                        answer -> {
-                            ApiAnswers.successful(answer);
-                            return null;
-                        });
-    }
-
-    private CompletableFuture<Answer> probeOnNewConnection(ApiPath version, Duration within) {
-        return PauseTolerantTimeout.of(within, connection.sendOnNewConnection(version))
-                .whenComplete(
-                        (_, failure) -> {
-                            if (failure == null) {
-                                reflectors.breakStreams();
-                            }
-                        });
+                connection
+                        .probe(within, reflectors::breakStreams)
+                        .whenComplete((_, failure) -> probed(failure == null)));
     }
 
     @Override
@@ -391,17 +361,8 @@ final class ClusterClient extends KubernetesCluster {
             Selector selector,
             Keeper keeper,
             String from) {
-        Context context = vertx.getOrCreateContext();
-        ApiPath path = ApiPath.collection(kind, namespace).selecting(selector);
-        WatchSource source =
-                sharedWatches != null && namespace != null && selector.equals(Selector.ALL)
-                        ? sharedWatches.of(kind, namespace)
-                        : source(path);
-        return reflectors.start(path, source, kind, context, keeper, from);
-    }
-
-    WatchSource source(ApiPath path) {
-        return calls.source(path);
+        return reflectors.start(
+                new Resources(kind, namespace), selector, vertx.getOrCreateContext(), keeper, from);
     }
 
     /** Ends all calls and watches. */
@@ -409,27 +370,34 @@ final class ClusterClient extends KubernetesCluster {
     public void close() {
         calls.close();
         reflectors.close();
-        if (sharedWatches == null) {
-            connection.close();
-        }
+        connection.close();
         objects.forget(this);
     }
 
-    private Future<GenericKubernetesResource> jsonPatch(ApiPath path, JsonPatch patch) {
-        Body body = new Body("PATCH", "application/json-patch+json", ApiCalls.text(patch.toJson()));
+    private Resource<GenericKubernetesResource> object(
+            ResourceKind kind, String namespace, String name) {
+        return new Resources(kind, namespace).named(connection.client(), name);
+    }
+
+    private Future<GenericKubernetesResource> jsonPatch(
+            EditReplacePatchable<GenericKubernetesResource> object, JsonPatch patch) {
         return onCallersContext(
-                calls.object(path, body)
+                patch(object, PatchType.JSON, patch.toJson())
                         .exceptionally(
                                 thrown -> {
-                                    KubernetesFailure failure = ApiAnswers.ofThrown(thrown);
+                                    KubernetesFailure failure = ApiResponses.ofThrown(thrown);
                                     throw patch.isGuarded()
-                                            ? ApiAnswers.ofGuardedPatch(failure)
+                                            ? ApiResponses.ofGuardedPatch(failure)
                                             : failure;
                                 }));
     }
 
-    private Future<GenericKubernetesResource> write(ApiPath path, Body body) {
-        return onCallersContext(calls.object(path, body));
+    private CompletableFuture<GenericKubernetesResource> patch(
+            EditReplacePatchable<GenericKubernetesResource> object,
+            PatchType type,
+            JsonNode patch) {
+        String text = ApiConnection.text(patch);
+        return calls.call(() -> object.patch(PatchContext.of(type), text));
     }
 
     private void probed(boolean answered) {
@@ -441,6 +409,6 @@ final class ClusterClient extends KubernetesCluster {
 
     private <T> Future<T> onCallersContext(CompletableFuture<T> answer) {
         return Future.fromCompletionStage(answer, vertx.getOrCreateContext())
-                .recover(thrown -> Future.failedFuture(ApiAnswers.ofThrown(thrown)));
+                .recover(thrown -> Future.failedFuture(ApiResponses.ofThrown(thrown)));
     }
 }

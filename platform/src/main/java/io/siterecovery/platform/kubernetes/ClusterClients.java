@@ -6,8 +6,7 @@ import io.siterecovery.platform.KubernetesCluster;
 import io.siterecovery.platform.ServiceClient;
 import io.siterecovery.platform.flowcontrol.ClusterCallLimiters;
 import io.siterecovery.platform.flowcontrol.TenantCallLimiter;
-import io.siterecovery.platform.kubernetes.http.UrlClient;
-import io.siterecovery.platform.kubernetes.watch.ObjectCache;
+import io.siterecovery.platform.kubernetes.transport.UrlClient;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +63,7 @@ public final class ClusterClients implements KubernetesCluster.Factory {
             @Nullable String expectedUid,
             TenantCallLimiter limiter,
             @Nullable AddressRules addresses) {
-        return ClusterClient.of(
+        return new ClusterClient(
                 vertx, name, kubeconfig, deadline, expectedUid, limiter, objects, addresses);
     }
 

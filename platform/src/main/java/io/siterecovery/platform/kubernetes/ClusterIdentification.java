@@ -2,16 +2,12 @@ package io.siterecovery.platform.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.ClusterIdentity;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesFailure.Reason;
 import io.siterecovery.platform.KubernetesJson;
 import io.siterecovery.platform.flowcontrol.TenantCallLimiter;
-import io.siterecovery.platform.kubernetes.http.ApiAnswers;
-import io.siterecovery.platform.kubernetes.http.ApiCalls;
-import io.siterecovery.platform.kubernetes.http.ApiPath;
-import io.siterecovery.platform.kubernetes.watch.Reflectors;
+import io.siterecovery.platform.kubernetes.transport.ApiResponses;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -44,12 +40,6 @@ final class ClusterIdentification {
         }
     }
 
-    /** Takes over the result of another client of the same cluster. */
-    void copy(ClusterIdentification other) {
-        other.siteId().ifPresent(this::setSite);
-        identity = other.identity;
-    }
-
     private void setSite(String site) {
         siteId = site;
         limiter.setSite(site);
@@ -69,16 +59,14 @@ final class ClusterIdentification {
         review.put("apiVersion", "authentication.k8s.io/v1").put("kind", "SelfSubjectReview");
         CompletableFuture<Optional<String>> user =
                 calls.identityCall(
-                                ApiPath.of("/apis/authentication.k8s.io/v1/selfsubjectreviews"),
-                                ApiCalls.post(review))
+                                "POST", "/apis/authentication.k8s.io/v1/selfsubjectreviews", review)
                         .thenApply(
                                 answer ->
                                         Optional.of(answer.at("/status/userInfo/username").asText())
                                                 .filter(text -> !text.isEmpty()))
                         .exceptionally(ClusterIdentification::withoutReview);
         CompletableFuture<ClusterIdentity> answer =
-                calls.identityCall(
-                                ApiPath.object(ResourceKind.NAMESPACE, null, "kube-system"), null)
+                calls.identityCall("GET", "/api/v1/namespaces/kube-system", null)
                         .thenCombine(user, ClusterIdentification::identity);
         return answer.thenApply(
                 found -> {
@@ -94,7 +82,7 @@ final class ClusterIdentification {
                                         + expected
                                         + "… but found "
                                         + found.siteId()
-                                        + "; if a new cluster replaces a lost one, run pgctl deployment replace-site");
+                                        + "; to replace a lost cluster with a new one, run pgctl deployment replace-site");
                     }
                     setSite(found.siteId());
                     identity = found;
@@ -111,7 +99,7 @@ final class ClusterIdentification {
     }
 
     private static Optional<String> withoutReview(Throwable thrown) {
-        KubernetesFailure failure = ApiAnswers.ofThrown(thrown);
+        KubernetesFailure failure = ApiResponses.ofThrown(thrown);
         if (failure.reason() == Reason.UNREACHABLE) {
             throw failure;
         }

@@ -5,14 +5,12 @@ import io.siterecovery.platform.Kubeconfig;
 import io.siterecovery.platform.KubernetesCluster;
 import io.siterecovery.platform.Tenant;
 import io.siterecovery.platform.flowcontrol.TenantCallLimiter;
-import io.siterecovery.platform.kubernetes.watch.WatchMultiplexer;
 import io.vertx.core.Vertx;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Creates clients of the quorum cluster with the platform's credential. All pooled deployments
- * share one connection and one watch per kind, so their number hardly affects the API server.
+ * Creates clients of the quorum cluster with the platform's credential. Each deployment has a
+ * connection of its own, and an equal share of the calls.
  */
 public final class QuorumClients implements AutoCloseable {
 
@@ -23,25 +21,14 @@ public final class QuorumClients implements AutoCloseable {
     private final Duration deadline;
     private final ClusterClients clients;
     private final ClusterClient platform;
-    private final @Nullable WatchMultiplexer sharedWatches;
 
-    /**
-     * Opens the connection.
-     *
-     * @param sharedWatch false if this process may read only the namespace of one deployment
-     */
     public QuorumClients(
-            Vertx vertx,
-            Kubeconfig kubeconfig,
-            Duration deadline,
-            ClusterClients clients,
-            boolean sharedWatch) {
+            Vertx vertx, Kubeconfig kubeconfig, Duration deadline, ClusterClients clients) {
         this.vertx = vertx;
         this.kubeconfig = kubeconfig;
         this.deadline = deadline;
         this.clients = clients;
         this.platform = client(PLATFORM);
-        this.sharedWatches = sharedWatch ? new WatchMultiplexer(vertx, platform::source) : null;
     }
 
     /** The client for objects of all deployments. */
@@ -50,9 +37,7 @@ public final class QuorumClients implements AutoCloseable {
     }
 
     public KubernetesCluster of(Tenant tenant) {
-        return sharedWatches == null
-                ? client(tenant.name())
-                : platform.forTenant(limiter(tenant.name()), sharedWatches);
+        return client(tenant.name());
     }
 
     @Override

@@ -61,7 +61,6 @@ import org.slf4j.LoggerFactory;
 public final class ControlPlane implements TenantVerticle.Environment {
 
     private static final Logger LOG = LoggerFactory.getLogger(ControlPlane.class);
-    private static final Duration START_INTERVAL = Duration.ofSeconds(1);
 
     private final Configuration configuration;
     private final ClusterClients clients = new ClusterClients();
@@ -123,17 +122,11 @@ public final class ControlPlane implements TenantVerticle.Environment {
                         .orElseGet(PartitionAssignment.Mode.Pooled::new);
         this.quorum =
                 new QuorumClients(
-                        vertx,
-                        quorumKubeconfig,
-                        configuration.kubernetesDeadline(),
-                        clients,
-                        mode instanceof PartitionAssignment.Mode.Pooled);
+                        vertx, quorumKubeconfig, configuration.kubernetesDeadline(), clients);
         this.tenants =
                 new Tenants(
                         quorum.platform(),
                         mode,
-                        clock,
-                        () -> modules.stream().allMatch(ServiceModule::hasRoom),
                         (name, queue, whenGone) ->
                                 new TenantSupervisor(
                                         vertx,
@@ -162,11 +155,7 @@ public final class ControlPlane implements TenantVerticle.Environment {
                 Map.of(),
                 () -> Meters.values(metrics, Metric.CREDENTIAL_AGE).max().orElse(0));
         quorum.platform().identify();
-        tenantsContext.runOnContext(
-                now -> {
-                    tenants.start();
-                    vertx.setPeriodic(START_INTERVAL.toMillis(), _ -> startMore());
-                });
+        tenantsContext.runOnContext(now -> tenants.start());
         membership.start();
         return new HttpEndpoints(vertx, tenants, membership, kafka, metrics)
                 .listen(configuration.httpHost(), configuration.httpPort())
@@ -181,11 +170,6 @@ public final class ControlPlane implements TenantVerticle.Environment {
                                     .log("control plane started");
                             return server.actualPort();
                         });
-    }
-
-    private void startMore() {
-        tenants.startMore();
-        modules.forEach(module -> module.startsWait(tenants.doStartsWait()));
     }
 
     private Future<Void> shareChanged(PartitionAssignment share) {
@@ -212,7 +196,7 @@ public final class ControlPlane implements TenantVerticle.Environment {
             stopped.future().await(timeout.toMillis(), TimeUnit.MILLISECONDS);
             LOG.atInfo().addKeyValue("instance", instanceId).log("control plane stopped");
         } catch (TimeoutException | RuntimeException e) {
-            LOG.atWarn().addKeyValue("reason", String.valueOf(e)).log("stop timed out");
+            LOG.atWarn().addKeyValue("reason", String.valueOf(e)).log("shutdown timed out");
         }
     }
 

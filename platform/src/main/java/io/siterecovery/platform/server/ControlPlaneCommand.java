@@ -27,10 +27,8 @@ import picocli.CommandLine.Spec;
         name = "control-plane",
         sortOptions = false,
         description = {
-            "Runs the deployments of a quorum cluster. All instances that are started this way"
-                    + " share them.",
-            "Settings come from the environment (SITE_RECOVERY_*) and from the file that"
-                    + " SITE_RECOVERY_CONFIG_FILE names."
+            "Runs the control plane for the deployments on a quorum cluster. Deployments are sharded across all instances started without --deployment.",
+            "Settings are read from SITE_RECOVERY_* environment variables and from the file specified by SITE_RECOVERY_CONFIG_FILE."
         })
 public final class ControlPlaneCommand implements Callable<Integer> {
 
@@ -47,7 +45,7 @@ public final class ControlPlaneCommand implements Callable<Integer> {
             names = "--deployment",
             paramLabel = "NAME",
             description = {
-                "run this deployment only, if its namespace dr-NAME has the label",
+                "run only this deployment; its namespace dr-NAME must have the label",
                 ApiGroups.ISOLATION_LABEL + "=" + Isolation.DEDICATED_WORD
             })
     private @Nullable String deployment;
@@ -78,7 +76,7 @@ public final class ControlPlaneCommand implements Callable<Integer> {
         if (deployment != null && !NAME.matcher(deployment).matches() && spec != null) {
             throw new CommandLine.ParameterException(
                     spec.commandLine(),
-                    "--deployment: \"" + deployment + "\" is not a valid name of a deployment");
+                    "--deployment: \"" + deployment + "\" is not a valid deployment name");
         }
         try {
             Configuration configuration = Configuration.load(environment);

@@ -46,7 +46,7 @@ final class HttpEndpoints {
         Router router = Router.router(vertx);
         router.get("/healthz").handler(request -> answer(request, 200, Map.of("alive", true)));
         router.get("/readyz").handler(request -> ready(request, tenants.notReady()));
-        // For the readiness probe: the fault of one deployment must not stop a rolling update.
+        // For the readiness probe: one unhealthy deployment must not block a rolling update.
         router.get("/readyz/instance")
                 .handler(request -> ready(request, tenants.instanceNotReady()));
         router.get("/metrics").handler(this::metrics);
@@ -82,8 +82,8 @@ final class HttpEndpoints {
 
     private static String reason(Throwable failure) {
         return failure instanceof AuthenticationException
-                ? "the brokers do not let this instance in: " + KafkaLogin.reason(failure)
-                : "the brokers do not answer";
+                ? "Kafka authentication failed: " + KafkaLogin.reason(failure)
+                : "the Kafka brokers are unreachable";
     }
 
     private Map<String, Object> share() {

@@ -2,7 +2,7 @@ package io.siterecovery.platform.sharding;
 
 import org.jspecify.annotations.Nullable;
 
-/** Which instances run a deployment, as the label of its namespace says. */
+/** Which instances run a deployment, according to its namespace's label. */
 public enum Isolation {
     POOLED,
     DEDICATED,

@@ -28,9 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The membership of this process in the consumer group that distributes the deployments. Kafka
- * assigns partitions to the process. Before a revoked partition goes to another member, its
- * deployments are stopped here. While no broker answers, the present assignment stays.
+ * This process's membership in the consumer group that shards deployments. Kafka assigns it
+ * partitions, and a revoked partition's deployments are stopped here before another member gets it.
+ * While the brokers are unreachable, the current assignment is kept.
  *
  * <p>A Kafka consumer belongs to one thread, so this one has a thread of its own.
  */
@@ -116,7 +116,7 @@ public final class PartitionMembership {
         return member
                 ? Optional.empty()
                 : Optional.of(
-                        "waits for Kafka to assign deployments to this instance (topic "
+                        "waiting for Kafka to assign deployments to this instance (topic "
                                 + Topics.TENANTS
                                 + ", group "
                                 + share.mode().group()
@@ -166,7 +166,7 @@ public final class PartitionMembership {
             failure = reason;
             LOG.atWarn()
                     .addKeyValue("reason", reason)
-                    .log("consumer group not reachable; running deployments continue");
+                    .log("consumer group is unreachable; keeping the current assignment");
         }
     }
 

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Metrics with the age of a tenant's kubeconfigs, to reveal missing rotations. */
+/** Exports the age of a tenant's kubeconfigs, so that overdue rotations can be detected. */
 public final class CredentialAges {
 
     private static final String SUFFIX = "-kubeconfig";
@@ -30,7 +30,7 @@ public final class CredentialAges {
                 .ifPresent(at -> changed.put(secretName.replace(SUFFIX, ""), at));
     }
 
-    void show(TenantContext tenant) {
+    void register(TenantContext tenant) {
         Meters shown = Meters.of(tenant);
         meters = shown;
         changed.forEach(

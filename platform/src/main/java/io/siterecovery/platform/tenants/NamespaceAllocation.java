@@ -13,17 +13,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The namespaces of physical clusters that a deployment requests, and those that it has. A
- * namespace belongs to one deployment. No other deployment gets it, even if that deployment's
- * ProtectionZone requests it.
+ * The workload cluster namespaces that a deployment requests, and those allocated to it. A
+ * namespace belongs to one deployment at a time, whatever other ProtectionZones request.
  *
  * @param owner the deployment's namespace on the quorum cluster
  * @param since creation time of its zone; if two deployments request a namespace before one has it,
  *     the older one gets it
- * @param asked the request in the zone's spec
- * @param held the namespaces in the zone's status, which tenants cannot write
+ * @param requested the request in the zone's spec
+ * @param allocated the namespaces in the zone's status, which tenants cannot write
  */
-public record NamespaceAllocation(String owner, String since, Places asked, Places held) {
+public record NamespaceAllocation(
+        String owner, String since, ClusterNamespaces requested, ClusterNamespaces allocated) {
 
     private static final String ALL = "*";
     private static final int SITE_ID_LENGTH = 12;
@@ -36,13 +36,13 @@ public record NamespaceAllocation(String owner, String since, Places asked, Plac
      * @param site first characters of its clusterId; empty if unknown
      * @param namespace its name, or {@code *} for all
      */
-    public record Place(String cluster, String site, String namespace) {
+    public record ClusterNamespace(String cluster, String site, String namespace) {
 
         private String taken() {
             if (site.isEmpty()) {
-                return "it is not known yet which physical cluster "
+                return "cluster "
                         + cluster
-                        + " is: wait until it answers, or set its clusterId";
+                        + " has not been identified yet, so its namespaces may belong to another deployment: wait until it is reachable, or set its clusterId";
             }
             return namespace.equals(ALL)
                     ? "another deployment uses cluster "
@@ -60,25 +60,28 @@ public record NamespaceAllocation(String owner, String since, Places asked, Plac
      * Namespaces with an index by name. A deployment may list thousands and is compared with all
      * others.
      */
-    public record Places(
-            List<Place> all, Set<String> keys, Set<String> sites, Set<String> namespaces) {
+    public record ClusterNamespaces(
+            List<ClusterNamespace> all,
+            Set<String> keys,
+            Set<String> sites,
+            Set<String> namespaces) {
 
-        static Places of(List<Place> all) {
-            return new Places(
+        static ClusterNamespaces of(List<ClusterNamespace> all) {
+            return new ClusterNamespaces(
                     List.copyOf(all),
                     set(all, place -> place.site() + "/" + place.namespace()),
-                    set(all, Place::site),
-                    set(all, Place::namespace));
+                    set(all, ClusterNamespace::site),
+                    set(all, ClusterNamespace::namespace));
         }
 
-        boolean has(Place place) {
+        boolean has(ClusterNamespace place) {
             return sites.contains(place.site())
                     && (keys.contains(place.site() + "/" + place.namespace())
                             || keys.contains(place.site() + "/" + ALL));
         }
 
         /** Whether a place may overlap with these. An unknown cluster may be any. */
-        boolean mayHavePartOf(Place place) {
+        boolean mayHavePartOf(ClusterNamespace place) {
             if (place.namespace().equals(ALL)) {
                 return place.site().isEmpty() ? !all.isEmpty() : sites.contains(place.site());
             }
@@ -87,7 +90,8 @@ public record NamespaceAllocation(String owner, String since, Places asked, Plac
                     : has(place);
         }
 
-        private static Set<String> set(List<Place> all, Function<Place, String> name) {
+        private static Set<String> set(
+                List<ClusterNamespace> all, Function<ClusterNamespace, String> name) {
             return all.stream().map(name).collect(Collectors.toUnmodifiableSet());
         }
     }
@@ -99,29 +103,30 @@ public record NamespaceAllocation(String owner, String since, Places asked, Plac
      */
     public static NamespaceAllocation of(JsonNode zone) {
         JsonNode spec = zone.path("spec");
-        Places held = held(zone);
-        List<Place> asked = new ArrayList<>();
+        ClusterNamespaces held = allocated(zone);
+        List<ClusterNamespace> asked = new ArrayList<>();
         for (String role : List.of("primary", "dr")) {
             JsonNode cluster = spec.path(role);
             String site = siteId(cluster.path("clusterId").asText(""));
             for (String namespace : texts(spec.path("namespaces"), ALL)) {
-                Place place = new Place(cluster.path("name").asText(), site, namespace);
+                ClusterNamespace place =
+                        new ClusterNamespace(cluster.path("name").asText(), site, namespace);
                 asked.addAll(site.isEmpty() ? heldClusters(place, held) : List.of(place));
             }
         }
         return new NamespaceAllocation(
                 zone.at("/metadata/namespace").asText(),
                 zone.at("/metadata/creationTimestamp").asText(),
-                Places.of(asked),
+                ClusterNamespaces.of(asked),
                 held);
     }
 
-    private static Places held(JsonNode zone) {
-        return Places.of(
+    private static ClusterNamespaces allocated(JsonNode zone) {
+        return ClusterNamespaces.of(
                 texts(zone.path("status").path("namespaces"), null).stream()
                         .map(text -> text.split("/", 2))
                         .filter(parts -> parts.length == 2)
-                        .map(parts -> new Place("", parts[0], parts[1]))
+                        .map(parts -> new ClusterNamespace("", parts[0], parts[1]))
                         .toList());
     }
 
@@ -129,11 +134,12 @@ public record NamespaceAllocation(String owner, String since, Places asked, Plac
      * Finds the cluster of a namespace if the zone does not name it. The status has it once the
      * deployment has run.
      */
-    private static List<Place> heldClusters(Place place, Places held) {
-        List<Place> found =
+    private static List<ClusterNamespace> heldClusters(
+            ClusterNamespace place, ClusterNamespaces held) {
+        List<ClusterNamespace> found =
                 held.sites().stream()
                         .sorted()
-                        .map(site -> new Place(place.cluster(), site, place.namespace()))
+                        .map(site -> new ClusterNamespace(place.cluster(), site, place.namespace()))
                         .filter(held::has)
                         .toList();
         return found.isEmpty() ? List.of(place) : found;
@@ -161,9 +167,9 @@ public record NamespaceAllocation(String owner, String since, Places asked, Plac
      */
     public Optional<String> refusal(Collection<NamespaceAllocation> all) {
         List<String> taken =
-                asked.all().stream()
+                requested.all().stream()
                         .filter(place -> isTaken(place, all))
-                        .map(Place::taken)
+                        .map(ClusterNamespace::taken)
                         .distinct()
                         .toList();
         return taken.isEmpty()
@@ -174,22 +180,22 @@ public record NamespaceAllocation(String owner, String since, Places asked, Plac
     }
 
     /**
-     * The zone with the namespaces that the deployment gets: those that it had before, and all that
-     * it requests unless that is refused. A refused request therefore changes nothing. A namespace
-     * that is requested no more stays until the deployment has released its groups there and taken
-     * it out of the status.
+     * The zone with the namespaces allocated to the deployment: those it already had, plus those it
+     * requests unless the request is rejected. A rejected request therefore changes nothing. A
+     * namespace that is no longer requested stays allocated until the deployment has released its
+     * groups there and removed it from the status.
      *
      * @throws IllegalArgumentException with the reason, if no namespace remains
      */
-    ProtectionZoneSpec granted(ProtectionZoneSpec zone, Collection<NamespaceAllocation> all) {
+    ProtectionZoneSpec allocate(ProtectionZoneSpec zone, Collection<NamespaceAllocation> all) {
         Optional<String> refusal = refusal(all);
-        Stream<Place> had =
-                held.all().stream()
-                        .filter(place -> asked.sites().contains(place.site()))
+        Stream<ClusterNamespace> had =
+                allocated.all().stream()
+                        .filter(place -> requested.sites().contains(place.site()))
                         .filter(place -> !isTaken(place, all));
         List<String> namespaces =
-                Stream.concat(refusal.isEmpty() ? asked.all().stream() : Stream.of(), had)
-                        .map(Place::namespace)
+                Stream.concat(refusal.isEmpty() ? requested.all().stream() : Stream.of(), had)
+                        .map(ClusterNamespace::namespace)
                         .distinct()
                         .sorted()
                         .toList();
@@ -205,12 +211,12 @@ public record NamespaceAllocation(String owner, String since, Places asked, Plac
     }
 
     private boolean meets(NamespaceAllocation other) {
-        return Stream.of(asked, held)
+        return Stream.of(requested, allocated)
                 .flatMap(places -> places.all().stream())
                 .anyMatch(
                         place ->
-                                other.asked.mayHavePartOf(place)
-                                        || other.held.mayHavePartOf(place));
+                                other.requested.mayHavePartOf(place)
+                                        || other.allocated.mayHavePartOf(place));
     }
 
     /**
@@ -218,18 +224,18 @@ public record NamespaceAllocation(String owner, String since, Places asked, Plac
      * If only the other one has it, that one does. A mere request of another deployment counts only
      * if that one is older and has no namespace yet.
      */
-    private boolean isTaken(Place place, Collection<NamespaceAllocation> all) {
-        boolean alreadyHeld = held.has(place);
+    private boolean isTaken(ClusterNamespace place, Collection<NamespaceAllocation> all) {
+        boolean alreadyHeld = allocated.has(place);
         return all.stream()
                 .filter(other -> !other.owner.equals(owner))
                 .anyMatch(
                         other ->
-                                other.held.mayHavePartOf(place)
+                                other.allocated.mayHavePartOf(place)
                                         ? !alreadyHeld || other.isBefore(this)
                                         : !alreadyHeld
-                                                && other.held.all().isEmpty()
+                                                && other.allocated.all().isEmpty()
                                                 && other.isBefore(this)
-                                                && other.asked.mayHavePartOf(place));
+                                                && other.requested.mayHavePartOf(place));
     }
 
     private boolean isBefore(NamespaceAllocation other) {

@@ -24,7 +24,7 @@ final class NamespaceAllocator {
      * Deployments whose requests may overlap, in both directions. Only these are compared with each
      * other.
      */
-    private final Map<String, Set<String>> rivals = new HashMap<>();
+    private final Map<String, Set<String>> overlapping = new HashMap<>();
 
     private final Map<String, String> refusals = new HashMap<>();
 
@@ -45,22 +45,23 @@ final class NamespaceAllocator {
             return Set.of();
         }
         Set<String> affected = new HashSet<>();
-        Set<String> previousRivals = Objects.requireNonNullElse(rivals.remove(namespace), Set.of());
-        previousRivals.forEach(rival -> rivalsOf(rival).remove(namespace));
+        Set<String> previousRivals =
+                Objects.requireNonNullElse(overlapping.remove(namespace), Set.of());
+        previousRivals.forEach(rival -> overlappingWith(rival).remove(namespace));
         affected.addAll(previousRivals);
         if (now != null) {
-            Set<String> newRivals = rivalsOf(namespace);
+            Set<String> newRivals = overlappingWith(namespace);
             all.values().stream()
                     .filter(other -> !other.owner().equals(namespace) && other.touches(now))
                     .forEach(other -> newRivals.add(other.owner()));
-            newRivals.forEach(rival -> rivalsOf(rival).add(namespace));
+            newRivals.forEach(rival -> overlappingWith(rival).add(namespace));
             affected.addAll(newRivals);
         }
         return affected;
     }
 
-    private Set<String> rivalsOf(String namespace) {
-        return rivals.computeIfAbsent(namespace, _ -> new HashSet<>(0));
+    private Set<String> overlappingWith(String namespace) {
+        return overlapping.computeIfAbsent(namespace, _ -> new HashSet<>(0));
     }
 
     /**
@@ -68,20 +69,21 @@ final class NamespaceAllocator {
      *
      * @throws IllegalArgumentException if all that it requests belongs to other deployments
      */
-    ProtectionZoneSpec granted(String namespace, ProtectionZoneSpec zone) {
+    ProtectionZoneSpec allocate(String namespace, ProtectionZoneSpec zone) {
         NamespaceAllocation own = all.get(namespace);
         if (own == null) {
             return zone;
         }
-        List<NamespaceAllocation> others = rivalsOf(namespace).stream().map(all::get).toList();
-        ProtectionZoneSpec granted = own.granted(zone, others);
+        List<NamespaceAllocation> others =
+                overlappingWith(namespace).stream().map(all::get).toList();
+        ProtectionZoneSpec granted = own.allocate(zone, others);
         String refusal = own.refusal(others).orElse("");
         String before = refusals.put(namespace, refusal);
         if (!refusal.isEmpty() && !refusal.equals(before)) {
             LOG.atWarn()
                     .addKeyValue("namespace", namespace)
                     .addKeyValue("reason", refusal)
-                    .log("requested namespaces refused; the deployment keeps its previous ones");
+                    .log("namespace request rejected; the deployment keeps its current namespaces");
         }
         return granted;
     }

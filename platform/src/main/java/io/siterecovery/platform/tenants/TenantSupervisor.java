@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one tenant in its wanted state: running, restarted after a change of its zone, or stopped.
- * It starts or stops the tenant, never both at a time. A failed start is repeated with exponential
- * back-off and affects no other tenant.
+ * Reconciles one tenant to its desired state: running, restarted after its zone changes, or
+ * stopped. Starts and stops never overlap. A failed start is retried with exponential backoff and
+ * affects no other tenant.
  */
 public final class TenantSupervisor {
 
@@ -30,9 +30,6 @@ public final class TenantSupervisor {
 
     /** Without a limit, a start that neither succeeds nor fails would block the tenant forever. */
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
-
-    /** After this time another tenant may stop, even if this one has not stopped yet. */
-    private static final Duration STOP_LIMIT = Duration.ofSeconds(3);
 
     public interface Factory {
         TenantSupervisor create(String name, TenantStartQueue queue, Runnable whenGone);
@@ -48,7 +45,7 @@ public final class TenantSupervisor {
 
         Optional<String> notReady();
 
-        /** Whether a Secret has another kubeconfig than the one in use, and that one works. */
+        /** Whether a Secret contains a working kubeconfig that differs from the one in use. */
         Future<Boolean> isReplaced(String secret);
     }
 
@@ -60,7 +57,7 @@ public final class TenantSupervisor {
     private final Runnable whenGone;
     private final Promise<Void> gone = Promise.promise();
     private final Set<String> written = new HashSet<>();
-    private @Nullable Tenant wanted;
+    private @Nullable Tenant desired;
     private @Nullable Tenant started;
     private volatile @Nullable Running running;
     private volatile String problem = "waiting to start";
@@ -71,7 +68,7 @@ public final class TenantSupervisor {
     /**
      * Prepares the supervisor of a tenant.
      *
-     * @param queue limits the starts and stops of all tenants on this context
+     * @param queue limits the starts of all tenants on this context
      */
     public TenantSupervisor(
             Vertx vertx, String name, TenantStartQueue queue, Starter starter, Runnable whenGone) {
@@ -88,16 +85,16 @@ public final class TenantSupervisor {
     }
 
     /**
-     * Sets the wanted state. Must be called on the context that created the supervisor.
+     * Sets the desired state. Must be called on the context that created the supervisor.
      *
      * @param tenant null: stopped
      */
-    void want(@Nullable Tenant tenant) {
-        if (tenant != null && !tenant.equals(wanted)) {
+    void setDesired(@Nullable Tenant tenant) {
+        if (tenant != null && !tenant.equals(desired)) {
             wait = MIN_RETRY_DELAY;
         }
-        wanted = tenant;
-        step();
+        desired = tenant;
+        reconcile();
     }
 
     /**
@@ -121,8 +118,8 @@ public final class TenantSupervisor {
                                         }));
     }
 
-    boolean isWanted() {
-        return wanted != null;
+    boolean isDesired() {
+        return desired != null;
     }
 
     /** Completes when the tenant has stopped and has not been wanted again. */
@@ -132,7 +129,7 @@ public final class TenantSupervisor {
 
     /** Stops the tenant; completes when it has stopped. */
     Future<Void> end() {
-        context.runOnContext(now -> want(null));
+        context.runOnContext(now -> setDesired(null));
         return gone.future();
     }
 
@@ -141,9 +138,9 @@ public final class TenantSupervisor {
         return present == null ? Optional.of(problem) : present.notReady();
     }
 
-    private void step() {
+    private void reconcile() {
         Running present = running;
-        Tenant next = wanted;
+        Tenant next = desired;
         if (busy) {
             return;
         }
@@ -155,7 +152,7 @@ public final class TenantSupervisor {
                 whenGone.run();
             }
         } else if (present == null && next != null && !waiting) {
-            queue.add(name, next.isAutomatic(), this::start);
+            queue.add(name, this::start);
         }
     }
 
@@ -163,23 +160,17 @@ public final class TenantSupervisor {
         busy = true;
         problem = "stopping";
         running = null;
-        queue.stop(
-                () -> {
-                    Future<Void> stopping = present.stop();
-                    stopping.timeout(STOP_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-                            .onComplete(done -> context.runOnContext(now -> queue.stopEnded()));
-                    stopping.onComplete(done -> context.runOnContext(now -> stopped()));
-                });
+        present.stop().onComplete(done -> context.runOnContext(now -> stopped()));
     }
 
     private void stopped() {
         LOG.atInfo().addKeyValue("tenant", name).log("tenant stopped");
         busy = false;
-        step();
+        reconcile();
     }
 
     private void start() {
-        Tenant next = Objects.requireNonNull(wanted);
+        Tenant next = Objects.requireNonNull(desired);
         busy = true;
         problem = "starting";
         Future<? extends Running> starting = starter.start(next);
@@ -198,7 +189,7 @@ public final class TenantSupervisor {
                                                 // tenant must not run then.
                                                 starting.onSuccess(Running::stop);
                                             }
-                                            step();
+                                            reconcile();
                                         }));
     }
 
@@ -211,7 +202,7 @@ public final class TenantSupervisor {
                 .addKeyValue("primary", tenant.primary())
                 .addKeyValue("dr", tenant.dr())
                 .log("tenant started");
-        // It is not known whether the start has read these Secrets before or after the change.
+        // Startup may have read these Secrets before they changed.
         List<String> changedSecrets = List.copyOf(written);
         written.clear();
         changedSecrets.forEach(this::kubeconfigWritten);
@@ -233,7 +224,7 @@ public final class TenantSupervisor {
                         context.runOnContext(
                                 now -> {
                                     waiting = false;
-                                    step();
+                                    reconcile();
                                 }));
         Duration doubled = wait.multipliedBy(2);
         wait = doubled.compareTo(MAX_RETRY_DELAY) > 0 ? MAX_RETRY_DELAY : doubled;

@@ -131,7 +131,7 @@ public final class TenantVerticle extends VerticleBase {
             KubernetesCluster dr = cluster(quorum, DR_KUBECONFIG, tenant.zone().dr());
             TenantContext tenantContext = environment.context(tenant, quorum, primary, dr);
             writer = Optional.of(tenantContext.writer());
-            ages.show(tenantContext);
+            ages.register(tenantContext);
             for (ServiceModule module : environment.modules()) {
                 parts.add(new Part(module.name(), Future.await(module.start(tenantContext))));
             }
@@ -175,7 +175,7 @@ public final class TenantVerticle extends VerticleBase {
     }
 
     /**
-     * Checks a changed kubeconfig. One that does not work, or leads to another cluster, must not
+     * Validates a changed kubeconfig. One that is broken or points to a different cluster must not
      * replace a working one.
      */
     private Future<Boolean> isReplaced(String secretName) {
@@ -189,7 +189,7 @@ public final class TenantVerticle extends VerticleBase {
                                 .addKeyValue("tenant", tenant.name())
                                 .addKeyValue("secret", secretName)
                                 .addKeyValue("reason", e.getMessage())
-                                .log("new kubeconfig rejected; the old one stays in use");
+                                .log("new kubeconfig rejected; still using the previous one");
                         answer.complete(false);
                     }
                 });
@@ -208,10 +208,10 @@ public final class TenantVerticle extends VerticleBase {
                 connect(next, primary ? tenant.zone().primary() : tenant.zone().dr())) {
             Future.await(identified(trial));
             if (site.isPresent() && !site.equals(trial.siteId())) {
-                throw new Kubeconfig.Refused(secretName + " leads to another cluster");
+                throw new Kubeconfig.Refused(secretName + " points to a different cluster");
             }
         } catch (KubernetesFailure e) {
-            // The site does not answer, so no kubeconfig can be tested. The latest one is used.
+            // The site is unreachable, so no kubeconfig can be tested. Use the latest one.
             if (e.reason() != KubernetesFailure.Reason.UNREACHABLE) {
                 throw e;
             }
@@ -313,7 +313,7 @@ public final class TenantVerticle extends VerticleBase {
                     .addKeyValue("tenant", tenant.name())
                     .addKeyValue("cluster", cluster.name())
                     .addKeyValue("reason", e.getMessage())
-                    .log("starting without this cluster");
+                    .log("cannot identify the cluster; starting without it");
         }
     }
 
@@ -329,7 +329,7 @@ public final class TenantVerticle extends VerticleBase {
                                                 : new KubernetesFailure(
                                                         KubernetesFailure.Reason.UNREACHABLE,
                                                         0,
-                                                        "no answer within the deadline")));
+                                                        "timed out waiting for a response")));
     }
 
     private static boolean hasAnother(GenericKubernetesResource secret) {

@@ -16,7 +16,6 @@ import io.siterecovery.platform.Watch;
 import io.siterecovery.platform.sharding.Isolation;
 import io.siterecovery.platform.sharding.PartitionAssignment;
 import io.vertx.core.Future;
-import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,32 +25,27 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the deployments and runs those of this instance. A deployment is a namespace {@code dr-<d>}
- * of the quorum cluster with our label and a ProtectionZone. It may have been created by the
- * tenant-manager, by Git or by a user. Each one in our {@link PartitionAssignment} has a {@link
- * TenantSupervisor}.
+ * Discovers deployments and runs those assigned to this instance. A deployment is a namespace
+ * {@code dr-<d>} on the quorum cluster with our label and a ProtectionZone, whether the
+ * tenant-manager, a GitOps tool or a user created it. Each one in our {@link PartitionAssignment}
+ * has a {@link TenantSupervisor}.
  */
 public final class Tenants {
 
     private static final Logger LOG = LoggerFactory.getLogger(Tenants.class);
     private static final String NAMESPACE_PREFIX = "dr-";
 
-    /**
-     * A start mostly waits for answers, so each processor has several. Running deployments continue
-     * beside them.
-     */
+    /** Startup mostly waits for I/O, so several can run per CPU alongside running deployments. */
     private static final int MAX_STARTS = 3 * Runtime.getRuntime().availableProcessors();
 
     private final KubernetesCluster quorum;
     private final TenantSupervisor.Factory supervisors;
-    private final AwaitedDeployments awaited;
-    private final TenantStartQueue startQueue;
+    private final TenantStartQueue startQueue = new TenantStartQueue(MAX_STARTS);
     private final Map<String, NamespaceSettings> settings = new HashMap<>();
     private final Map<String, Map<String, GenericKubernetesResource>> zones = new HashMap<>();
     private final NamespaceAllocator allocator = new NamespaceAllocator();
@@ -66,7 +60,7 @@ public final class Tenants {
     /**
      * The settings of a deployment on its namespace.
      *
-     * @param granted the annotations with the platform's grants
+     * @param allocate the annotations that hold the tenant policy
      */
     private record NamespaceSettings(
             String deployment, Isolation isolation, Map<String, String> granted) {
@@ -84,21 +78,14 @@ public final class Tenants {
      * Prepares the search. No deployment runs before partitions are assigned.
      *
      * @param mode which deployments this instance may run
-     * @param hasRoom whether there is memory for one more tenant
      */
     public Tenants(
             KubernetesCluster quorum,
             PartitionAssignment.Mode mode,
-            Clock clock,
-            BooleanSupplier hasRoom,
             TenantSupervisor.Factory supervisors) {
         this.quorum = quorum;
         this.share = PartitionAssignment.nothing(mode);
         this.supervisors = supervisors;
-        this.awaited = new AwaitedDeployments(clock);
-        this.startQueue =
-                new TenantStartQueue(
-                        MAX_STARTS, name -> awaited.contains(NAMESPACE_PREFIX + name), hasRoom);
     }
 
     /** Starts the watches. All work happens on the context of this call. */
@@ -110,10 +97,7 @@ public final class Tenants {
                         Selector.labels(ApiGroups.DEPLOYMENT_LABEL),
                         new Namespaces()));
         watches.add(quorum.follow(ResourceKind.PROTECTION_ZONE, null, Selector.ALL, new Zones()));
-        watches.add(
-                quorum.follow(ResourceKind.FAILOVER, onlyNamespace(), Selector.METADATA, awaited));
-        // One watch per name serves all deployments, because the right to read a Secret of that
-        // name includes watching it.
+        // One watch per name serves all deployments, because RBAC grants the watch by Secret name.
         for (String secret :
                 List.of(TenantVerticle.PRIMARY_KUBECONFIG, TenantVerticle.DR_KUBECONFIG)) {
             watches.add(
@@ -126,18 +110,6 @@ public final class Tenants {
     }
 
     /**
-     * Starts waiting deployments. Must be called every second, on the context of {@link #start()}.
-     */
-    public void startMore() {
-        startQueue.startOne();
-    }
-
-    /** Whether deployments wait for their start. Call it on the context of {@link #start()}. */
-    public boolean doStartsWait() {
-        return !startQueue.isEmpty();
-    }
-
-    /**
      * Sets the partitions of this instance. Must be called on the context of {@link #start()}.
      *
      * @return completes when the deployments that it no longer runs have stopped
@@ -147,7 +119,7 @@ public final class Tenants {
         updateAll();
         return Future.join(
                         running.values().stream()
-                                .filter(run -> !run.isWanted())
+                                .filter(run -> !run.isDesired())
                                 .map(TenantSupervisor::gone)
                                 .toList())
                 .mapEmpty();
@@ -159,7 +131,7 @@ public final class Tenants {
                 .mapEmpty();
     }
 
-    /** The missing parts by tenant; empty if every deployment of this instance runs. */
+    /** What is not ready, by tenant; empty if all of this instance's deployments are running. */
     public Map<String, String> notReady() {
         Map<String, String> missing = new TreeMap<>(faults);
         missing.putAll(instanceNotReady());
@@ -173,7 +145,7 @@ public final class Tenants {
     public Map<String, String> instanceNotReady() {
         return namespacesKnown && zonesKnown
                 ? Map.of()
-                : Map.of("(quorum)", "the list of deployments has not been read");
+                : Map.of("(quorum)", "deployments have not been listed yet");
     }
 
     public List<String> names() {
@@ -193,7 +165,7 @@ public final class Tenants {
             LOG.atWarn()
                     .addKeyValue("namespace", namespace)
                     .addKeyValue("reason", e.getMessage())
-                    .log("deployment is not usable");
+                    .log("deployment configuration is invalid");
         }
         TenantSupervisor run = running.get(namespace);
         if (run == null && wanted.isPresent()) {
@@ -203,7 +175,7 @@ public final class Tenants {
             running.put(namespace, run);
         }
         if (run != null) {
-            run.want(wanted.orElse(null));
+            run.setDesired(wanted.orElse(null));
         }
         dedicatedProblem = findDedicatedProblem();
     }
@@ -236,7 +208,7 @@ public final class Tenants {
         }
         if (own.isolation() != Isolation.DEDICATED) {
             return Optional.of(
-                    "namespace %s has no label %s: %s, so no dedicated instance runs it"
+                    "namespace %s does not have the label %s: %s, which a dedicated instance requires"
                             .formatted(
                                     namespace,
                                     ApiGroups.ISOLATION_LABEL,
@@ -280,7 +252,7 @@ public final class Tenants {
                 new Tenant(
                         deployment,
                         namespace,
-                        granted.replaced().applyTo(allocator.granted(namespace, requested)),
+                        granted.replaced().applyTo(allocator.allocate(namespace, requested)),
                         granted);
         tenant.fault()
                 .ifPresent(

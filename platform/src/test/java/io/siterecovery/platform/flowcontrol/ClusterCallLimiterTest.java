@@ -31,7 +31,7 @@ class ClusterCallLimiterTest {
     }
 
     @Test
-    void waiting_calls_fail_with_the_first_timeout_of_a_silent_server() {
+    void queued_calls_fail_with_the_first_timeout_of_an_unreachable_server() {
         var first = new CompletableFuture<String>();
         var _ = pass("a", "1", first);
         var _ = pass("a", "2", new CompletableFuture<>());

@@ -20,7 +20,7 @@ class BrokerProbeTest {
         brokers = Future.failedFuture(new SaslAuthenticationException("no"));
         assertThat(probe.outage()).as("the next probe is not due").isEmpty();
         nanos += Duration.ofSeconds(1).toNanos();
-        String reason = "its brokers reject the control plane's login";
+        String reason = "the brokers rejected the control plane's credentials";
         assertThat(probe.outage()).contains(new KafkaOutage(reason, false));
 
         brokers = Future.succeededFuture();

@@ -25,7 +25,10 @@ import org.junit.jupiter.api.io.TempDir;
 class HangingNeighbourTest {
 
     private static final String UID = "0f7c9a52-6d1e-4b13-9f00-000000000001";
-    private static final Duration DEADLINE = Duration.ofSeconds(15);
+
+    /** Long enough for 64 TLS handshakes on a busy machine. The calls that hang do so as long. */
+    private static final Duration DEADLINE = Duration.ofSeconds(60);
+
     private static final int MANY = 200;
 
     @TempDir static Path dir;

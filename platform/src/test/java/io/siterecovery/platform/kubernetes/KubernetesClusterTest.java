@@ -1,8 +1,14 @@
 package io.siterecovery.platform.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.AddressRules;
 import io.siterecovery.platform.JsonPatch;
@@ -10,8 +16,10 @@ import io.siterecovery.platform.Kubeconfig;
 import io.siterecovery.platform.KubernetesCluster;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesFailure.Reason;
-import io.siterecovery.platform.kubernetes.http.ApiConnection;
-import io.siterecovery.platform.kubernetes.http.ApiPath;
+import io.siterecovery.platform.KubernetesJson;
+import io.siterecovery.platform.Selector;
+import io.siterecovery.platform.ServiceRequest;
+import io.siterecovery.platform.kubernetes.transport.ApiConnection;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -25,6 +33,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Single calls to an API server. */
 @Tag("thorough")
@@ -44,6 +53,47 @@ class KubernetesClusterTest extends ClusterScene {
             assertThat(get(cluster.get(ResourceKind.CONFIG_MAP, name, "a"))).isEmpty();
         }
         assertThat(server.requests).isEmpty();
+    }
+
+    @Test
+    void a_name_cannot_add_a_query_and_an_empty_namespace_is_not_all() throws Exception {
+        get(cluster.get(ResourceKind.CONFIG_MAP, "n?s", "a?b c#d"));
+        get(cluster.dryRunPatch(ResourceKind.CONFIG_MAP, "ns", "a?b", JsonPatch.create()));
+        assertThat(failure(cluster.list(ResourceKind.CONFIG_MAP, "", Selector.ALL)).reason())
+                .isEqualTo(Reason.INVALID);
+
+        assertThat(server.requests)
+                .extracting(request -> request.path() + " with " + request.query())
+                .containsExactly(
+                        "/api/v1/namespaces/n?s/configmaps/a?b c#d with ",
+                        "/api/v1/namespaces/ns/configmaps/a?b with dryRun=All");
+    }
+
+    @Test
+    void an_answer_that_is_not_from_an_api_server_is_not_quoted() {
+        server.next(200, "metadata: {name: private}", Map.of());
+        assertThat(failure(cluster.get(ResourceKind.CONFIG_MAP, "ns", "a")))
+                .hasMessage("the response is not a Kubernetes object");
+        server.next(500, "{\"message\":\"private\"}", Map.of());
+        assertThat(failure(cluster.get(ResourceKind.CONFIG_MAP, "ns", "a"))).hasMessage("HTTP 500");
+    }
+
+    @Test
+    void no_log_level_prints_the_credential(Vertx vertx) throws Exception {
+        Logger fabric8 = (Logger) LoggerFactory.getLogger("io.fabric8");
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        fabric8.addAppender(log);
+        fabric8.setLevel(Level.TRACE);
+        try (KubernetesCluster traced =
+                KubernetesCluster.of(vertx, "x", server.kubeconfig(), DEADLINE, null)) {
+            get(traced.get(ResourceKind.CONFIG_MAP, "ns", "a"));
+            get(traced.get(ResourceKind.CONFIG_MAP, "ns", "b"));
+        } finally {
+            fabric8.setLevel(null);
+            fabric8.detachAppender(log);
+        }
+        assertThat(log.list).noneMatch(line -> line.getFormattedMessage().contains("secret-token"));
     }
 
     @Test
@@ -125,6 +175,60 @@ class KubernetesClusterTest extends ClusterScene {
     }
 
     @Test
+    void each_call_is_one_request() throws Exception {
+        ResourceKind maps = ResourceKind.CONFIG_MAP;
+        ObjectNode empty = KubernetesJson.mapper().createObjectNode();
+        ObjectNode object = empty.deepCopy().put("apiVersion", "v1").put("kind", "ConfigMap");
+        object.putObject("metadata").put("name", "a").put("namespace", "ns");
+        server.put("a", "1");
+
+        get(cluster.create(maps, KubernetesJson.object(object)));
+        get(cluster.patchStatus(maps, "ns", "a", JsonPatch.create()));
+        get(cluster.mergePatchStatus(maps, "ns", "a", empty));
+        get(cluster.mergePatch(ResourceKind.NODE, "", "n", empty.deepCopy().putNull("x")));
+        get(cluster.deleteUnchanged(maps, "ns", "a", "7"));
+        server.next(202, "", Map.of());
+        get(cluster.put("/apis/x/start", empty));
+        get(cluster.tryToList(maps));
+        assertThat(get(cluster.list(maps, "ns", new Selector("a in (b)", "c=d", true))))
+                .extracting(found -> found.getKind() + " " + found.getMetadata().getUid())
+                .containsExactly("ConfigMap uid-a");
+        server.next(404, "[]", Map.of());
+        ServiceRequest service =
+                new ServiceRequest("ns", "https:s:1", "POST", "/v1?a=b", null, DEADLINE);
+        assertThat(get(cluster.callService(service)).code()).isEqualTo(404);
+
+        assertThat(server.requests)
+                .map(
+                        r ->
+                                String.join(
+                                        " ",
+                                        r.method(),
+                                        r.path(),
+                                        r.query(),
+                                        r.contentType(),
+                                        r.body()))
+                .map(line -> line.replaceAll(" +", " ").strip())
+                .containsExactlyElementsOf(
+                        """
+                        POST /api/v1/namespaces/ns/configmaps application/json \
+                        {"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"a","namespace":"ns"}}
+                        PATCH /api/v1/namespaces/ns/configmaps/a/status application/json-patch+json []
+                        PATCH /api/v1/namespaces/ns/configmaps/a/status application/merge-patch+json {}
+                        PATCH /api/v1/nodes/n application/merge-patch+json {"x":null}
+                        DELETE /api/v1/namespaces/ns/configmaps/a application/json \
+                        {"apiVersion":"v1","kind":"DeleteOptions","preconditions":{"resourceVersion":"7"}}
+                        PUT /apis/x/start application/json {}
+                        GET /api/v1/configmaps limit=1
+                        GET /api/v1/namespaces/ns/configmaps \
+                        fieldSelector=c%3Dd&labelSelector=a%20in%20%28b%29&limit=500
+                        POST /api/v1/namespaces/ns/services/https:s:1/proxy/v1 a=b application/json
+                        """
+                                .lines()
+                                .toList());
+    }
+
+    @Test
     void silence_ends_at_the_deadline_and_says_nothing_of_the_object(Vertx vertx) {
         server.held = new CountDownLatch(1);
         Duration deadline = Duration.ofSeconds(1);
@@ -179,8 +283,11 @@ class KubernetesClusterTest extends ClusterScene {
     void an_address_that_is_out_of_bounds_when_it_is_dialled_is_not_called(Vertx vertx)
             throws Exception {
         AddressRules strict = new AddressRules(List.of(), List.of());
-        try (ApiConnection connection = new ApiConnection(vertx, server.kubeconfig(), strict)) {
-            assertThat(connection.send(ApiPath.of("/version"), null))
+        try (ApiConnection connection =
+                new ApiConnection(vertx, server.kubeconfig(), DEADLINE, strict)) {
+            assertThatThrownBy(() -> connection.client().raw("/version"))
+                    .hasRootCauseInstanceOf(AddressRules.Forbidden.class);
+            assertThat(connection.probe(DEADLINE, () -> {}))
                     .failsWithin(TIMEOUT)
                     .withThrowableOfType(ExecutionException.class)
                     .withRootCauseInstanceOf(AddressRules.Forbidden.class);

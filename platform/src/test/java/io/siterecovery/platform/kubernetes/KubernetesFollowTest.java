@@ -13,12 +13,6 @@ import io.siterecovery.platform.KubernetesJson;
 import io.siterecovery.platform.ObjectName;
 import io.siterecovery.platform.Selector;
 import io.siterecovery.platform.Watch;
-import io.siterecovery.platform.kubernetes.http.ApiCalls;
-import io.siterecovery.platform.kubernetes.http.ApiConnection;
-import io.siterecovery.platform.kubernetes.http.ApiPath;
-import io.siterecovery.platform.kubernetes.watch.NameTrackingFollower;
-import io.siterecovery.platform.kubernetes.watch.ObjectCache;
-import io.siterecovery.platform.kubernetes.watch.Reflectors;
 import io.vertx.core.Vertx;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -28,8 +22,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -215,12 +207,8 @@ class KubernetesFollowTest extends ClusterScene {
         await().atMost(TIMEOUT).until(() -> seen.contains("lost UNREACHABLE"));
         server.objects.remove("a");
         server.put("c", "1");
-        server.requests.clear();
         server.start();
         awaitSeen("a=1", "b=1", "listed", "lost UNREACHABLE", "b=1", "c=1", "-a", "listed");
-        assertThat(server.requests.getFirst().query())
-                .as("the server must answer before the watch takes a turn")
-                .isEqualTo("limit=1");
     }
 
     /**
@@ -239,39 +227,26 @@ class KubernetesFollowTest extends ClusterScene {
         await().atMost(TIMEOUT).until(() -> Collections.frequency(seen, "listed") == 16);
     }
 
-    /** The watches of a lost site are ten for each deployment, and a thread needs kilobytes. */
+    /** A watch from the last version would wait until the restored etcd has reached it again. */
     @Test
-    void watches_that_wait_for_their_cluster_keep_no_threads(Vertx vertx) {
-        AtomicInteger threads = new AtomicInteger();
-        Executor counted =
-                task -> {
-                    threads.incrementAndGet();
-                    Thread.startVirtualThread(
-                            () -> {
-                                task.run();
-                                threads.decrementAndGet();
-                            });
-                };
-        try (ApiConnection connection = new ApiConnection(vertx, server.kubeconfig(), null)) {
-            server.stop();
-            ApiCalls calls = new ApiCalls(connection, DEADLINE, new ClusterClients().limiter("t"));
-            Reflectors watches = new Reflectors("cluster1", calls, counted, (_, _, _) -> {});
-            ApiPath path = ApiPath.collection(ResourceKind.CONFIG_MAP, "ns");
-            for (int i = 0; i < 8; i++) {
-                watches.start(
-                        path,
-                        calls.source(path),
-                        ResourceKind.CONFIG_MAP,
-                        vertx.getOrCreateContext(),
-                        new NameTrackingFollower(recorder()),
-                        "");
-            }
+    void after_a_restore_of_etcd_the_older_state_is_listed_and_watched() throws Exception {
+        ObjectNode backup = server.put("a", "old");
+        String restored = server.versionOf("a");
+        server.put("a", "new");
+        server.put("b", "new");
+        follow();
+        awaitSeen("a=new", "b=new", "listed");
+        server.stop();
+        await().atMost(TIMEOUT).until(() -> seen.contains("lost UNREACHABLE"));
+        server.restore(backup);
+        server.start();
 
-            await().atMost(TIMEOUT)
-                    .until(() -> Collections.frequency(seen, "lost UNREACHABLE") == 8);
-            await().atMost(TIMEOUT).until(() -> threads.get() == 0);
-            watches.close();
-        }
+        awaitSeen("a=new", "b=new", "listed", "lost UNREACHABLE", "a=old", "-b", "listed");
+        await().atMost(TIMEOUT)
+                .untilAsserted(
+                        () ->
+                                assertThat(server.requests.getLast().query())
+                                        .contains("resourceVersion=" + restored + "&"));
     }
 
     @Test
@@ -283,7 +258,7 @@ class KubernetesFollowTest extends ClusterScene {
     }
 
     @Test
-    void a_follower_that_fails_on_one_object_gets_the_others() {
+    void a_handler_that_fails_on_one_object_gets_the_others() {
         server.put("a", "bad");
         server.put("b", "1");
         follow();

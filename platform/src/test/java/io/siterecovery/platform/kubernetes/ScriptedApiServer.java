@@ -97,6 +97,13 @@ public final class ScriptedApiServer implements AutoCloseable {
         return object;
     }
 
+    /** Goes back to a snapshot of etcd that has only this object. */
+    void restore(ObjectNode object) {
+        objects.clear();
+        objects.put(object.at("/metadata/name").asText(), object);
+        version.set(object.at("/metadata/resourceVersion").asInt());
+    }
+
     ObjectNode remove(String name) {
         return Objects.requireNonNull(objects.remove(name));
     }

@@ -90,7 +90,7 @@ class NamespaceAllocationTest {
         see("web", 1, SHARED, List.of("web"), List.of(SHARED + "/web"));
         see("shop", 2, UNKNOWN, List.of("web"), List.of());
         assertThatThrownBy(() -> granted("shop"))
-                .hasMessageContaining("which physical cluster east is");
+                .hasMessageContaining("cluster east has not been identified yet");
         see("shop", 2, UNKNOWN, List.of("shop"), List.of());
         assertThat(granted("shop")).containsExactly("shop");
         see("shop", 2, UNKNOWN, List.of("shop", "web"), List.of(SHARED + "/shop"));
@@ -126,7 +126,7 @@ class NamespaceAllocationTest {
 
     private @Nullable List<String> granted(String name) {
         ProtectionZoneSpec asked = spec(zone(name, 1, SHARED, null, List.of()));
-        return all.granted("dr-" + name, asked).namespaces();
+        return all.allocate("dr-" + name, asked).namespaces();
     }
 
     private static ProtectionZoneSpec spec(ObjectNode zone) {

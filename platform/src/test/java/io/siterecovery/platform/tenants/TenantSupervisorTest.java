@@ -55,13 +55,13 @@ class TenantSupervisorTest {
         context.runOnContext(
                 now -> {
                     run.set(newRun(vertx));
-                    run.get().want(tenant("a"));
-                    run.get().want(tenant("b"));
-                    run.get().want(tenant("c"));
+                    run.get().setDesired(tenant("a"));
+                    run.get().setDesired(tenant("b"));
+                    run.get().setDesired(tenant("c"));
                 });
         await().atMost(TIMEOUT).until(() -> log.contains("started c"));
         assertThat(log).containsExactly("started a", "stopped a", "started c");
-        context.runOnContext(now -> run.get().want(tenant("c")));
+        context.runOnContext(now -> run.get().setDesired(tenant("c")));
         end(run.get());
         assertThat(log).containsExactly("started a", "stopped a", "started c", "stopped c", "gone");
     }
@@ -73,7 +73,7 @@ class TenantSupervisorTest {
         context.runOnContext(
                 now -> {
                     run.set(newRun(vertx));
-                    run.get().want(tenant("a"));
+                    run.get().setDesired(tenant("a"));
                     run.get().kubeconfigWritten("same");
                     run.get().kubeconfigWritten("new");
                 });
@@ -90,13 +90,13 @@ class TenantSupervisorTest {
         vertx.getOrCreateContext()
                 .runOnContext(
                         now -> {
-                            TenantStartQueue line = new TenantStartQueue(1, _ -> false, () -> true);
+                            TenantStartQueue line = new TenantStartQueue(1);
                             IntStream.range(0, 8)
                                     .mapToObj(i -> newRun(vertx, "stuck-" + i, line))
-                                    .peek(run -> run.want(tenant("stuck")))
+                                    .peek(run -> run.setDesired(tenant("stuck")))
                                     .forEach(runs::add);
                             runs.add(newRun(vertx, "last", line));
-                            runs.getLast().want(tenant("last"));
+                            runs.getLast().setDesired(tenant("last"));
                         });
         await().atMost(TIMEOUT).until(() -> log.contains("started last"));
         runs.forEach(TenantSupervisor::end);
@@ -129,7 +129,7 @@ class TenantSupervisorTest {
                 .runOnContext(
                         now -> {
                             TenantSupervisor made = newRun(vertx);
-                            made.want(tenant);
+                            made.setDesired(tenant);
                             run.set(made);
                         });
         await().atMost(TIMEOUT).until(() -> run.get() != null);
@@ -137,7 +137,7 @@ class TenantSupervisorTest {
     }
 
     private TenantSupervisor newRun(Vertx vertx) {
-        return newRun(vertx, "prod", new TenantStartQueue(1, _ -> false, () -> true));
+        return newRun(vertx, "prod", new TenantStartQueue(1));
     }
 
     private TenantSupervisor newRun(Vertx vertx, String name, TenantStartQueue line) {

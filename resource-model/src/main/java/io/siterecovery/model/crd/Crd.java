@@ -64,7 +64,8 @@ public record Crd(
                     ResourceKind.PROTECTION_GROUP,
                     "protectiongroup",
                     List.of("pg"),
-                    "Virtual machines that are protected and moved between two sites together.",
+                    "ProtectionGroup is a set of virtual machines that are protected "
+                            + "and fail over between two sites together.",
                     ProtectionGroupSpec.class,
                     ProtectionGroupStatus.class,
                     List.of(
@@ -88,8 +89,9 @@ public record Crd(
                     ResourceKind.FAILOVER,
                     "failover",
                     List.of("fo"),
-                    "An order to move a ProtectionGroup to another cluster, with its progress "
-                            + "and result.",
+                    "Failover is a request to fail over a ProtectionGroup to another "
+                            + "cluster. A Failover runs once; create a new one for each "
+                            + "operation.",
                     FailoverSpec.class,
                     FailoverStatus.class,
                     List.of(
@@ -109,8 +111,9 @@ public record Crd(
                     ResourceKind.TEST_FAILOVER,
                     "testfailover",
                     List.of("tfo"),
-                    "Starts copies of a ProtectionGroup's VMs in a namespace of their own, from"
-                            + " snapshots, and says whether they work.",
+                    "TestFailover starts copies of a ProtectionGroup's VMs from "
+                            + "snapshots in a separate namespace, and reports whether they "
+                            + "work.",
                     TestFailoverSpec.class,
                     TestFailoverStatus.class,
                     List.of(
@@ -126,8 +129,8 @@ public record Crd(
                     ResourceKind.GROUP_OWNERSHIP,
                     "groupownership",
                     List.of("own"),
-                    "The site that may run a ProtectionGroup, and the group's lock. Only Site "
-                            + "Recovery writes it.",
+                    "GroupOwnership records the active site of a ProtectionGroup and "
+                            + "holds its failover lock. Managed by Site Recovery.",
                     GroupOwnershipSpec.class,
                     null,
                     List.of(
@@ -143,7 +146,8 @@ public record Crd(
                     ResourceKind.PROTECTION_ZONE,
                     "protectionzone",
                     List.of("pz"),
-                    "The two clusters of a deployment and how it wants to be treated.",
+                    "ProtectionZone defines the two clusters of a deployment and its "
+                            + "failover settings.",
                     ProtectionZoneSpec.class,
                     ProtectionZoneStatus.class,
                     List.of(
@@ -175,8 +179,8 @@ public record Crd(
                     ResourceKind.PROTECTION_REQUEST,
                     "protectionrequest",
                     List.of("pr", "protect"),
-                    "Replicates the disks of one VM with the DRBD Operator. To delete it takes the VM"
-                            + " back to ordinary disks.",
+                    "ProtectionRequest replicates the disks of one VM with the DRBD "
+                            + "Operator. Deleting it returns the VM to unreplicated disks.",
                     ProtectionRequestSpec.class,
                     ProtectionRequestStatus.class,
                     List.of(
@@ -192,7 +196,8 @@ public record Crd(
                     ResourceKind.DRBD_REPLICATION_POLICY,
                     "drbdreplicationpolicy",
                     List.of("drp"),
-                    "How the DRBD Operator replicates disks between the clusters of a deployment.",
+                    "DRBDReplicationPolicy configures how the DRBD Operator "
+                            + "replicates disks between the clusters of a deployment.",
                     DrbdReplicationPolicySpec.class,
                     DrbdReplicationPolicyStatus.class,
                     List.of(
@@ -210,8 +215,9 @@ public record Crd(
                     ResourceKind.DRBD_VOLUME,
                     "drbdvolume",
                     List.of("dv"),
-                    "One disk that the DRBD Operator replicates. Site Recovery writes the spec, the"
-                            + " operator the status.",
+                    "DRBDVolume is one disk replicated by the DRBD Operator. Site "
+                            + "Recovery manages the spec, and the DRBD Operator reports the "
+                            + "status.",
                     DrbdVolumeSpec.class,
                     DrbdVolumeStatus.class,
                     List.of(
@@ -299,7 +305,7 @@ public record Crd(
                 other,
                 singular,
                 List.of(shortName),
-                "Another name of " + kind.qualified() + ".",
+                "Alias of " + kind.qualified() + ".",
                 spec,
                 status,
                 columns);
@@ -364,9 +370,9 @@ public record Crd(
                 .putObject("name")
                 .put("type", "string")
                 .put("maxLength", namesOthers() ? Names.OWN_NAME_LENGTH : Names.SUBDOMAIN_LENGTH);
-        properties.set("spec", described("What is wished.", spec));
+        properties.set("spec", described("Desired state.", spec));
         if (status != null) {
-            properties.set("status", described("What was seen.", status));
+            properties.set("status", described("Most recently observed state.", status));
         }
         return root;
     }

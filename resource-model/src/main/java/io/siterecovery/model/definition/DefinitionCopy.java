@@ -37,8 +37,8 @@ public final class DefinitionCopy {
      *     one in the definition
      * @param firmware the firmware UUID of the running guest, if the definition has none
      * @param serial the same of its serial number
-     * @param localDiscs claims of CDs that only one site has: the VM starts without them at the
-     *     other
+     * @param localDiscs PVCs of CD-ROMs that exist at only one site; the VM starts without them at
+     *     the other
      */
     public record Adaptation(
             Map<String, String> storageClasses,
@@ -81,7 +81,7 @@ public final class DefinitionCopy {
 
     private static final String VOLUMES = "/spec/template/spec/volumes";
 
-    /** Names the class of a claim that has no storageClassName. */
+    /** Legacy annotation for the storage class of a PVC without storageClassName. */
     public static final String OLD_CLASS = "volume.beta.kubernetes.io/storage-class";
 
     private static final int DIGEST_BYTES = 12;
@@ -152,7 +152,7 @@ public final class DefinitionCopy {
         }
     }
 
-    /** The claim behind a volume of a VM; empty if it has none. */
+    /** The PVC behind a volume of a VM; empty if it has none. */
     public static String claimOf(JsonNode volume) {
         String claim = volume.at("/persistentVolumeClaim/claimName").asText();
         return claim.isEmpty() ? volume.at("/dataVolume/name").asText() : claim;
@@ -193,8 +193,7 @@ public final class DefinitionCopy {
             VolumeMigration.undoRunning(copy.at(VOLUMES), object);
             pin(copy, object);
         } else if (kind.equals(ResourceKind.PERSISTENT_VOLUME_CLAIM)) {
-            // The copy names its volume: by the claim's name alone it could be bound to an older
-            // one.
+            // The copy keeps volumeName. With only the PVC's name, it could bind to an older PV.
             copy.withObject("/spec").remove(List.of("dataSource", "dataSourceRef"));
             String old = object.at("/metadata/annotations").path(OLD_CLASS).asText();
             if (!old.isEmpty() && !copy.at("/spec").has("storageClassName")) {
@@ -230,10 +229,10 @@ public final class DefinitionCopy {
     /** The reason why an object must not be copied to another cluster; empty if it may be. */
     public static String uselessElsewhere(ResourceKind kind, JsonNode source) {
         if (kind.equals(ResourceKind.PRIORITY_CLASS)) {
-            return "it ranks the pods of a whole cluster; create it there yourself";
+            return "it affects scheduling across the whole cluster; create it manually at the other site";
         }
         return source.path("type").asText().equals(TOKEN)
-                ? "it holds a token of the cluster it was made by"
+                ? "it contains a token that is valid only on its own cluster"
                 : "";
     }
 
@@ -242,7 +241,7 @@ public final class DefinitionCopy {
         return digest(asItIs(kind, object));
     }
 
-    /** The same as the first release stored it, with the marks of installers. */
+    /** The digest as the first release computed it, including installer labels and annotations. */
     public static String formerDigest(ResourceKind kind, JsonNode object) {
         return digest(withOwnership(kind, withFixedDisks(object)));
     }
@@ -261,7 +260,7 @@ public final class DefinitionCopy {
                         digest(of(kind, object, Adaptation.NONE))));
     }
 
-    /** Up to stored format 7, copies did not say that the disk of a DataVolume can be unplugged. */
+    /** Up to stored format 7, copies did not mark DataVolume disks as hotpluggable. */
     private static JsonNode withFixedDisks(JsonNode object) {
         JsonNode copy = object.deepCopy();
         for (JsonNode volume : copy.at(VOLUMES)) {
@@ -286,7 +285,7 @@ public final class DefinitionCopy {
 
     /**
      * Halts the copy and keeps the run strategy for its start in {@link ApiGroups#RUN_STRATEGY}.
-     * Disks refer to their claims, because CDI would create empty disks from DataVolume templates.
+     * Disks refer to their PVCs, because CDI would create empty disks from DataVolume templates.
      */
     private static void halt(ObjectNode copy) {
         ObjectNode spec = copy.withObject("/spec");
@@ -334,7 +333,7 @@ public final class DefinitionCopy {
         }
     }
 
-    /** Reserves the volume for its claim by name, since the claim's uid differs between sites. */
+    /** Reserves the PV for its PVC by name, because the PVC's uid differs between sites. */
     private static void reserve(ObjectNode copy, JsonNode source) {
         ObjectNode spec = copy.withObject("/spec");
         // The node affinity names nodes and zones of the source.

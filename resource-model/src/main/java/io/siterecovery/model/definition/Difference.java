@@ -20,7 +20,7 @@ import java.util.Set;
  */
 public record Difference(String path, String wanted, String found) {
 
-    private static final int LONGEST = 60;
+    private static final int MAX = 60;
 
     /** Fields whose values are not shown, such as the data of a Secret. Only their paths are. */
     private static final Set<String> CONFIDENTIAL = Set.of("data", "stringData", "binaryData");
@@ -137,7 +137,7 @@ public record Difference(String path, String wanted, String found) {
             return "";
         }
         String text = value.isValueNode() ? value.asText() : json(value);
-        return text.length() <= LONGEST ? text : text.substring(0, LONGEST - 1) + "…";
+        return text.length() <= MAX ? text : text.substring(0, MAX - 1) + "…";
     }
 
     /** The node's own toString() would first set up a mapper, and delay the first copied edit. */
@@ -155,10 +155,10 @@ public record Difference(String path, String wanted, String found) {
             return path + " differs";
         }
         if (found.isEmpty()) {
-            return path + " is missing (" + wanted + ")";
+            return path + " is missing (expected " + wanted + ")";
         }
         return wanted.isEmpty()
-                ? path + " is there and should not be (" + found + ")"
-                : path + " is " + found + " and should be " + wanted;
+                ? path + " is unexpected (found " + found + ")"
+                : path + " is " + found + " instead of " + wanted;
     }
 }

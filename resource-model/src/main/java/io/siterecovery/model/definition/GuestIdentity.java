@@ -29,16 +29,16 @@ public final class GuestIdentity {
     private static final int VARIANT = 0x80;
 
     /**
-     * Gives a new copy the UUID that its guest gets at home. KubeVirt derives it from the name of a
-     * VM that has none, but since version 1.6 it gives each new VM a random one.
+     * Gives a new copy the UUID that its guest has at the source. KubeVirt used to derive a missing
+     * UUID from the VM's name, but since version 1.6 it assigns a random one to each new VM.
      */
     public static void complete(ObjectNode copy) {
         giveFirmware(copy, "uuid", uuidOf(copy.at("/metadata/name").asText()).toString());
     }
 
     /**
-     * The merge patch that takes back the random serial number that KubeVirt gives each new VM
-     * since version 1.9. The guest has none at home.
+     * The merge patch that removes the random serial number that KubeVirt 1.9 and later assign to
+     * each new VM. The guest has none at the source.
      *
      * @param copy as it was sent
      * @param made as the cluster stored it

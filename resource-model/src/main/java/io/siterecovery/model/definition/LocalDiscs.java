@@ -7,8 +7,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * CDs that are not replicated, such as the one that a guest was installed from, and memory dumps.
- * KubeVirt starts no VM whose claim is missing, so the copy of the VM goes without them.
+ * Unreplicated CD-ROMs, such as installation media, and memory dumps. KubeVirt does not start a VM
+ * with a missing PVC, so they are omitted from the copy.
  */
 final class LocalDiscs {
 

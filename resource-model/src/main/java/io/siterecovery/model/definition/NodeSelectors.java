@@ -12,11 +12,11 @@ import java.util.stream.Stream;
 
 /**
  * The nodes that a VM accepts, by its {@code nodeSelector}, its required affinity and spread, and
- * the processor features it needs, in the form of {@code kubectl get nodes -l}.
+ * the CPU features it needs, in the form of {@code kubectl get nodes -l}.
  */
 public final class NodeSelectors {
 
-    /** Labels in which KubeVirt lists processor features, some hundred for each node. */
+    /** Labels in which KubeVirt lists CPU features; a node has hundreds of them. */
     private static final String PROCESSOR = ".node.kubevirt.io/";
 
     /** The only field by which an affinity can choose a node. */
@@ -87,8 +87,8 @@ public final class NodeSelectors {
     }
 
     /**
-     * Adds the labels by which the scheduler groups nodes: it passes over nodes that lack one. Only
-     * a required anti-affinity accepts such nodes.
+     * Adds the topology labels, because the scheduler skips nodes that lack one. Only a required
+     * anti-affinity accepts such nodes.
      */
     private static void topologies(JsonNode instance, List<String> labels) {
         Set<String> keys = new TreeSet<>();

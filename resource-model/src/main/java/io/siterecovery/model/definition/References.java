@@ -109,7 +109,7 @@ public final class References {
             add(ResourceKind.SECRET, data.at("/networkDataSecretRef/name"), data);
         }
         pullSecret(volume.path("containerDisk"));
-        // Writes to an ephemeral disk are discarded, but the VM needs its base claim to start.
+        // Writes to an ephemeral disk are discarded, but the VM needs its base PVC to start.
         JsonNode base = volume.at("/ephemeral/persistentVolumeClaim");
         add(ResourceKind.PERSISTENT_VOLUME_CLAIM, base.path("claimName"), base);
     }
@@ -160,7 +160,7 @@ public final class References {
         }
     }
 
-    /** A program that KubeVirt runs beside the guest, from a ConfigMap or a claim. */
+    /** A hook sidecar, whose script comes from a ConfigMap or a PVC. */
     private void hook(JsonNode hook) {
         JsonNode map = hook.path("configMap");
         add(ResourceKind.CONFIG_MAP, map.path("name"), map);

@@ -7,8 +7,8 @@ import java.util.Map;
 
 /**
  * The migration of a running VM's volumes to other PersistentVolumeClaims ({@code
- * updateVolumesStrategy: Migration}). KubeVirt names the new claims in the VM before they have any
- * data. Until the migration has ended, only the former claims have all data.
+ * updateVolumesStrategy: Migration}). KubeVirt writes the new PVCs into the VM before they have any
+ * data. Until the migration finishes, only the former PVCs have all data.
  */
 public final class VolumeMigration {
 
@@ -25,7 +25,7 @@ public final class VolumeMigration {
         return has(vm, RUNS) && !has(vm, BROKEN_OFF);
     }
 
-    /** The claims that have the data of the VM's volumes, if the VM names others; by volume. */
+    /** By volume, the PVCs that hold the data where the VM already names different ones. */
     public static Map<String, String> formerClaims(JsonNode vm) {
         Map<String, String> claims = new HashMap<>();
         if (has(vm, RUNS) || has(vm, BROKEN_OFF)) {
@@ -41,9 +41,9 @@ public final class VolumeMigration {
     }
 
     /**
-     * Lets a copy use the claims that have the data.
+     * Points a copy at the PVCs that hold the data.
      *
-     * @param volumes of the copy, which refer to claims and not to DataVolumes
+     * @param volumes of the copy, which refer to PVCs rather than DataVolumes
      */
     static void undo(JsonNode volumes, JsonNode vm) {
         Map<String, String> former = formerClaims(vm);

@@ -59,7 +59,7 @@ class DefinitionCopyTest {
     }
 
     @Test
-    void the_digest_ignores_the_run_state_and_the_claim() throws IOException {
+    void the_digest_ignores_the_run_state_and_the_fencing_token() throws IOException {
         JsonNode vm = golden("in-vm-strategy");
         ObjectNode halted = DefinitionCopy.of(kind(vm), vm, Adaptation.NONE);
         halted.withObject("/metadata/annotations")
@@ -211,7 +211,8 @@ class DefinitionCopyTest {
     }
 
     @Test
-    void a_new_copy_has_the_identity_that_kubevirt_gives_the_guest_at_home() throws IOException {
+    void a_new_copy_has_the_identity_that_kubevirt_gives_the_guest_at_the_source()
+            throws IOException {
         ObjectNode copy = (ObjectNode) YAML.readTree("{metadata: {name: testvm}, spec: {}}");
         GuestIdentity.complete(copy);
         String uuid = "/spec/template/spec/domain/firmware/uuid";
@@ -281,7 +282,7 @@ class DefinitionCopyTest {
         found.withObject("/metadata/labels").put("app", "other");
         assertThat(Difference.between(wanted, DefinitionCopy.comparedWith(wanted, kind(vm), found)))
                 .extracting(Difference::toString)
-                .containsExactly("metadata.labels.app is other and should be shop");
+                .containsExactly("metadata.labels.app is other instead of shop");
     }
 
     private static ResourceKind kind(JsonNode object) {

@@ -28,21 +28,26 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.resource.ResourcePattern;
 
 /**
- * Changes topics, users and rights of the embedded broker. Each call returns when the broker
+ * Changes topics, users and permissions of a single broker. Each call returns when the broker
  * applies the change, because the controller accepts it some milliseconds earlier.
  */
-final class KafkaAccess {
+public final class KafkaAccess {
 
     private static final Duration DEADLINE = Duration.ofSeconds(20);
     private static final int SCRAM_ITERATIONS = 4096;
 
     private final Admin admin;
 
-    KafkaAccess(Admin admin) {
+    public KafkaAccess(Admin admin) {
         this.admin = admin;
     }
 
-    void createUser(String user, String password, Map<String, String> client) {
+    /** Properties for a client that logs in with SCRAM-SHA-512. */
+    public static Map<String, String> client(String bootstrap, String user, String password) {
+        return BrokerSettings.client(bootstrap, user, password);
+    }
+
+    public void createUser(String user, String password, Map<String, String> client) {
         get(
                 admin.alterUserScramCredentials(
                                 List.of(
@@ -68,7 +73,7 @@ final class KafkaAccess {
         }
     }
 
-    void createTopic(String name, boolean compacted, int partitions) {
+    public void createTopic(String name, boolean compacted, int partitions) {
         Map<String, String> settings = new HashMap<>();
         settings.put("segment.bytes", String.valueOf(4 << 20));
         if (compacted) {
@@ -105,7 +110,7 @@ final class KafkaAccess {
         }
     }
 
-    void allow(String user, ResourcePattern pattern, Set<AclOperation> operations) {
+    public void allow(String user, ResourcePattern pattern, Set<AclOperation> operations) {
         Set<AclBinding> wished =
                 operations.stream()
                         .map(
@@ -129,7 +134,7 @@ final class KafkaAccess {
                                                         .contains(acl)));
     }
 
-    /** Repeats a question without a pause, because each one waits for the broker's answer. */
+    /** Polls without a delay, because each attempt waits for the broker's response. */
     private static void until(String what, Callable<Boolean> condition) {
         Instant deadline = Instant.now().plus(DEADLINE);
         try {

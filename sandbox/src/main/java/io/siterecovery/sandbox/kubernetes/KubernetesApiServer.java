@@ -96,7 +96,7 @@ public final class KubernetesApiServer implements AutoCloseable {
             return entry.object().name();
         }
 
-        /** The object as it was written, parsed anew at each call. */
+        /** The object as it was written, parsed again on each call. */
         public JsonNode object() {
             return entry.object().copy();
         }
@@ -255,8 +255,8 @@ public final class KubernetesApiServer implements AutoCloseable {
     }
 
     /**
-     * Requests that were refused because of a missing right, in the words of the answers, each
-     * once.
+     * Requests that were refused because of a missing permission, in the words of the responses,
+     * each once.
      */
     public Set<String> refusals() {
         return Set.copyOf(cluster.refusals());

@@ -12,8 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Rewrites watch bodies to ASCII JSON. Without it one non-ASCII character in a watched object ends
- * that informer silently, because fabric8 decodes each buffer by itself and keeps its padding.
+ * Rewrites watch bodies to ASCII JSON. Otherwise one non-ASCII character in a watched object
+ * silently ends that informer, because fabric8 decodes each buffer separately and keeps its
+ * padding.
  */
 final class AsciiWatch implements Interceptor {
 

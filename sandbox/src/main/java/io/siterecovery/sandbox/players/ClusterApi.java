@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.http.HttpRequest;
+import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** The players' client for one API server. Calls are not repeated here. */
+/** The simulators' client for one API server. It does not retry. */
 final class ClusterApi implements AutoCloseable {
 
     /** One connection carries 100 streams; the watches need some of them. */
@@ -35,8 +36,10 @@ final class ClusterApi implements AutoCloseable {
     private static final String MERGE = "application/merge-patch+json";
     private static final String JSON = "application/json";
 
-    /** An answer of the API server. A refusal is an answer; a broken connection is an exception. */
-    record Answer(int code, String body) {
+    /**
+     * An API server response, which may be an error status. A broken connection is an exception.
+     */
+    record Response(int code, String body) {
 
         private static final ObjectMapper MAPPER = new ObjectMapper();
 
@@ -75,6 +78,7 @@ final class ClusterApi implements AutoCloseable {
     ClusterApi(String kubeconfig) {
         client =
                 new KubernetesClientBuilder()
+                        .withHttpClientFactory(new JdkHttpClientFactory())
                         .withConfig(config(kubeconfig))
                         .withHttpClientBuilderConsumer(
                                 b -> b.addOrReplaceInterceptor("ascii", new AsciiWatch()))
@@ -115,31 +119,31 @@ final class ClusterApi implements AutoCloseable {
         return client;
     }
 
-    <T> T read(Answer answer, Class<T> type) {
+    <T> T read(Response answer, Class<T> type) {
         return json.unmarshal(answer.body(), type);
     }
 
-    CompletableFuture<Answer> create(String path, Object body) {
+    CompletableFuture<Response> create(String path, Object body) {
         return send("POST", path, JSON, json.asJson(body));
     }
 
-    CompletableFuture<Answer> merge(String path, Map<String, ?> patch) {
+    CompletableFuture<Response> merge(String path, Map<String, ?> patch) {
         return send("PATCH", path, MERGE, json.asJson(patch));
     }
 
-    CompletableFuture<Answer> get(String path) {
+    CompletableFuture<Response> get(String path) {
         return send("GET", path, JSON, null);
     }
 
     /** Deletes the object with this uid, and no other one with its name. */
-    CompletableFuture<Answer> delete(String path, String uid) {
+    CompletableFuture<Response> delete(String path, String uid) {
         return delete(path, uid, 0);
     }
 
     /**
      * @param graceSeconds if not 0, a pod goes only when its kubelet has seen it end
      */
-    CompletableFuture<Answer> delete(String path, String uid, int graceSeconds) {
+    CompletableFuture<Response> delete(String path, String uid, int graceSeconds) {
         return send(
                 "DELETE",
                 path,
@@ -156,7 +160,7 @@ final class ClusterApi implements AutoCloseable {
                                 Map.of("uid", uid))));
     }
 
-    /** Waits for an answer; only a broken or silent API server throws. */
+    /** Waits for the response. Throws only if the API server is broken or unreachable. */
     static <T> T await(CompletableFuture<T> call) throws IOException, InterruptedException {
         try {
             return call.get(DEADLINE_SECONDS, TimeUnit.SECONDS);
@@ -178,7 +182,7 @@ final class ClusterApi implements AutoCloseable {
         client.close();
     }
 
-    private CompletableFuture<Answer> send(
+    private CompletableFuture<Response> send(
             String method, String path, String contentType, @Nullable String body) {
         ClientRateLimiter pace = path.startsWith(KUBEVIRT) ? kubeVirt : null;
         Duration wait = pace == null ? Duration.ZERO : pace.turn();
@@ -191,7 +195,7 @@ final class ClusterApi implements AutoCloseable {
                 .thenCompose(_ -> sendNow(method, path, contentType, body));
     }
 
-    private CompletableFuture<Answer> sendNow(
+    private CompletableFuture<Response> sendNow(
             String method, String path, String contentType, @Nullable String body) {
         String base = client.getMasterUrl().toString();
         String uri = base.endsWith("/") ? base + path.substring(1) : base + path;
@@ -204,7 +208,7 @@ final class ClusterApi implements AutoCloseable {
             return client.getHttpClient()
                     .sendAsync(request.build(), String.class)
                     .whenComplete((_, _) -> permits.release())
-                    .thenApply(r -> new Answer(r.code(), r.body() == null ? "" : r.body()));
+                    .thenApply(r -> new Response(r.code(), r.body() == null ? "" : r.body()));
         } catch (RuntimeException e) {
             permits.release();
             return CompletableFuture.failedFuture(e);

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** The players' view of one cluster, with a watch for each kind. */
+/** The simulators' view of one cluster, with a watch for each kind. */
 final class ClusterView implements AutoCloseable {
 
     /** Receives the key of each changed object. */

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  */
 final class Connections {
 
-    /** The state that a peer sees when a replica disconnects in order. */
+    /** The state that a peer sees when a replica disconnects cleanly. */
     private static final String LEFT = "TearDown";
 
     private final ReplicatedResource resource;
@@ -68,7 +68,7 @@ final class Connections {
                 resource.kernel.startWork(resource, side);
             }
         }
-        link.owner.tellPeers();
+        link.owner.notifyPeers();
         event();
     }
 
@@ -268,7 +268,7 @@ final class Connections {
             boolean refused = side.links.stream().anyMatch(l -> l.standAlone);
             if (side.upToDate() && !side.primary && !refused && isBehindAPrimary(side)) {
                 outdate(side);
-                side.tellPeers();
+                side.notifyPeers();
             }
         }
         event();
@@ -285,8 +285,8 @@ final class Connections {
                 side.owner.markUpToDate();
             }
         }
-        link.owner.tellPeers();
-        link.peer.tellPeers();
+        link.owner.notifyPeers();
+        link.peer.notifyPeers();
         event();
         settle(link.owner);
         settle(link.peer);
@@ -303,7 +303,7 @@ final class Connections {
         }
         for (PeerLink side : List.of(link, back)) {
             side.owner.setQuorum(QuorumCount.holds(side.owner));
-            side.owner.tellPeers();
+            side.owner.notifyPeers();
         }
     }
 
@@ -321,7 +321,7 @@ final class Connections {
         } else {
             replica.markUpToDate();
         }
-        replica.tellPeers();
+        replica.notifyPeers();
         event();
     }
 
@@ -332,7 +332,7 @@ final class Connections {
                 .forEach(
                         r -> {
                             outdate(r);
-                            r.tellPeers();
+                            r.notifyPeers();
                             event();
                         });
     }

@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers the drbdsetup stand-ins. A stand-in sends one line {@code secret node pid ppid program
- * arguments…}; the answer begins with {@code stream} (raw text follows) or {@code once} (lines
- * {@code 1 text}, {@code 2 text} for stdout and stderr, then {@code rc n}).
+ * Serves the fake drbdsetup processes. Each sends one line, {@code secret node pid ppid program
+ * arguments…}. The response begins with {@code stream} (raw text follows) or {@code once} (lines
+ * {@code 1 text} and {@code 2 text} for stdout and stderr, then {@code rc n}).
  */
 final class ControlServer implements AutoCloseable {
 
@@ -86,7 +86,7 @@ final class ControlServer implements AutoCloseable {
                 Thread.ofVirtual().name("drbdsetup").start(() -> serve(socket));
             } catch (IOException e) {
                 if (!server.isClosed()) {
-                    log.atWarn().setCause(e).log("cannot accept a drbdsetup");
+                    log.atWarn().setCause(e).log("failed to accept a drbdsetup connection");
                 }
             }
         }
@@ -119,7 +119,7 @@ final class ControlServer implements AutoCloseable {
                 once(DrbdCommand.run(world, node, words.get(4), arguments), out);
             }
         } catch (IOException e) {
-            log.atDebug().setCause(e).log("drbdsetup went away");
+            log.atDebug().setCause(e).log("drbdsetup disconnected");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
@@ -172,7 +172,7 @@ final class ControlServer implements AutoCloseable {
                 }
             }
         } catch (IOException e) {
-            log.atDebug().setCause(e).log("drbdsetup went away");
+            log.atDebug().setCause(e).log("drbdsetup disconnected");
         }
         stream.end();
     }

@@ -22,17 +22,17 @@ final class DeadHosts {
         this.drbd = drbd;
     }
 
-    boolean areSilent(String node) {
+    boolean areUnreachable(String node) {
         return !drbd.isPowered(node)
                 && view.nodes.get(null, node).filter(n -> !isGivenUp(n)).isPresent();
     }
 
     boolean keep(Pod pod) {
-        return areSilent(Objects.requireNonNullElse(pod.getSpec().getNodeName(), ""));
+        return areUnreachable(Objects.requireNonNullElse(pod.getSpec().getNodeName(), ""));
     }
 
     boolean keep(VolumeAttachment attachment) {
-        return areSilent(attachment.getSpec().getNodeName());
+        return areUnreachable(attachment.getSpec().getNodeName());
     }
 
     private static boolean isGivenUp(Node node) {

@@ -9,7 +9,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Optional;
 
-/** A claim of a VM and the volume that is, or is about to be, bound to it. */
+/** A VM's PVC and the volume that is, or is about to be, bound to it. */
 record Disk(PersistentVolumeClaim claim, PersistentVolume volume) {
 
     static final String LINSTOR = "linstor.csi.linbit.com";

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** The drbdsetup and drbdadm calls that answer once and end. */
+/** The drbdsetup and drbdadm commands that print their output once and exit. */
 final class DrbdCommand {
 
     record Output(int exitCode, List<String> stdout, List<String> stderr) {}

@@ -22,15 +22,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Plays a DRBD Operator on both clusters. It follows the specs of DRBDVolumes, creates their claims
- * and DRBD resources, and reports the progress.
+ * Simulates the DRBD Operator on both clusters. It reconciles DRBDVolumes by creating their PVCs
+ * and DRBD resources, and reports progress.
  */
 public final class DrbdOperator implements AutoCloseable {
 
     /** The driver of volumes whose writes go through DRBD. */
     public static final String DRIVER = "drbd.io";
 
-    /** Storage class of the frontend claims. */
+    /** Storage class of the frontend PVCs. */
     public static final String STORAGE_CLASS = "drbd-frontend";
 
     /** The driver of ordinary disks, whose volumes exist on one cluster only. */
@@ -148,12 +148,12 @@ public final class DrbdOperator implements AutoCloseable {
                                 both.put(site, volumes.get(name));
                             }
                         });
-                attempt(() -> look(name, both));
+                attempt(() -> reconcile(name, both));
             }
             for (int i = 0; i < sites.size(); i++) {
                 if (sites.get(i).answers()) {
                     SnapshotController controller = snapshots.get(i);
-                    attempt(() -> controller.look(this::contentBelow));
+                    attempt(() -> controller.reconcile(this::contentBelow));
                 }
             }
         } catch (InterruptedException e) {
@@ -173,13 +173,14 @@ public final class DrbdOperator implements AutoCloseable {
         try {
             work.run();
         } catch (IOException | RuntimeException e) {
-            log.atDebug().addKeyValue("reason", e.toString()).log("DRBD Operator tries again");
+            log.atDebug()
+                    .addKeyValue("reason", e.toString())
+                    .log("DRBD Operator reconcile failed; retrying");
         }
     }
 
     /**
-     * The name under which writes to a backing claim are counted while DRBD uses it; empty
-     * otherwise.
+     * The name under which writes to a backing PVC are counted while DRBD uses it; empty otherwise.
      */
     private String contentBelow(String claim) {
         return open.stream()
@@ -189,7 +190,7 @@ public final class DrbdOperator implements AutoCloseable {
                 .orElse("");
     }
 
-    private void look(String name, Map<OperatorSite, ObjectNode> both)
+    private void reconcile(String name, Map<OperatorSite, ObjectNode> both)
             throws IOException, InterruptedException {
         String resource = resource(name);
         for (var one : both.entrySet()) {
@@ -206,7 +207,7 @@ public final class DrbdOperator implements AutoCloseable {
         if (both.size() < sites.size()
                 || (isNew && !sites.stream().allMatch(OperatorSite::answers))) {
             for (var one : both.entrySet()) {
-                tell(one, Map.of("phase", "Pending", "message", "waits for the other cluster"));
+                report(one, Map.of("phase", "Pending", "message", "waits for the other cluster"));
             }
             return;
         }
@@ -216,7 +217,7 @@ public final class DrbdOperator implements AutoCloseable {
                 why = full.get(one.getKey().name);
             }
             if (why != null && isNew) {
-                tell(one, Map.of("phase", "Failed", "message", why));
+                report(one, Map.of("phase", "Failed", "message", why));
                 return;
             }
         }
@@ -312,7 +313,7 @@ public final class DrbdOperator implements AutoCloseable {
                             .orElse("DUnknown"));
             status.put("connection", connected ? "Connected" : "Connecting");
             status.put("outOfSyncBytes", left);
-            tell(one, status);
+            report(one, status);
         }
     }
 
@@ -353,11 +354,12 @@ public final class DrbdOperator implements AutoCloseable {
                 .orElseGet(() -> both.entrySet().iterator().next());
     }
 
-    private static void tell(Map.Entry<OperatorSite, ObjectNode> volume, Map<String, Object> words)
+    private static void report(
+            Map.Entry<OperatorSite, ObjectNode> volume, Map<String, Object> words)
             throws IOException, InterruptedException {
         Map<String, Object> status = new LinkedHashMap<>(words);
         status.put("observedGeneration", volume.getValue().at("/metadata/generation").asLong());
-        volume.getKey().tell(volume.getValue(), status);
+        volume.getKey().report(volume.getValue(), status);
     }
 
     private static String resource(String name) {

@@ -53,7 +53,7 @@ final class EventText {
         return "destroy " + object.kind() + " " + object.gone();
     }
 
-    /** Whether the kernel would announce this by itself: statistics are only ever polled. */
+    /** Whether the kernel would push this change. Statistics are only ever polled. */
     static boolean stateChanged(EventObject before, EventObject now) {
         return changedGroups(before, now).stream()
                 .anyMatch(g -> !g.equals(Field.STATISTICS) && !g.equals(Field.BLOCKED));

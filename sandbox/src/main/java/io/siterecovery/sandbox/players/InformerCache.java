@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The objects of one kind from an informer, and our own writes that it has not reported yet.
- * Without these, a look right after a write would write again.
+ * The objects of one kind from an informer, plus our own writes that it has not reported yet.
+ * Without those, a reconcile right after a write would repeat the write.
  */
 final class InformerCache<T extends HasMetadata> implements AutoCloseable {
 
@@ -82,7 +82,9 @@ final class InformerCache<T extends HasMetadata> implements AutoCloseable {
         return withOwn(informer.getStore().list(), _ -> true);
     }
 
-    /** Uses an index. A scan for each of thousands of VMs would take the benchmarks' processors. */
+    /**
+     * Uses an index. A scan for each of thousands of VMs would take CPU time from the benchmarks.
+     */
     List<T> tagged(String tag) {
         return withOwn(informer.getIndexer().byIndex(TAGS, tag), o -> tags.apply(o).contains(tag));
     }

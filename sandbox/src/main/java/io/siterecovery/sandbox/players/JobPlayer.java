@@ -3,7 +3,7 @@ package io.siterecovery.sandbox.players;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
-import io.siterecovery.sandbox.players.ClusterApi.Answer;
+import io.siterecovery.sandbox.players.ClusterApi.Response;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -11,9 +11,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Jobs, as the Job controller and the kubelet carry them out. No container runs: {@code false}
- * fails, and so does a program that wants the API service blocked where it is not. Every other
- * program succeeds.
+ * Simulates the Job controller and the kubelet. No container runs: {@code false} fails, and so does
+ * a check that expects the API service to be blocked when it is not. Every other program succeeds.
  */
 final class JobPlayer implements WorkQueue.Work {
 
@@ -26,7 +25,7 @@ final class JobPlayer implements WorkQueue.Work {
     }
 
     @Override
-    public boolean look(String key) throws IOException, InterruptedException {
+    public boolean reconcile(String key) throws IOException, InterruptedException {
         VmKey name = VmKey.parse(key);
         Optional<Job> found = view.jobs.get(name.namespace(), name.name());
         if (found.isEmpty() || hasEnded(found.get()) || KubeVirt.isDeleting(found.get())) {
@@ -38,12 +37,12 @@ final class JobPlayer implements WorkQueue.Work {
         boolean fails = !Objects.equals(terminated.get("exitCode"), 0);
         String pods = "/api/v1/namespaces/%s/pods".formatted(name.namespace());
         String pod = name.name() + "-1";
-        Answer created = ClusterApi.await(api.create(pods, pod(job, pod, container)));
+        Response created = ClusterApi.await(api.create(pods, pod(job, pod, container)));
         if (!created.ok() && !created.conflict()) {
             return created.missing() || created.refused();
         }
         ClusterApi.await(api.merge(pods + "/" + pod + "/status", ended(fails, terminated)));
-        Answer answer =
+        Response answer =
                 ClusterApi.await(
                         api.merge(
                                 "/apis/batch/v1/namespaces/%s/jobs/%s/status"
@@ -72,8 +71,8 @@ final class JobPlayer implements WorkQueue.Work {
 
     /** A cluster with the namespace kube-flannel has Flannel, which ignores NetworkPolicies. */
     private boolean blocksEgress(String namespace) throws IOException, InterruptedException {
-        Answer flannel = ClusterApi.await(api.get("/api/v1/namespaces/kube-flannel"));
-        Answer policies =
+        Response flannel = ClusterApi.await(api.get("/api/v1/namespaces/kube-flannel"));
+        Response policies =
                 ClusterApi.await(
                         api.get(
                                 "/apis/networking.k8s.io/v1/namespaces/%s/networkpolicies"

@@ -31,7 +31,7 @@ final class KubeVirt {
             kind("VirtualMachineInstance", "virtualmachineinstances");
 
     /** The power state that the spec of a VM requires. */
-    enum Wish {
+    enum DesiredState {
         RUN,
         STOP,
         /** Manual: the VM stays as it is. */
@@ -49,16 +49,16 @@ final class KubeVirt {
                 .formatted(namespace, name);
     }
 
-    static Wish wish(GenericKubernetesResource vm) {
+    static DesiredState desiredState(GenericKubernetesResource vm) {
         Object running = vm.get("spec", "running");
         if (running != null) {
-            return Boolean.TRUE.equals(running) ? Wish.RUN : Wish.STOP;
+            return Boolean.TRUE.equals(running) ? DesiredState.RUN : DesiredState.STOP;
         }
         Object strategy = vm.get("spec", "runStrategy");
         return switch (String.valueOf(strategy)) {
-            case "Always", "RerunOnFailure", "Once" -> Wish.RUN;
-            case "Halted" -> Wish.STOP;
-            default -> hasStartRequest(vm) ? Wish.RUN : Wish.LEAVE;
+            case "Always", "RerunOnFailure", "Once" -> DesiredState.RUN;
+            case "Halted" -> DesiredState.STOP;
+            default -> hasStartRequest(vm) ? DesiredState.RUN : DesiredState.LEAVE;
         };
     }
 
@@ -137,7 +137,7 @@ final class KubeVirt {
         return isMarked(vmi, WorkloadPlayers.HANGS);
     }
 
-    /** Whether its guest has an agent of which its conditions do not tell yet. */
+    /** Whether its guest has an agent that its conditions do not report yet. */
     static boolean hasNewAgent(GenericKubernetesResource vmi) {
         return isMarked(vmi, WorkloadPlayers.AGENT) && !has(vmi, "AgentConnected");
     }
@@ -160,7 +160,7 @@ final class KubeVirt {
     }
 
     /** Names of the PersistentVolumeClaims that the disks of a VMI use, in order. */
-    static List<String> claims(GenericKubernetesResource vmi) {
+    static List<String> pvcs(GenericKubernetesResource vmi) {
         return volumes(vmi).stream().flatMap(v -> claim(v).stream()).distinct().toList();
     }
 

@@ -3,7 +3,7 @@ package io.siterecovery.sandbox.players;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.siterecovery.model.ResourceKind;
-import io.siterecovery.sandbox.players.ClusterApi.Answer;
+import io.siterecovery.sandbox.players.ClusterApi.Response;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -93,7 +93,7 @@ final class KubeVirtCrds {
             throws IOException, InterruptedException {
         long deadline = System.nanoTime() + ESTABLISHED_WITHIN.toNanos();
         for (Map<String, ?> crd : all) {
-            Answer answer = answer(() -> api.create(PATH, crd), deadline);
+            Response answer = answer(() -> api.create(PATH, crd), deadline);
             if (!answer.ok() && !answer.conflict()) {
                 throw new IOException("cannot install a definition: " + answer.message());
             }
@@ -103,8 +103,8 @@ final class KubeVirtCrds {
         }
     }
 
-    /** An API server that has just started may need longer for an answer than players wait. */
-    private static Answer answer(Supplier<CompletableFuture<Answer>> call, long deadline)
+    /** An API server that has just started may respond more slowly than the simulators' timeout. */
+    private static Response answer(Supplier<CompletableFuture<Response>> call, long deadline)
             throws IOException, InterruptedException {
         while (true) {
             try {
@@ -130,7 +130,7 @@ final class KubeVirtCrds {
         }
     }
 
-    private static boolean established(Answer answer) throws IOException {
+    private static boolean established(Response answer) throws IOException {
         if (!answer.ok()) {
             return false;
         }

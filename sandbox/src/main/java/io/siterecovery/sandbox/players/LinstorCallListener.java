@@ -12,7 +12,7 @@ public interface LinstorCallListener {
         ASKED,
         /** Writes of all replicas are suspended. Snapshots only. */
         SUSPENDED,
-        /** The call is carried out, and its answer has not been sent yet. */
+        /** The call has been executed, but its response has not been sent yet. */
         DONE
     }
 
@@ -21,5 +21,5 @@ public interface LinstorCallListener {
      *
      * @param call as in {@code DELETE resource-definitions/disk-1}
      */
-    void see(Stage stage, String call);
+    void onCall(Stage stage, String call);
 }

@@ -64,7 +64,7 @@ public final class LinstorHttps implements AutoCloseable {
                         _ -> request.response().setStatusCode(500).end());
     }
 
-    private ProxiedService.Answer answer(HttpServerRequest request, Buffer body)
+    private ProxiedService.Response answer(HttpServerRequest request, Buffer body)
             throws JsonProcessingException {
         return controller.answer(
                 new ProxiedService.Request(

@@ -21,15 +21,15 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
 /**
- * Plays the REST API of LINSTOR's controller for snapshots, as recorded from version 1.33.3,
- * including its faults. It reports success for nodes that are offline. It refuses a replica that
- * resyncs only after it has suspended all writes. If a snapshot of several disks fails, it leaves
- * all but the first suspended.
+ * Simulates the LINSTOR controller's REST API for snapshots, as recorded from version 1.33.3,
+ * including its bugs. It reports success for nodes that are offline. It rejects a resyncing replica
+ * only after it has suspended all writes. If a snapshot of several disks fails, it leaves all but
+ * the first suspended.
  */
 public final class LinstorRest implements ProxiedService {
 
     /** The fault of the next snapshot. */
-    public enum Trouble {
+    public enum InjectedFault {
         NONE,
         /** The storage of a node refuses the snapshot. */
         REFUSED_BY_A_NODE,
@@ -37,7 +37,7 @@ public final class LinstorRest implements ProxiedService {
         DIES_HALFWAY,
         /** The same, and the connection stays open for a minute. */
         HANGS_HALFWAY,
-        /** The snapshot is taken, and the answer is lost. */
+        /** The snapshot is taken, but the response is lost. */
         ANSWER_LOST
     }
 
@@ -47,9 +47,9 @@ public final class LinstorRest implements ProxiedService {
     private static final Duration A_MINUTE = Duration.ofMinutes(1);
     private static final long FREE_KIB = 1L << 30;
 
-    /** The API server's answer if the controller does not answer. */
-    private static final Answer LOST =
-            new Answer(
+    /** The API server's response when the controller is unreachable. */
+    private static final Response LOST =
+            new Response(
                     504,
                     JSON.objectNode()
                             .put("kind", "Status")
@@ -67,9 +67,9 @@ public final class LinstorRest implements ProxiedService {
     /** Resource definitions that were created here, with the sizes of their volumes. */
     private final Map<String, List<Long>> definitions = new TreeMap<>();
 
-    private final AtomicReference<Trouble> trouble = new AtomicReference<>(Trouble.NONE);
+    private final AtomicReference<InjectedFault> fault = new AtomicReference<>(InjectedFault.NONE);
     private final WritePauses pauses = new WritePauses();
-    private volatile LinstorCallListener witness = (_, _) -> {};
+    private volatile LinstorCallListener callListener = (_, _) -> {};
     private volatile Predicate<String> hanging = _ -> false;
     private volatile boolean dead;
 
@@ -83,17 +83,17 @@ public final class LinstorRest implements ProxiedService {
         this.pause = pause;
     }
 
-    public void trouble(Trouble next) {
-        trouble.set(next);
+    public void fault(InjectedFault next) {
+        fault.set(next);
     }
 
-    /** Sets the witness of all further calls. */
+    /** Sets the listener for all further calls. */
     public void tell(LinstorCallListener next) {
-        witness = next;
+        callListener = next;
     }
 
     /**
-     * Calls for which this holds are never carried out, and get no answer for a minute.
+     * Matching calls are never executed, and get no response for a minute.
      *
      * @param calls as a {@link LinstorCallListener} sees them
      */
@@ -101,7 +101,7 @@ public final class LinstorRest implements ProxiedService {
         hanging = calls;
     }
 
-    /** Ends the controller in the middle of its work. Open calls get no answer. */
+    /** Stops the controller abruptly. Calls in progress get no response. */
     public void die() {
         dead = true;
     }
@@ -142,10 +142,10 @@ public final class LinstorRest implements ProxiedService {
     }
 
     @Override
-    public Answer answer(Request request) {
+    public Response answer(Request request) {
         List<String> path = request.path().subList(1, request.path().size());
         String call = request.method() + " " + String.join("/", path);
-        witness.see(Stage.ASKED, call);
+        callListener.onCall(Stage.ASKED, call);
         if (hanging.test(call)) {
             LockSupport.parkNanos(A_MINUTE.toNanos());
             return LOST;
@@ -153,15 +153,15 @@ public final class LinstorRest implements ProxiedService {
         if (dead) {
             return LOST;
         }
-        Answer answer = carryOut(request, path);
-        witness.see(Stage.DONE, call);
+        Response answer = carryOut(request, path);
+        callListener.onCall(Stage.DONE, call);
         return dead ? LOST : answer;
     }
 
-    private Answer carryOut(Request request, List<String> path) {
+    private Response carryOut(Request request, List<String> path) {
         return switch (path.getFirst()) {
-            case "nodes" -> new Answer(200, nodes());
-            case "view" -> new Answer(200, view(path.get(1), request.query()));
+            case "nodes" -> new Response(200, nodes());
+            case "view" -> new Response(200, view(path.get(1), request.query()));
             case "actions" -> takeSnapshots(request.body().path("snapshots"));
             case "resource-definitions" -> definition(request, path);
             default -> refused(404, 0, "no such path");
@@ -239,8 +239,8 @@ public final class LinstorRest implements ProxiedService {
         return json;
     }
 
-    private Answer takeSnapshots(JsonNode orders) {
-        Trouble now = trouble.getAndSet(Trouble.NONE);
+    private Response takeSnapshots(JsonNode orders) {
+        InjectedFault now = fault.getAndSet(InjectedFault.NONE);
         List<String> resources = orders.findValuesAsText("resource_name");
         for (JsonNode order : orders) {
             String resource = order.path("resource_name").asText();
@@ -254,13 +254,13 @@ public final class LinstorRest implements ProxiedService {
             }
         }
         resources.forEach(resource -> suspend(resource, true));
-        witness.see(Stage.SUSPENDED, "POST actions/snapshot/multi");
+        callListener.onCall(Stage.SUSPENDED, "POST actions/snapshot/multi");
         LockSupport.parkNanos(pause.toNanos());
-        if (now == Trouble.HANGS_HALFWAY) {
+        if (now == InjectedFault.HANGS_HALFWAY) {
             LockSupport.parkNanos(A_MINUTE.toNanos());
             return LOST;
         }
-        if (dead || now == Trouble.DIES_HALFWAY) {
+        if (dead || now == InjectedFault.DIES_HALFWAY) {
             return LOST;
         }
         boolean resyncs = false;
@@ -275,7 +275,7 @@ public final class LinstorRest implements ProxiedService {
                                 && !replica.disk().equals("UpToDate");
             }
         }
-        boolean fails = resyncs || now == Trouble.REFUSED_BY_A_NODE;
+        boolean fails = resyncs || now == InjectedFault.REFUSED_BY_A_NODE;
         synchronized (this) {
             for (JsonNode order : orders) {
                 String resource = order.path("resource_name").asText();
@@ -299,7 +299,7 @@ public final class LinstorRest implements ProxiedService {
         if (fails) {
             return refused(500, 998, "Failed to create snapshot of file volume");
         }
-        return now == Trouble.ANSWER_LOST ? LOST : done(201);
+        return now == InjectedFault.ANSWER_LOST ? LOST : done(201);
     }
 
     private void suspend(String resource, boolean suspended) {
@@ -316,7 +316,7 @@ public final class LinstorRest implements ProxiedService {
         }
     }
 
-    private Answer definition(Request request, List<String> path) {
+    private Response definition(Request request, List<String> path) {
         if (path.size() == 1) {
             JsonNode order = request.body().path("resource_definition");
             String name = order.path("name").asText();
@@ -331,7 +331,7 @@ public final class LinstorRest implements ProxiedService {
             return inside(request, resource, path.subList(2, path.size()));
         }
         return switch (request.method()) {
-            case "GET" -> exists(resource) ? new Answer(200, described(resource)) : unknown();
+            case "GET" -> exists(resource) ? new Response(200, described(resource)) : unknown();
             case "PUT" -> {
                 if (!exists(resource)) {
                     yield unknown();
@@ -375,7 +375,7 @@ public final class LinstorRest implements ProxiedService {
         }
     }
 
-    private synchronized Answer delete(String resource) {
+    private synchronized Response delete(String resource) {
         if (!exists(resource)) {
             return absent();
         }
@@ -391,11 +391,11 @@ public final class LinstorRest implements ProxiedService {
         return done(200);
     }
 
-    private synchronized Answer inside(Request request, String resource, List<String> path) {
+    private synchronized Response inside(Request request, String resource, List<String> path) {
         if (path.getFirst().equals("volume-definitions")) {
             ArrayNode volumes = JSON.arrayNode();
             definitions.getOrDefault(resource, List.of()).forEach(_ -> volumes.addObject());
-            return new Answer(200, volumes);
+            return new Response(200, volumes);
         }
         String key = key(resource, path.get(1));
         if (path.getFirst().equals("snapshots")) {
@@ -436,27 +436,27 @@ public final class LinstorRest implements ProxiedService {
         return resource + "@" + snapshot;
     }
 
-    private static Answer unknown() {
+    private static Response unknown() {
         return refused(404, 301, "Resource definition not found.");
     }
 
     /** The deletion of something that does not exist succeeds with a warning. */
-    private static Answer absent() {
+    private static Response absent() {
         ArrayNode answer = JSON.arrayNode();
         answer.addObject().put("ret_code", Long.MIN_VALUE | 3000).put("message", "not found");
-        return new Answer(200, answer);
+        return new Response(200, answer);
     }
 
-    private static Answer done(int code) {
+    private static Response done(int code) {
         ArrayNode answer = JSON.arrayNode();
         answer.addObject().put("ret_code", 17_563_649L).put("message", "done");
-        return new Answer(code, answer);
+        return new Response(code, answer);
     }
 
     /** The errors are listed among messages of success. */
-    private static Answer refused(int code, int why, String message) {
+    private static Response refused(int code, int why, String message) {
         ArrayNode answer = (ArrayNode) done(code).body();
         answer.addObject().put("ret_code", ERROR | why).put("message", message);
-        return new Answer(code, answer);
+        return new Response(code, answer);
     }
 }

@@ -1,13 +1,13 @@
 package io.siterecovery.sandbox.players;
 
 import io.fabric8.kubernetes.api.model.Node;
-import io.siterecovery.sandbox.players.ClusterApi.Answer;
+import io.siterecovery.sandbox.players.ClusterApi.Response;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The kubelets' part in the Node objects: they exist, and say whether the machine has power. */
+/** Simulates the kubelets: creates the Node objects and reports whether each host is powered on. */
 final class NodePlayer implements WorkQueue.Work {
 
     private static final String PATH = "/api/v1/nodes";
@@ -25,13 +25,13 @@ final class NodePlayer implements WorkQueue.Work {
     }
 
     @Override
-    public boolean look(String name) throws IOException, InterruptedException {
+    public boolean reconcile(String name) throws IOException, InterruptedException {
         Optional<Node> node = view.nodes.get(null, name);
         if (node.isEmpty()) {
             if (!drbd.isPowered(name)) {
                 return true;
             }
-            Answer created = ClusterApi.await(api.create(PATH, body(name)));
+            Response created = ClusterApi.await(api.create(PATH, body(name)));
             if (!created.ok() && !created.conflict()) {
                 return false;
             }
@@ -40,7 +40,7 @@ final class NodePlayer implements WorkQueue.Work {
         if (node.filter(n -> says(n, ready)).isPresent()) {
             return true;
         }
-        Answer answer =
+        Response answer =
                 ClusterApi.await(api.merge(PATH + "/" + name + "/status", status(name, ready)));
         if (answer.ok()) {
             view.nodes.wrote(api.read(answer, Node.class));

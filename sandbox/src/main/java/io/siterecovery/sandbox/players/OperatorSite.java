@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
-import io.siterecovery.sandbox.players.ClusterApi.Answer;
+import io.siterecovery.sandbox.players.ClusterApi.Response;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +35,8 @@ final class OperatorSite implements AutoCloseable {
     }
 
     /**
-     * All DRBDVolumes, by {@code <namespace>/<name>}. For a silent cluster, the last known ones.
+     * All DRBDVolumes, by {@code <namespace>/<name>}. For an unreachable cluster, the last known
+     * ones.
      */
     Map<String, ObjectNode> volumes() throws InterruptedException {
         try {
@@ -87,14 +88,14 @@ final class OperatorSite implements AutoCloseable {
         ClusterApi.await(api.merge(path(volume), Map.of("metadata", Map.of("finalizers", all))));
     }
 
-    void tell(ObjectNode volume, Map<String, Object> status)
+    void report(ObjectNode volume, Map<String, Object> status)
             throws IOException, InterruptedException {
         if (answers && !JSON.valueToTree(status).equals(volume.path("status"))) {
-            tell(path(volume), status);
+            report(path(volume), status);
         }
     }
 
-    void tell(String path, Map<String, ?> status) throws IOException, InterruptedException {
+    void report(String path, Map<String, ?> status) throws IOException, InterruptedException {
         ClusterApi.await(api.merge(path + "/status", Map.of("status", status)));
     }
 
@@ -105,18 +106,18 @@ final class OperatorSite implements AutoCloseable {
                         .formatted(meta.path("namespace").asText(), meta.path("name").asText());
     }
 
-    /** The name under which the writes to a claim's disk are counted. */
+    /** The name under which the writes to a PVC's disk are counted. */
     String contentOf(String namespace, String claim) throws IOException, InterruptedException {
         JsonNode found = read(claims(namespace) + "/" + claim);
         String volume = found.at("/spec/volumeName").asText();
-        Answer answer = expect(ClusterApi.await(api.get("/api/v1/persistentvolumes/" + volume)));
+        Response answer = expect(ClusterApi.await(api.get("/api/v1/persistentvolumes/" + volume)));
         return DrbdOperator.contentOf(api.read(answer, PersistentVolume.class), name);
     }
 
     /**
-     * A claim and its volume, which are bound to one another.
+     * A PVC and its volume, bound to each other.
      *
-     * @param labels of the claim
+     * @param labels of the PVC
      */
     void createDisk(
             String namespace,
@@ -159,7 +160,7 @@ final class OperatorSite implements AutoCloseable {
                                 Map.of("requests", Map.of("storage", size)))));
     }
 
-    /** A volume that is reserved for a claim. */
+    /** A volume that is reserved for a PVC. */
     void createVolume(
             String namespace,
             String claim,
@@ -209,28 +210,28 @@ final class OperatorSite implements AutoCloseable {
     }
 
     void create(String path, Object body) throws IOException, InterruptedException {
-        Answer answer = ClusterApi.await(api.create(path, body));
+        Response answer = ClusterApi.await(api.create(path, body));
         if (!answer.conflict()) {
             expect(answer);
         }
     }
 
     void delete(String path) throws IOException, InterruptedException {
-        Answer there = ClusterApi.await(api.get(path));
+        Response there = ClusterApi.await(api.get(path));
         if (!there.missing()) {
             String uid = read(expect(there)).at("/metadata/uid").asText();
             ClusterApi.await(api.delete(path, uid));
         }
     }
 
-    private static Answer expect(Answer answer) throws IOException {
+    private static Response expect(Response answer) throws IOException {
         if (!answer.ok()) {
             throw new IOException(answer.message());
         }
         return answer;
     }
 
-    private static JsonNode read(Answer answer) {
+    private static JsonNode read(Response answer) {
         try {
             return JSON.readTree(answer.body());
         } catch (JsonProcessingException e) {

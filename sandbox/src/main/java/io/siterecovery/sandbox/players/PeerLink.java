@@ -21,7 +21,9 @@ final class PeerLink {
     String replication = "Off";
     String peerDisk = "DUnknown";
 
-    /** Set by an administrator or after a split brain: no reconnect by itself. */
+    /**
+     * Set by an administrator or after a split brain. The link does not reconnect automatically.
+     */
     boolean standAlone;
 
     /** {@code --discard-my-data}: the owner's own writes are invalid. */

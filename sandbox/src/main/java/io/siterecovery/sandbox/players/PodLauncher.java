@@ -2,7 +2,7 @@ package io.siterecovery.sandbox.players;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.siterecovery.sandbox.players.ClusterApi.Answer;
+import io.siterecovery.sandbox.players.ClusterApi.Response;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,7 +114,7 @@ final class PodLauncher {
         return all;
     }
 
-    private boolean remembered(Answer answer) {
+    private boolean remembered(Response answer) {
         if (answer.ok()) {
             view.pods.wrote(api.read(answer, Pod.class));
         }

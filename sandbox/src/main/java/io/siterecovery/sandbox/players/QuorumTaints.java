@@ -3,7 +3,7 @@ package io.siterecovery.sandbox.players;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.TaintBuilder;
-import io.siterecovery.sandbox.players.ClusterApi.Answer;
+import io.siterecovery.sandbox.players.ClusterApi.Response;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * DRBD's high-availability agents: each closes its own node to new pods while a resource there has
- * lost its quorum. It looks every few seconds, so a taint that was removed comes back while its
- * cause lasts, and disappears by itself afterwards.
+ * Simulates DRBD's high-availability agents, which taint their node while a resource there has lost
+ * quorum. They reconcile every few seconds, so a removed taint comes back while its cause persists,
+ * and is removed automatically afterwards.
  */
 final class QuorumTaints {
 
@@ -37,16 +37,16 @@ final class QuorumTaints {
     /**
      * Checks all nodes. A write that fails, or meets a changed node, is repeated at the next check.
      */
-    void look() {
+    void reconcile() {
         for (String machine : machines) {
             Optional<Node> node = view.nodes.get(null, machine);
             if (node.isPresent() && node.get().getSpec() != null && drbd.isPowered(machine)) {
-                look(machine, node.get());
+                reconcile(machine, node.get());
             }
         }
     }
 
-    private void look(String machine, Node node) {
+    private void reconcile(String machine, Node node) {
         List<Taint> taints = new ArrayList<>(node.getSpec().getTaints());
         boolean tainted = taints.removeIf(t -> t.getKey().equals(KEY));
         boolean lost = drbd.lostQuorum(machine);
@@ -73,7 +73,7 @@ final class QuorumTaints {
                                         "spec",
                                         Map.of("taints", taints)))
                         .thenAccept(
-                                (Answer answer) -> {
+                                (Response answer) -> {
                                     if (answer.ok()) {
                                         view.nodes.wrote(api.read(answer, Node.class));
                                     }

@@ -157,7 +157,7 @@ final class Replica {
     }
 
     /** Exchanges the states of the disks with the peers that can be reached. */
-    void tellPeers() {
+    void notifyPeers() {
         liveLinks().forEach(l -> l.back().peerDisk = disk);
         liveLinks().forEach(l -> l.peerDisk = l.peer.disk);
     }

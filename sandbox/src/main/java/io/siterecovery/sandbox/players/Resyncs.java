@@ -38,8 +38,8 @@ final class Resyncs {
         target.owner.outdatedOnDisk = true;
         // The source may have been unsure as well, until it met a replica with older data.
         connections.settle(source.owner);
-        source.owner.tellPeers();
-        target.owner.tellPeers();
+        source.owner.notifyPeers();
+        target.owner.notifyPeers();
         resource.event();
         source.callHelper("before-resync-source");
         target.callHelper("before-resync-target");
@@ -51,7 +51,7 @@ final class Resyncs {
             source.devices.get(i).workKib = source.devices.get(i).outOfSyncKib;
             target.devices.get(i).workKib = source.devices.get(i).outOfSyncKib;
         }
-        target.owner.tellPeers();
+        target.owner.notifyPeers();
         resource.event();
         resource.kernel.startWork(resource, source);
     }
@@ -123,6 +123,6 @@ final class Resyncs {
         target.owner.generations = new ArrayList<>(source.owner.generations);
         target.owner.contentKib = source.owner.contentKib;
         target.owner.markUpToDate();
-        target.owner.tellPeers();
+        target.owner.notifyPeers();
     }
 }

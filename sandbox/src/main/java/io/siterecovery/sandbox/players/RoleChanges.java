@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Promotes and demotes the replicas of a resource, automatically when a device is opened or closed,
- * or by command. A refusal is returned in the kernel's words.
+ * Promotes and demotes the replicas of a resource, either on command or automatically when a device
+ * is opened or closed. Errors use the kernel's wording.
  */
 final class RoleChanges {
 
@@ -108,7 +108,7 @@ final class RoleChanges {
             replica.inconsistentOnDisk = false;
             replica.markUpToDate();
         }
-        replica.tellPeers();
+        replica.notifyPeers();
         replica.liveLinks()
                 .filter(l -> !l.peer.diskful)
                 .forEach(l -> l.peer.setQuorum(QuorumCount.holds(l.peer)));

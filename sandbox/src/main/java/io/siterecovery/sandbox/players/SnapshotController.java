@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * The snapshot controller of one cluster, with the driver of its ordinary disks: takes
- * VolumeSnapshots, and makes the volumes of claims that begin with one.
+ * Simulates one cluster's snapshot controller and the CSI driver of its ordinary disks: takes
+ * VolumeSnapshots, and provisions volumes for PVCs that are restored from one.
  */
 final class SnapshotController {
 
@@ -27,7 +27,7 @@ final class SnapshotController {
     /** Snapshot contents that are deleted with their snapshot, by its uid. */
     private final Map<String, String> taken = new HashMap<>();
 
-    /** Volumes that are deleted with their claim, by {@code <namespace>/<claim>}. */
+    /** Volumes that are deleted with their PVC, by {@code <namespace>/<name>} of the PVC. */
     private final Set<String> restored = new HashSet<>();
 
     SnapshotController(OperatorSite site, DiskWrites writes) {
@@ -61,9 +61,10 @@ final class SnapshotController {
     /**
      * Takes and restores snapshots that are due.
      *
-     * @param contentOf under which name the writes to a claim are counted now, if it is below DRBD
+     * @param contentOf the name under which writes to a PVC are now counted, if it backs a DRBD
+     *     device
      */
-    void look(UnaryOperator<String> contentOf) throws IOException, InterruptedException {
+    void reconcile(UnaryOperator<String> contentOf) throws IOException, InterruptedException {
         for (JsonNode group : site.list(GROUPS + "volumegroupsnapshots")) {
             if (!group.at("/status/readyToUse").asBoolean()) {
                 divide(group);
@@ -98,7 +99,7 @@ final class SnapshotController {
         }
     }
 
-    /** One snapshot for each claim that a group selects; they go with it. */
+    /** One snapshot for each PVC that a group selects. They are deleted with the group. */
     private void divide(JsonNode group) throws IOException, InterruptedException {
         String namespace = group.at("/metadata/namespace").asText();
         String name = group.at("/metadata/name").asText();
@@ -138,9 +139,9 @@ final class SnapshotController {
                                                     group.at("/metadata/uid").asText()))),
                             "spec",
                             Map.of("source", Map.of("persistentVolumeClaimName", of))));
-            site.tell(snapshots + "/" + member, Map.of("volumeGroupSnapshotName", name));
+            site.report(snapshots + "/" + member, Map.of("volumeGroupSnapshotName", name));
         }
-        site.tell(
+        site.report(
                 GROUPS + "namespaces/%s/volumegroupsnapshots/%s".formatted(namespace, name),
                 Map.of("readyToUse", true));
     }
@@ -172,7 +173,7 @@ final class SnapshotController {
                                 "source",
                                 Map.of("volumeHandle", claim))));
         taken.put(meta.path("uid").asText(), name);
-        site.tell(
+        site.report(
                 CONTENTS + "/" + name,
                 Map.of("snapshotHandle", name, "readyToUse", true, "restoreSize", 1 << 30));
         ready(snapshot, name);
@@ -188,7 +189,7 @@ final class SnapshotController {
     private void ready(ObjectNode snapshot, String content)
             throws IOException, InterruptedException {
         JsonNode meta = snapshot.path("metadata");
-        site.tell(
+        site.report(
                 GROUP
                         + "namespaces/%s/volumesnapshots/%s"
                                 .formatted(

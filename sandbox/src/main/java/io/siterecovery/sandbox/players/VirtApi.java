@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Plays the subresources of KubeVirt: {@code start}, {@code stop} and {@code restart} of a VM, and
+ * Simulates KubeVirt's subresources: {@code start}, {@code stop} and {@code restart} of a VM, and
  * those of guest agents.
  */
 record VirtApi(ClusterApi api, BooleanSupplier isUp) implements ProxiedService {
@@ -26,7 +26,7 @@ record VirtApi(ClusterApi api, BooleanSupplier isUp) implements ProxiedService {
     }
 
     @Override
-    public Answer answer(Request request) {
+    public Response answer(Request request) {
         if (!isUp.getAsBoolean()) {
             return failure(
                     503,
@@ -70,7 +70,7 @@ record VirtApi(ClusterApi api, BooleanSupplier isUp) implements ProxiedService {
 
     private Optional<GenericKubernetesResource> read(String path)
             throws IOException, InterruptedException {
-        ClusterApi.Answer found = ClusterApi.await(api.get(path));
+        ClusterApi.Response found = ClusterApi.await(api.get(path));
         return found.ok()
                 ? Optional.of(api.read(found, GenericKubernetesResource.class))
                 : Optional.empty();
@@ -82,7 +82,7 @@ record VirtApi(ClusterApi api, BooleanSupplier isUp) implements ProxiedService {
             Optional<GenericKubernetesResource> vmi,
             boolean dryRun) {
 
-        Answer start() throws IOException, InterruptedException {
+        Response start() throws IOException, InterruptedException {
             if (isActive()) {
                 return conflict("VM is already running");
             }
@@ -94,7 +94,7 @@ record VirtApi(ClusterApi api, BooleanSupplier isUp) implements ProxiedService {
         }
 
         /** A stop request replaces all others, but it is accepted only while a VMI is active. */
-        Answer stop() throws IOException, InterruptedException {
+        Response stop() throws IOException, InterruptedException {
             return switch (KubeVirt.strategy(vm)) {
                 case "Always", "Once" -> write("", "spec", KubeVirt.switched(vm, false));
                 case "Manual", KubeVirt.RERUN ->
@@ -105,7 +105,7 @@ record VirtApi(ClusterApi api, BooleanSupplier isUp) implements ProxiedService {
             };
         }
 
-        Answer restart() throws IOException, InterruptedException {
+        Response restart() throws IOException, InterruptedException {
             return switch (KubeVirt.strategy(vm)) {
                 case "Halted", "Once" -> unsupported("restart");
                 default -> vmi.isEmpty() ? conflict("VM is not running") : enqueueStart();
@@ -116,7 +116,7 @@ record VirtApi(ClusterApi api, BooleanSupplier isUp) implements ProxiedService {
             return vmi.filter(v -> !KubeVirt.isFinal(v)).isPresent();
         }
 
-        private Answer enqueueStart() throws IOException, InterruptedException {
+        private Response enqueueStart() throws IOException, InterruptedException {
             if (!StateChangeRequests.of(vm).isEmpty()) {
                 return internalError("unable to complete request: stop/start already underway");
             }
@@ -129,40 +129,40 @@ record VirtApi(ClusterApi api, BooleanSupplier isUp) implements ProxiedService {
                             .orElse(List.of(StateChangeRequests.START)));
         }
 
-        private Answer request(List<Map<String, String>> requests)
+        private Response request(List<Map<String, String>> requests)
                 throws IOException, InterruptedException {
             return write("/status", "status", StateChangeRequests.field(requests));
         }
 
-        private Answer write(String subresource, String part, Map<String, ?> fields)
+        private Response write(String subresource, String part, Map<String, ?> fields)
                 throws IOException, InterruptedException {
             String path =
                     KubeVirt.vmPath(vm.getMetadata().getNamespace(), vm.getMetadata().getName())
                             + subresource
                             + (dryRun ? "?dryRun=All" : "");
-            ClusterApi.Answer written = ClusterApi.await(api.merge(path, Map.of(part, fields)));
-            return written.ok() ? new Answer(202, NO_BODY) : internalError(written.message());
+            ClusterApi.Response written = ClusterApi.await(api.merge(path, Map.of(part, fields)));
+            return written.ok() ? new Response(202, NO_BODY) : internalError(written.message());
         }
 
-        private Answer unsupported(String verb) {
+        private Response unsupported(String verb) {
             return conflict(
                     "%s does not support manual %s requests"
                             .formatted(KubeVirt.strategy(vm), verb));
         }
     }
 
-    private static Answer conflict(String message) {
+    private static Response conflict(String message) {
         return failure(409, "Conflict", message);
     }
 
-    private static Answer internalError(String message) {
+    private static Response internalError(String message) {
         return failure(500, "InternalError", "Internal error occurred: " + message);
     }
 
-    private static Answer failure(int code, String reason, String message) {
+    private static Response failure(int code, String reason, String message) {
         ObjectNode status = JsonNodeFactory.instance.objectNode();
         status.put("apiVersion", "v1").put("kind", "Status").put("status", "Failure");
-        return new Answer(
+        return new Response(
                 code, status.put("code", code).put("reason", reason).put("message", message));
     }
 }

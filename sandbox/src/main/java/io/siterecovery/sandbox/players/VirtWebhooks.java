@@ -7,7 +7,7 @@ import io.siterecovery.sandbox.kubernetes.api.ApiError;
 import java.util.function.BooleanSupplier;
 
 /**
- * Plays the admission webhooks of virt-api. Their failure policy is {@code Fail}, so no VM or VMI
+ * Simulates virt-api's admission webhooks. Their failure policy is {@code Fail}, so no VM or VMI
  * can be created or changed while virt-api is down.
  */
 record VirtWebhooks(BooleanSupplier isUp) implements AdmissionWebhook {

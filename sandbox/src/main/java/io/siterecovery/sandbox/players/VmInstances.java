@@ -1,7 +1,7 @@
 package io.siterecovery.sandbox.players;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
-import io.siterecovery.sandbox.players.ClusterApi.Answer;
+import io.siterecovery.sandbox.players.ClusterApi.Response;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -19,7 +19,7 @@ final class VmInstances {
         this.view = view;
     }
 
-    CompletableFuture<Answer> create(VmKey key, GenericKubernetesResource vm) {
+    CompletableFuture<Response> create(VmKey key, GenericKubernetesResource vm) {
         return api.create(
                 "/apis/kubevirt.io/v1/namespaces/%s/virtualmachineinstances"
                         .formatted(key.namespace()),
@@ -49,7 +49,7 @@ final class VmInstances {
     /** Returns true if the VMI has exactly these finalizers afterwards, or is gone. */
     boolean setFinalizers(VmKey key, GenericKubernetesResource vmi, List<String> finalizers)
             throws IOException, InterruptedException {
-        Answer answer =
+        Response answer =
                 ClusterApi.await(
                         api.merge(
                                 KubeVirt.vmiPath(key.namespace(), key.name()),

@@ -1,7 +1,7 @@
 package io.siterecovery.sandbox.players;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
-import io.siterecovery.sandbox.players.ClusterApi.Answer;
+import io.siterecovery.sandbox.players.ClusterApi.Response;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,16 +14,16 @@ import java.util.Map;
 record VmObjects(ClusterApi api, ClusterView view) {
 
     /** KubeVirt carries out the start request of a halted VM by changing its spec. */
-    Answer switchOn(GenericKubernetesResource vm) throws IOException, InterruptedException {
+    Response switchOn(GenericKubernetesResource vm) throws IOException, InterruptedException {
         return write(vm, "", Map.of("metadata", version(vm), "spec", KubeVirt.switched(vm, true)));
     }
 
-    Answer setStatus(GenericKubernetesResource vm, Map<String, ?> status)
+    Response setStatus(GenericKubernetesResource vm, Map<String, ?> status)
             throws IOException, InterruptedException {
         return write(vm, "/status", Map.of("metadata", version(vm), "status", status));
     }
 
-    Answer setFinalizer(GenericKubernetesResource vm, boolean present)
+    Response setFinalizer(GenericKubernetesResource vm, boolean present)
             throws IOException, InterruptedException {
         List<String> finalizers = new ArrayList<>(vm.getMetadata().getFinalizers());
         finalizers.remove(KubeVirt.CONTROLLER_FINALIZER);
@@ -42,10 +42,10 @@ record VmObjects(ClusterApi api, ClusterView view) {
                                 finalizers)));
     }
 
-    private Answer write(GenericKubernetesResource vm, String subresource, Map<String, ?> patch)
+    private Response write(GenericKubernetesResource vm, String subresource, Map<String, ?> patch)
             throws IOException, InterruptedException {
         String path = KubeVirt.vmPath(vm.getMetadata().getNamespace(), vm.getMetadata().getName());
-        Answer answer = ClusterApi.await(api.merge(path + subresource, patch));
+        Response answer = ClusterApi.await(api.merge(path + subresource, patch));
         if (answer.ok()) {
             GenericKubernetesResource written = api.read(answer, GenericKubernetesResource.class);
             if (KubeVirt.isDeleting(written) && written.getMetadata().getFinalizers().isEmpty()) {

@@ -4,9 +4,9 @@ import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.siterecovery.sandbox.players.ClusterApi.Answer;
+import io.siterecovery.sandbox.players.ClusterApi.Response;
 import io.siterecovery.sandbox.players.Disk.DrbdVolume;
-import io.siterecovery.sandbox.players.KubeVirt.Wish;
+import io.siterecovery.sandbox.players.KubeVirt.DesiredState;
 import io.siterecovery.sandbox.players.VmProblems.Problem;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Plays KubeVirt for one VM at a time. Each look takes the VM as far as possible.
+ * Simulates KubeVirt for one VM at a time. Each reconcile advances the VM as far as possible.
  *
  * <p>Order of a start: VMI, pod and attachments, devices open, Running. Order of a stop: guest off,
  * devices closed, VMI final, pod gone, VMI gone, attachments gone.
@@ -56,7 +56,7 @@ final class VmPlayer implements WorkQueue.Work {
     /** When a guest will be up, or off, by uid of its VMI. */
     private final Map<String, Long> due = new ConcurrentHashMap<>();
 
-    /** VMs that cannot run because of a claim, a volume or a node. */
+    /** VMs that cannot run because of a PVC, a volume or a node. */
     private final Set<VmKey> waiting = ConcurrentHashMap.newKeySet();
 
     VmPlayer(
@@ -83,13 +83,13 @@ final class VmPlayer implements WorkQueue.Work {
         this.later = later;
     }
 
-    /** The VMs to look at again when a claim, a volume, a node or a DRBD resource changed. */
+    /** The VMs to requeue when a PVC, a volume, a node or a DRBD resource changes. */
     List<VmKey> waiting() {
         return List.copyOf(waiting);
     }
 
     @Override
-    public boolean look(String key) throws IOException, InterruptedException {
+    public boolean reconcile(String key) throws IOException, InterruptedException {
         VmKey vm = VmKey.parse(key);
         Optional<GenericKubernetesResource> wanted = view.vms.get(vm.namespace(), vm.name());
         Optional<GenericKubernetesResource> running = view.vmis.get(vm.namespace(), vm.name());
@@ -128,7 +128,7 @@ final class VmPlayer implements WorkQueue.Work {
                 .filter(v -> !KubeVirt.isDeleting(v))
                 .filter(
                         v ->
-                                KubeVirt.wish(v) != Wish.STOP
+                                KubeVirt.desiredState(v) != DesiredState.STOP
                                         && !StateChangeRequests.of(v).stopsNext(vmi))
                 .isPresent();
     }
@@ -142,7 +142,7 @@ final class VmPlayer implements WorkQueue.Work {
                         .filter(
                                 v ->
                                         KubeVirt.hasStartRequest(v)
-                                                || (KubeVirt.wish(v) == Wish.RUN
+                                                || (KubeVirt.desiredState(v) == DesiredState.RUN
                                                         && !KubeVirt.isLeftOff(v)))
                         .isPresent();
         if (!start) {
@@ -150,8 +150,8 @@ final class VmPlayer implements WorkQueue.Work {
             return true;
         }
         GenericKubernetesResource vm = wanted.orElseThrow();
-        boolean halted = KubeVirt.wish(vm) == Wish.STOP;
-        Answer answer = halted ? vms.switchOn(vm) : ClusterApi.await(instances.create(key, vm));
+        boolean halted = KubeVirt.desiredState(vm) == DesiredState.STOP;
+        Response answer = halted ? vms.switchOn(vm) : ClusterApi.await(instances.create(key, vm));
         if (answer.ok() && !halted) {
             problems.clear(key);
             return bringUp(key, view.vmis.wrote(api.read(answer, GenericKubernetesResource.class)));
@@ -164,7 +164,7 @@ final class VmPlayer implements WorkQueue.Work {
 
     private boolean bringUp(VmKey key, GenericKubernetesResource vmi)
             throws IOException, InterruptedException {
-        List<String> claims = KubeVirt.claims(vmi);
+        List<String> claims = KubeVirt.pvcs(vmi);
         var disks = new ArrayList<Disk>();
         for (String name : claims) {
             Optional<PersistentVolumeClaim> claim = view.claims.get(key.namespace(), name);
@@ -267,7 +267,7 @@ final class VmPlayer implements WorkQueue.Work {
         waiting.remove(key);
         problems.clear(key);
         String node = Objects.requireNonNullElse(KubeVirt.nodeName(vmi), "");
-        if (hosts.areSilent(node)) {
+        if (hosts.areUnreachable(node)) {
             return !KubeVirt.isReady(vmi)
                     || ClusterApi.await(
                             instances.setStatus(
@@ -277,7 +277,7 @@ final class VmPlayer implements WorkQueue.Work {
             return false;
         }
         var disks = new ArrayList<Disk>();
-        for (String name : KubeVirt.claims(vmi)) {
+        for (String name : KubeVirt.pvcs(vmi)) {
             view.claims
                     .get(key.namespace(), name)
                     .flatMap(c -> binder.volumeFor(c).map(v -> new Disk(c, v)))
@@ -296,7 +296,7 @@ final class VmPlayer implements WorkQueue.Work {
 
     private boolean delete(VmKey key, GenericKubernetesResource vmi)
             throws IOException, InterruptedException {
-        Answer answer =
+        Response answer =
                 ClusterApi.await(
                         api.delete(
                                 KubeVirt.vmiPath(key.namespace(), key.name()),

@@ -12,7 +12,7 @@ final class VmProblems {
     /**
      * @param reason as KubeVirt or Kubernetes words it, {@code FailedCreate}, {@code
      *     FailedAttachVolume}, …
-     * @param printable the {@code printableStatus} that people see meanwhile
+     * @param printable the {@code printableStatus} that users see meanwhile
      */
     record Problem(String reason, String message, String printable) {}
 

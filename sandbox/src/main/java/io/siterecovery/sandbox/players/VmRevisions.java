@@ -1,7 +1,7 @@
 package io.siterecovery.sandbox.players;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
-import io.siterecovery.sandbox.players.ClusterApi.Answer;
+import io.siterecovery.sandbox.players.ClusterApi.Response;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -51,7 +51,7 @@ record VmRevisions(ClusterApi api) {
                 vm.get("spec", field, "kind") instanceof String kind
                         && !kind.toLowerCase(Locale.ROOT).contains("cluster");
         String namespace = vm.getMetadata().getNamespace();
-        Answer found =
+        Response found =
                 ClusterApi.await(
                         api.get(
                                 "/apis/instancetype.kubevirt.io/v1beta1/%s%ss/%s"
@@ -106,7 +106,7 @@ record VmRevisions(ClusterApi api) {
                                 Map.of("name", type.getMetadata().getName()),
                                 "spec",
                                 type.getAdditionalProperties().getOrDefault("spec", Map.of())));
-        Answer created =
+        Response created =
                 ClusterApi.await(
                         api.create(
                                 "/apis/apps/v1/namespaces/%s/controllerrevisions"

@@ -1,7 +1,7 @@
 package io.siterecovery.sandbox.players;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
-import io.siterecovery.sandbox.players.ClusterApi.Answer;
+import io.siterecovery.sandbox.players.ClusterApi.Response;
 import io.siterecovery.sandbox.players.VmProblems.Problem;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ final class VmStatusPlayer implements WorkQueue.Work {
     }
 
     @Override
-    public boolean look(String key) throws IOException, InterruptedException {
+    public boolean reconcile(String key) throws IOException, InterruptedException {
         VmKey name = VmKey.parse(key);
         Optional<GenericKubernetesResource> found = view.vms.get(name.namespace(), name.name());
         if (found.isEmpty()) {
@@ -38,7 +38,7 @@ final class VmStatusPlayer implements WorkQueue.Work {
         boolean finalized =
                 vm.getMetadata().getFinalizers().contains(KubeVirt.CONTROLLER_FINALIZER);
         if (KubeVirt.isDeleting(vm) ? finalized && vmi.isEmpty() : !finalized) {
-            // The write wakes this player again.
+            // The write triggers another reconcile.
             return isDone(vms.setFinalizer(vm, !finalized));
         }
         Map<String, Object> should = new HashMap<>(status(vm, vmi, problems.of(name)));
@@ -52,7 +52,7 @@ final class VmStatusPlayer implements WorkQueue.Work {
         return matches(vm, should) || isDone(vms.setStatus(vm, should));
     }
 
-    private static boolean isDone(Answer answer) {
+    private static boolean isDone(Response answer) {
         return answer.ok() || answer.missing();
     }
 

@@ -1,7 +1,7 @@
 package io.siterecovery.sandbox.players;
 
 import io.fabric8.kubernetes.api.model.storage.VolumeAttachment;
-import io.siterecovery.sandbox.players.ClusterApi.Answer;
+import io.siterecovery.sandbox.players.ClusterApi.Response;
 import io.siterecovery.sandbox.players.Disk.DrbdVolume;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Plays CSI. While a VolumeAttachment exists, the DRBD device may be open on its node. The device
- * is closed before the attachment is deleted.
+ * Simulates CSI. While a VolumeAttachment exists, the DRBD device may be open on its node. The
+ * device is closed before the attachment is deleted.
  */
 final class VolumeAttacher {
 
@@ -48,7 +48,7 @@ final class VolumeAttacher {
     /** One attachment per disk; empty when all exist now, else why not. */
     Optional<String> attach(VmKey vm, List<Disk> disks, String node)
             throws IOException, InterruptedException {
-        var calls = new HashMap<Disk, CompletableFuture<Answer>>();
+        var calls = new HashMap<Disk, CompletableFuture<Response>>();
         for (Disk disk : disks) {
             Optional<VolumeAttachment> there = attachment(disk, node);
             if (there.isPresent()
@@ -65,8 +65,8 @@ final class VolumeAttacher {
                 calls.put(disk, api.create(PATH, body(vm, disk, node)));
             }
         }
-        for (Map.Entry<Disk, CompletableFuture<Answer>> call : calls.entrySet()) {
-            Answer answer = ClusterApi.await(call.getValue());
+        for (Map.Entry<Disk, CompletableFuture<Response>> call : calls.entrySet()) {
+            Response answer = ClusterApi.await(call.getValue());
             if (answer.conflict()) {
                 String path = PATH + "/" + call.getKey().attachmentName(node);
                 answer = ClusterApi.await(api.get(path));
@@ -122,7 +122,7 @@ final class VolumeAttacher {
                         this);
     }
 
-    /** The calls that tell that the volumes are attached; none when that is known already. */
+    /** The calls that mark the volumes as attached; none if they already are. */
     List<CompletableFuture<Boolean>> markAttached(List<Disk> disks, String node) {
         return disks.stream()
                 .flatMap(d -> attachment(d, node).stream())
@@ -252,7 +252,7 @@ final class VolumeAttacher {
         return disks.stream().flatMap(d -> Disk.drbd(d.volume()).stream()).distinct().toList();
     }
 
-    private boolean gone(VolumeAttachment attachment, Answer answer) {
+    private boolean gone(VolumeAttachment attachment, Response answer) {
         // 409: it is another attachment by now, and none of ours.
         boolean gone = answer.ok() || answer.missing() || answer.conflict();
         if (gone) {
@@ -261,7 +261,7 @@ final class VolumeAttacher {
         return gone;
     }
 
-    private boolean remembered(Answer answer) {
+    private boolean remembered(Response answer) {
         if (answer.ok()) {
             view.attachments.wrote(api.read(answer, VolumeAttachment.class));
         }

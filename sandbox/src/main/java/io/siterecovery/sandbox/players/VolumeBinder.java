@@ -3,7 +3,7 @@ package io.siterecovery.sandbox.players;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
-import io.siterecovery.sandbox.players.ClusterApi.Answer;
+import io.siterecovery.sandbox.players.ClusterApi.Response;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +13,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The volume controller: binds a claim to its volume when a VM needs it, and keeps their phases.
+ * Simulates the volume controller: binds a PVC to its volume when a VM needs it, and maintains
+ * their phases.
  */
 final class VolumeBinder {
 
@@ -25,7 +26,7 @@ final class VolumeBinder {
         this.view = view;
     }
 
-    /** The volume a claim is bound to, or would be. */
+    /** The volume that a PVC is bound to, or would be. */
     Optional<PersistentVolume> volumeFor(PersistentVolumeClaim claim) {
         String bound = claim.getSpec().getVolumeName();
         if (bound != null && !bound.isEmpty()) {
@@ -65,7 +66,7 @@ final class VolumeBinder {
         }
         if (claim.getSpec().getVolumeName() == null || claim.getSpec().getVolumeName().isEmpty()) {
             specs.add(
-                    mergeClaim(
+                    mergePvc(
                             claim,
                             "",
                             Map.of(
@@ -85,7 +86,7 @@ final class VolumeBinder {
         }
         var phases = new ArrayList<CompletableFuture<Boolean>>();
         phases.add(
-                mergeClaim(
+                mergePvc(
                         claim,
                         "/status",
                         Map.of(
@@ -99,10 +100,10 @@ final class VolumeBinder {
     }
 
     /**
-     * Binds a claim that no VM waits for, if a volume is reserved for it. Other claims may wait for
-     * their first consumer.
+     * Binds a PVC that no VM is waiting for, if a volume is reserved for it. Other PVCs may wait
+     * for their first consumer.
      */
-    boolean lookAtClaim(PersistentVolumeClaim claim) throws IOException, InterruptedException {
+    boolean reconcilePvc(PersistentVolumeClaim claim) throws IOException, InterruptedException {
         if (KubeVirt.isDeleting(claim)) {
             return true;
         }
@@ -118,11 +119,11 @@ final class VolumeBinder {
             return true;
         }
         boolean unset = claim.getStatus() == null || claim.getStatus().getPhase() == null;
-        return !unset || all(List.of(mergeClaim(claim, "/status", phase("Pending"))));
+        return !unset || all(List.of(mergePvc(claim, "/status", phase("Pending"))));
     }
 
-    /** Sets a volume to Available, or to Released after the deletion of its claim. */
-    boolean lookAtVolume(PersistentVolume volume) throws IOException, InterruptedException {
+    /** Sets a volume to Available, or to Released after its PVC is deleted. */
+    boolean reconcileVolume(PersistentVolume volume) throws IOException, InterruptedException {
         if (KubeVirt.isDeleting(volume)) {
             return true;
         }
@@ -135,7 +136,7 @@ final class VolumeBinder {
                             .get(ref.getNamespace(), ref.getName())
                             .filter(c -> volumeFor(c).filter(v -> isSame(v, volume)).isPresent());
             if (expected.isPresent()) {
-                return lookAtClaim(expected.get());
+                return reconcilePvc(expected.get());
             }
         }
         boolean there =
@@ -145,7 +146,7 @@ final class VolumeBinder {
                                 .filter(c -> c.getMetadata().getUid().equals(ref.getUid()))
                                 .isPresent();
         String should = there ? "Bound" : was ? "Released" : "Available";
-        // A claim we do not know yet is no reason to declare a bound volume released.
+        // A PVC that is not in the cache yet must not cause a bound volume to be released.
         boolean settled = should.equals(now) || (there && now != null);
         return settled || all(List.of(mergeVolume(volume, "/status", phase(should))));
     }
@@ -163,7 +164,7 @@ final class VolumeBinder {
                                                         api.read(a, PersistentVolume.class))));
     }
 
-    private CompletableFuture<Boolean> mergeClaim(
+    private CompletableFuture<Boolean> mergePvc(
             PersistentVolumeClaim claim, String subresource, Map<String, ?> patch) {
         String path =
                 "/api/v1/namespaces/%s/persistentvolumeclaims/%s%s"
@@ -181,7 +182,7 @@ final class VolumeBinder {
                                                         api.read(a, PersistentVolumeClaim.class))));
     }
 
-    private static boolean settled(Answer answer, Runnable remember) {
+    private static boolean settled(Response answer, Runnable remember) {
         if (answer.ok()) {
             remember.run();
         }
@@ -198,7 +199,7 @@ final class VolumeBinder {
     }
 
     private static Map<String, ?> claimRef(PersistentVolume volume, PersistentVolumeClaim claim) {
-        // The version guards the volume against a claim that takes it at the same moment.
+        // The resourceVersion guards against a PVC that binds the volume at the same time.
         return Map.of(
                 "metadata",
                 Map.of("resourceVersion", volume.getMetadata().getResourceVersion()),

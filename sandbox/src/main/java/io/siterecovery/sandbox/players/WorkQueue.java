@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs work for keys, one look per key at a time and many keys in parallel. Only this class repeats
+ * Reconciles many keys in parallel, but each key only once at a time. Only this class retries
  * failed work.
  */
 final class WorkQueue implements AutoCloseable {
@@ -26,9 +26,9 @@ final class WorkQueue implements AutoCloseable {
 
     interface Work {
         /**
-         * @return whether all is done that can be done now; otherwise it is looked at again soon
+         * @return whether everything that can be done now is done; otherwise the key is requeued
          */
-        boolean look(String key) throws IOException, InterruptedException;
+        boolean reconcile(String key) throws IOException, InterruptedException;
     }
 
     private enum State {
@@ -81,7 +81,7 @@ final class WorkQueue implements AutoCloseable {
         try {
             var _ = timer.schedule(() -> add(key), delay.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
-            log.atDebug().addKeyValue("key", key).log("closing, not looked at again");
+            log.atDebug().addKeyValue("key", key).log("shutting down; not requeued");
         }
     }
 
@@ -94,7 +94,7 @@ final class WorkQueue implements AutoCloseable {
         try {
             threads.execute(() -> run(key));
         } catch (RejectedExecutionException e) {
-            log.atDebug().addKeyValue("key", key).log("closing, not looked at");
+            log.atDebug().addKeyValue("key", key).log("shutting down; not reconciled");
         }
     }
 
@@ -109,7 +109,7 @@ final class WorkQueue implements AutoCloseable {
             synchronized (this) {
                 states.put(key, State.RUNNING);
             }
-            done = work.look(key);
+            done = work.reconcile(key);
         } catch (IOException e) {
             log.atDebug()
                     .addKeyValue("queue", name)

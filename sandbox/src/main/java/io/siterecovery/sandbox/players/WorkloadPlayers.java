@@ -21,15 +21,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Plays KubeVirt, CSI, the node controller and DRBD's agents of one cluster. An event only names
- * the object to look at; all decisions follow from the present state.
+ * Simulates KubeVirt, CSI, the node controller and DRBD's agents on one cluster. An event only
+ * identifies the object to reconcile; all decisions follow from the current state.
  */
 public final class WorkloadPlayers implements AutoCloseable {
 
     /** An annotation of a VMI: while it is there its guest does not shut down. */
     public static final String HANGS = "sandbox.siterecovery.trilio.io/hangs";
 
-    /** An annotation of a VMI: an agent in its guest answers. */
+    /** VMI annotation that gives its guest a working guest agent. */
     public static final String AGENT = "sandbox.siterecovery.trilio.io/guest-agent";
 
     private static final Logger log = LoggerFactory.getLogger(WorkloadPlayers.class);
@@ -85,10 +85,11 @@ public final class WorkloadPlayers implements AutoCloseable {
     }
 
     /**
-     * Plays until closed; returns at once and starts playing when the cluster has been read.
+     * Returns immediately. The simulators start once the cluster has been read, and run until
+     * closed.
      *
      * @param site the name the DRBD world knows this cluster's nodes under
-     * @param kubeconfig the text of a kubeconfig for the players' own user
+     * @param kubeconfig the text of a kubeconfig for the simulators' own user
      * @param nodes the machines of this cluster, all known to {@code drbd}
      */
     public static WorkloadPlayers start(
@@ -110,7 +111,7 @@ public final class WorkloadPlayers implements AutoCloseable {
         }
     }
 
-    /** Plays virt-api behind an embedded API server: KubeVirt's subresources and webhooks. */
+    /** Simulates virt-api behind an embedded API server: KubeVirt's subresources and webhooks. */
     public void serveVirtApi(KubernetesApiServer server) {
         BooleanSupplier isUp = () -> System.nanoTime() - virtApiFrom >= 0;
         server.serve("apis/subresources.kubevirt.io/v1", new VirtApi(api, isUp));
@@ -149,16 +150,18 @@ public final class WorkloadPlayers implements AutoCloseable {
                                 () -> {
                                     List.of(vms, statuses, storage, nodes, jobs)
                                             .forEach(WorkQueue::open);
-                                    log.atInfo().addKeyValue("site", site).log("players began");
+                                    log.atInfo()
+                                            .addKeyValue("site", site)
+                                            .log("simulators started");
                                 });
         every(PROBE_SECONDS, this::probe);
         every(FULL_PASS_SECONDS, this::fullPass);
-        every(QuorumTaints.EVERY_SECONDS, taints::look);
+        every(QuorumTaints.EVERY_SECONDS, taints::reconcile);
     }
 
     /**
-     * Restarts the informers when the API server answers again, because their back-off grows to
-     * half a minute.
+     * Restarts the informers when the API server is reachable again, because their backoff grows to
+     * 30 seconds.
      */
     private void probe() {
         var _ =
@@ -169,7 +172,7 @@ public final class WorkloadPlayers implements AutoCloseable {
                                     if (now && !answered) {
                                         log.atInfo()
                                                 .addKeyValue("site", site)
-                                                .log("the API server answers again");
+                                                .log("the API server is reachable again");
                                         view.restart();
                                     }
                                     answered = now;
@@ -231,7 +234,7 @@ public final class WorkloadPlayers implements AutoCloseable {
             vms.addAfter(vm, Duration.ofNanos(early));
             return true;
         }
-        return vmPlayer.look(vm);
+        return vmPlayer.reconcile(vm);
     }
 
     private void later(VmKey vm, Duration delay) {
@@ -328,16 +331,16 @@ public final class WorkloadPlayers implements AutoCloseable {
         }
 
         @Override
-        public boolean look(String key) throws IOException, InterruptedException {
+        public boolean reconcile(String key) throws IOException, InterruptedException {
             String name = key.substring(key.indexOf(' ') + 1);
             if (key.startsWith("volume ")) {
                 Optional<PersistentVolume> volume = view.volumes.get(null, name);
-                return volume.isEmpty() || binder.lookAtVolume(volume.get());
+                return volume.isEmpty() || binder.reconcileVolume(volume.get());
             }
             VmKey claim = VmKey.parse(name);
             Optional<PersistentVolumeClaim> found =
                     view.claims.get(claim.namespace(), claim.name());
-            return found.isEmpty() || binder.lookAtClaim(found.get());
+            return found.isEmpty() || binder.reconcilePvc(found.get());
         }
     }
 }

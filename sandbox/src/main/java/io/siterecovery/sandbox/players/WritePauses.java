@@ -20,7 +20,7 @@ public final class WritePauses {
 
     private final List<Pause> all = new ArrayList<>();
 
-    /** Every order to suspend begins a pause, also if writes are suspended already. */
+    /** Every suspend command starts a pause, even if writes are already suspended. */
     synchronized void suspended(String resource) {
         all.add(new Pause(resource, System.nanoTime(), Long.MAX_VALUE));
     }

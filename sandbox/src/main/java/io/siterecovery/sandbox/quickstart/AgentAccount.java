@@ -11,7 +11,9 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Optional;
 
-/** The account of a site's node agents at its API server, with the rights of their manifest. */
+/**
+ * The account of a site's node agents at its API server, with the permissions of their manifest.
+ */
 final class AgentAccount {
 
     private static final String AGENTS = "site-recovery:drbd-agents";

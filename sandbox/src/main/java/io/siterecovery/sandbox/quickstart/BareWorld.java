@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  */
 public final class BareWorld implements AutoCloseable {
 
-    /** The VMs in the first example of the documents. */
+    /** The VMs from the first example in the product documentation. */
     private static final Deployment ESTATE = new Deployment("prod", List.of("staging"));
 
     private static final List<Machine> MACHINES =
@@ -44,14 +44,14 @@ public final class BareWorld implements AutoCloseable {
                                 .toCompletableFuture()
                                 .get(5, TimeUnit.SECONDS));
         kafka = cleanup.hold(EmbeddedKafka.start(folder.resolve("kafka"), 0));
-        messaging = new Messaging(kafka).prepareAnew(kafka);
+        messaging = new Messaging(kafka).prepareReplacement(kafka);
         drbd = cleanup.hold(DrbdWorld.start());
         startMachines(vertx, guests);
     }
 
     /**
      * @param folder an empty one, for kubeconfigs and Kafka's data
-     * @param primary a kubeconfig that may do everything at that site; likewise {@code dr}
+     * @param primary an administrator's kubeconfig for that site; likewise {@code dr}
      */
     public static BareWorld start(Path folder, String primary, String dr, Delays guests) {
         return new BareWorld(folder, Map.of(Role.PRIMARY, primary, Role.DR, dr), guests);
@@ -90,12 +90,12 @@ public final class BareWorld implements AutoCloseable {
         return Objects.requireNonNull(administrators.get(role));
     }
 
-    /** Of the brokers, host:port. */
+    /** The bootstrap address, as host:port. */
     public String kafka() {
         return kafka.bootstrap();
     }
 
-    /** The two users that people make there, with their passwords. */
+    /** The two Kafka users that an administrator creates, with their passwords. */
     public Map<String, String> kafkaUsers() {
         return messaging.passwords();
     }

@@ -16,7 +16,7 @@ final class CleanupStack implements AutoCloseable {
     /**
      * Adds a resource.
      *
-     * @return the same
+     * @return the resource
      * @throws QuickstartFailure if everything was stopped already; the resource is then closed
      */
     <T extends AutoCloseable> T hold(T resource) {
@@ -57,7 +57,7 @@ final class CleanupStack implements AutoCloseable {
                     .atWarn()
                     .addKeyValue("resource", resource.getClass().getName())
                     .setCause(e)
-                    .log("cannot stop");
+                    .log("failed to close a resource");
         }
     }
 }

@@ -1,12 +1,12 @@
 package io.siterecovery.sandbox.quickstart;
 
-/** The three API servers, embedded or given. */
+/** The three API servers, either embedded or supplied by the user. */
 interface Clusters extends AutoCloseable {
 
     /** The kubeconfig of an administrator. */
     String administrator(Role role);
 
-    /** The kubeconfig of the players of KubeVirt, CSI and nodes. */
+    /** The kubeconfig of the KubeVirt, CSI and node simulators. */
     String players(Role role);
 
     /** The kubeconfig of a deployment on a workload cluster. */

@@ -1,6 +1,6 @@
 package io.siterecovery.sandbox.quickstart;
 
-import io.siterecovery.sandbox.quickstart.HardwareOrders.Answer;
+import io.siterecovery.sandbox.quickstart.FaultInjector.Response;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Receives orders from other processes on this machine for a running quickstart. The port and a
- * secret are in the state folder, which only its owner can read. An order consists of the secret
- * and its words, one per line; the answer is {@code done} or {@code refused} and a text.
+ * Receives commands for a running quickstart from other local processes. The port and a secret are
+ * in the state directory, which only its owner can read. A request is the secret followed by the
+ * arguments, one per line. The response is {@code done} or {@code refused}, followed by a message.
  */
 final class ControlChannel implements AutoCloseable {
 
@@ -27,24 +27,24 @@ final class ControlChannel implements AutoCloseable {
 
     private static final String FILE = "control";
     private static final String DONE = "done";
-    private static final int MOST_BYTES = 4_096;
+    private static final int MAX_BYTES = 4_096;
 
     /**
-     * Time limit for an order and its answer. A site that is switched off also ends its agents,
-     * which takes time.
+     * Timeout for a command and its response. Powering off a site also stops its agents, which is
+     * slow.
      */
     private static final int DEADLINE_MILLIS = 60_000;
 
-    private final HardwareOrders orders;
+    private final FaultInjector orders;
     private final String secret = UUID.randomUUID().toString();
     private final ServerSocket server;
 
-    private ControlChannel(HardwareOrders orders) throws IOException {
+    private ControlChannel(FaultInjector orders) throws IOException {
         this.orders = orders;
         this.server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
     }
 
-    static ControlChannel open(StateFolder state, HardwareOrders orders) {
+    static ControlChannel open(StateFolder state, FaultInjector orders) {
         try {
             ControlChannel channel = new ControlChannel(orders);
             String access = channel.server.getLocalPort() + "\n" + channel.secret + "\n";
@@ -61,16 +61,16 @@ final class ControlChannel implements AutoCloseable {
      * @param folder where the quickstart keeps its state
      * @throws QuickstartFailure if none runs there
      */
-    static Answer order(Path folder, List<String> words) {
+    static Response send(Path folder, List<String> words) {
         if (!StateFolder.isTaken(folder)) {
             throw new QuickstartFailure(
-                    "no quickstart runs in %s: start ./quickstart, or name its folder with --state"
+                    "no quickstart is running in %s: start one with ./quickstart, or specify its directory with --state"
                             .formatted(folder));
         }
         Path file = folder.resolve(FILE);
         if (!Files.exists(file)) {
             throw new QuickstartFailure(
-                    "the quickstart in %s is still starting: order again in a moment"
+                    "the quickstart in %s is still starting: try again in a moment"
                             .formatted(folder));
         }
         try (Socket socket = new Socket()) {
@@ -84,12 +84,12 @@ final class ControlChannel implements AutoCloseable {
             socket.getOutputStream().write(order.getBytes(StandardCharsets.UTF_8));
             socket.shutdownOutput();
             List<String> answer = read(socket);
-            return new Answer(
+            return new Response(
                     answer.getFirst().equals(DONE),
                     String.join("\n", answer.subList(1, answer.size())));
         } catch (IOException e) {
             throw new QuickstartFailure(
-                    "the quickstart in %s does not answer: %s".formatted(folder, e.getMessage()),
+                    "the quickstart in %s is not responding: %s".formatted(folder, e.getMessage()),
                     e);
         }
     }
@@ -101,7 +101,7 @@ final class ControlChannel implements AutoCloseable {
                 Thread.ofVirtual().name("order").start(() -> serve(socket));
             } catch (IOException e) {
                 if (!server.isClosed()) {
-                    log.atWarn().setCause(e).log("cannot accept an order");
+                    log.atWarn().setCause(e).log("failed to accept a control connection");
                 }
             }
         }
@@ -115,12 +115,15 @@ final class ControlChannel implements AutoCloseable {
                 return;
             }
             List<String> words = lines.subList(1, lines.size());
-            Answer answer = orders.carryOut(words);
-            log.atInfo().addKeyValue("order", words).addKeyValue("answer", answer).log("ordered");
+            Response answer = orders.execute(words);
+            log.atInfo()
+                    .addKeyValue("order", words)
+                    .addKeyValue("answer", answer)
+                    .log("control command received");
             String text = (answer.accepted() ? DONE : "refused") + "\n" + answer.text();
             socket.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
         } catch (IOException | RuntimeException e) {
-            log.atWarn().setCause(e).log("an order failed");
+            log.atWarn().setCause(e).log("control command failed");
         }
     }
 
@@ -130,9 +133,9 @@ final class ControlChannel implements AutoCloseable {
     }
 
     private static List<String> read(Socket socket) throws IOException {
-        byte[] all = socket.getInputStream().readNBytes(MOST_BYTES);
+        byte[] all = socket.getInputStream().readNBytes(MAX_BYTES);
         if (all.length == 0) {
-            throw new IOException("it hung up");
+            throw new IOException("connection closed");
         }
         return List.of(new String(all, StandardCharsets.UTF_8).split("\n", -1));
     }

@@ -13,7 +13,7 @@ import java.util.Base64;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** The objects of the quickstart's world in their first state. */
+/** The initial Kubernetes objects of the quickstart. */
 final class Definitions {
 
     static final String DRIVER = "linstor.csi.linbit.com";
@@ -80,7 +80,7 @@ final class Definitions {
         return claim;
     }
 
-    /** Name of the volume, its handle and its DRBD resource: all the same, as LINSTOR has it. */
+    /** The name shared by the volume, its handle and its DRBD resource, as in LINSTOR. */
     static String volumeName(JsonNode createdClaim) {
         return "pvc-" + createdClaim.at("/metadata/uid").asText();
     }

@@ -29,7 +29,7 @@ record Demonstration(
         watchGroups(groups, plan);
         apply(kubectl, plan);
         new GroupWait(groups, progress).until(plan, GROUPS_READY);
-        progress.say("up in %.1f s", ProgressPrinter.seconds(progress.sinceStart()));
+        progress.log("ready in %.1f s", ProgressPrinter.seconds(progress.sinceStart()));
 
         WatchReports sightings = new WatchReports();
         watchMove(sightings, plan.move());
@@ -51,7 +51,7 @@ record Demonstration(
             plan.groups().forEach(group -> all.append("---\n").append(group.manifest()));
             Path file = state.write("manifests/groups.yaml", all.toString());
             kubectl.run("apply", "-f", file.toString());
-            progress.say("%d groups applied", plan.groups().size());
+            progress.log("%d groups applied", plan.groups().size());
             return;
         }
         for (Group group : plan.groups()) {
@@ -59,7 +59,7 @@ record Demonstration(
                     state.write(
                             "manifests/%s-%s.yaml".formatted(group.namespace(), group.name()),
                             group.manifest());
-            progress.say("%s", kubectl.run("apply", "-f", file.toString()));
+            progress.log("%s", kubectl.run("apply", "-f", file.toString()));
         }
     }
 

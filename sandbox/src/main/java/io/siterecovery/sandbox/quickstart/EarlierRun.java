@@ -17,7 +17,7 @@ record EarlierRun(SiteApi api) {
     private static final Selector ONBOARDED =
             Selector.labels("app.kubernetes.io/managed-by=site-recovery");
 
-    /** The kinds to delete. The first ones refuse or follow changes of the others. */
+    /** The kinds to delete. Those that block or react to changes of the others come first. */
     private static final List<ResourceKind> LEFT =
             List.of(
                     ResourceKind.GROUP_OWNERSHIP,
@@ -37,8 +37,8 @@ record EarlierRun(SiteApi api) {
                     ResourceKind.PERSISTENT_VOLUME);
 
     /**
-     * Deletes the objects. A cluster without our mark has had no quickstart, so its VMs belong to
-     * its users and must stay.
+     * Deletes the objects. A cluster without our marker has never run a quickstart, so its VMs
+     * belong to its users and must not be deleted.
      */
     void clear() {
         if (api.find(ResourceKind.CONFIG_MAP, "default", MARK).isPresent()) {
@@ -52,7 +52,7 @@ record EarlierRun(SiteApi api) {
                 List.of(ResourceKind.VIRTUAL_MACHINE, ResourceKind.PROTECTION_ZONE)) {
             if (!api.names(kind, Selector.METADATA).isEmpty()) {
                 throw new QuickstartFailure(
-                        "%s (%s) has a %s: --clusters wants API servers without any, because the quickstart plays KubeVirt there and deletes what it finds"
+                        "%s (%s) already contains a %s: --clusters requires API servers without any, because the quickstart simulates KubeVirt there and deletes existing objects"
                                 .formatted(api.role().cluster(), api.kubeconfig(), kind.kind()));
             }
         }

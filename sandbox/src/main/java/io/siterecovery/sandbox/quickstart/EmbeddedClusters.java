@@ -12,7 +12,7 @@ final class EmbeddedClusters implements Clusters {
 
     private static final String MASTERS = "system:masters";
 
-    /** A user with only the rights in deploy/. */
+    /** A user with only the permissions in deploy/. */
     static final String CONTROL_PLANE = "site-recovery:control-plane";
 
     private static final String TENANT_MANAGER = "site-recovery:tenant-manager";
@@ -69,13 +69,13 @@ final class EmbeddedClusters implements Clusters {
                         vertx, new KubernetesApiServer.Options(role.cluster(), folder, 0)));
     }
 
-    /** Grants the rights of the manifest to the tenant-manager. */
+    /** Grants the permissions of the manifest to the tenant-manager. */
     void grantTenantManager(SiteApi quorum, Path home) {
         ManifestRoles.of(home.resolve("deploy/rbac-tenant-manager.yaml"))
                 .grant(quorum, TENANT_MANAGER);
     }
 
-    /** Grants the rights of the manifests to the control plane. */
+    /** Grants the permissions of the manifests to the control plane. */
     void grant(SiteApi api, Path home) {
         String file = api.role() == Role.QUORUM ? "rbac-quorum.yaml" : "rbac-workload.yaml";
         ManifestRoles.of(home.resolve("deploy").resolve(file)).grant(api, CONTROL_PLANE);

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The quickstart's world without its demonstration, for experiments with faults: three API servers,
- * Kafka, the players, the node agents and the control plane as a process of its own.
+ * The quickstart's environment without the demonstration, for fault injection: three API servers,
+ * Kafka, the simulators, the node agents, and the control plane in a separate process.
  */
 public final class EmbeddedWorld implements AutoCloseable {
 
@@ -56,14 +56,14 @@ public final class EmbeddedWorld implements AutoCloseable {
         return start(home, documented(folder, vmStop, vmBoot), Replicas.TWO_AT_DR);
     }
 
-    /** The same world with node agents that keep returned nodes closed, as on real clusters. */
+    /** The same world with node agents that taint returning nodes, as on real clusters. */
     public static EmbeddedWorld withStartupTaint(
             Path folder, Path home, Duration vmStop, Duration vmBoot) {
         QuickstartOptions options = documented(folder, vmStop, vmBoot);
         return start(home, options, Replicas.TWO_AT_DR, TenantLayout.documented(options), true);
     }
 
-    /** The documented world, with deployments that were ordered from a tenant-manager. */
+    /** The documented world, with deployments created through the tenant-manager. */
     public static EmbeddedWorld onboarded(
             Path folder, Path home, Duration vmStop, Duration vmBoot) {
         return onboarded(folder, home, 1, vmStop, vmBoot);
@@ -123,20 +123,25 @@ public final class EmbeddedWorld implements AutoCloseable {
     }
 
     /**
-     * A world whose guests start and stop at once, with DRBD's quorum on the DR site and
-     * deployments {@code tenant-<n>}, each with machines {@code group-<g>-vm-<k>} in the namespace
-     * {@code tenant-<n>} and with its own connections to the sites.
+     * A world with DRBD's quorum on the DR site and onboarded deployments {@code tenant-<n>}, each
+     * with machines {@code group-<g>-vm-<k>} in the namespace {@code tenant-<n>}. Guests stop at
+     * once.
      *
-     * @param groups of each deployment
+     * @param clusters folder of the kubeconfigs to use instead of embedded API servers
+     * @param groups the number of VMs in each group of a deployment
      */
     public static EmbeddedWorld withTenants(
-            Path folder, Path home, int deployments, int groups, int vms) {
+            Path folder,
+            Path home,
+            Optional<Path> clusters,
+            int deployments,
+            List<Integer> groups,
+            Duration vmBoot) {
         return start(
                 home,
-                new QuickstartOptions(
-                        Optional.empty(), groups, vms, Duration.ZERO, Duration.ZERO, folder, false),
+                new QuickstartOptions(clusters, 0, 0, Duration.ZERO, vmBoot, folder, false),
                 Replicas.TWO_AT_DR,
-                TenantLayout.tenants(deployments, groups, vms));
+                TenantLayout.tenants(deployments, groups));
     }
 
     private static EmbeddedWorld start(Path home, QuickstartOptions options, Replicas replicas) {
@@ -302,16 +307,6 @@ public final class EmbeddedWorld implements AutoCloseable {
         world.hardware().reach(role(cluster));
     }
 
-    /** Whether both sites accept a deployment's calls without an answer. */
-    public void hang(String deployment, boolean on) {
-        world.ways().hang(deployment, on);
-    }
-
-    /** Whether packets of a deployment to both its sites are dropped. */
-    public void dropPackets(String deployment, boolean on) {
-        world.ways().dropPackets(deployment, on);
-    }
-
     /** Limits the rate of KubeVirt's client on each site. */
     public void paceKubeVirt(int callsPerSecond, int burst) {
         world.paceKubeVirt(callsPerSecond, burst);
@@ -333,12 +328,12 @@ public final class EmbeddedWorld implements AutoCloseable {
         return world.processes().controlPlane();
     }
 
-    /** As in {@code http://127.0.0.1:8081}; only where deployments were ordered. */
+    /** For example {@code http://127.0.0.1:8081}. Available only in onboarded worlds. */
     public String onboardingApi() {
         return world.processes().onboardingApi();
     }
 
-    /** Only where deployments were ordered. */
+    /** Available only in onboarded worlds. */
     public ServiceProcess tenantManager() {
         return world.processes().tenantManager();
     }
@@ -346,7 +341,7 @@ public final class EmbeddedWorld implements AutoCloseable {
     /** Site Manager, served at an address as in {@code http://127.0.0.1:8082}. */
     public record Page(String url, ServiceProcess process) {}
 
-    /** Starts Site Manager; only where deployments were ordered. */
+    /** Starts Site Manager. Available only in onboarded worlds. */
     public Page startWebPage() {
         WebPage page = world.processes().startWebPage();
         return new Page(page.url(), page.process());

@@ -3,7 +3,7 @@ package io.siterecovery.sandbox.quickstart;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.sandbox.quickstart.Plan.Move;
-import io.siterecovery.sandbox.quickstart.WatchReports.Sighting;
+import io.siterecovery.sandbox.quickstart.WatchReports.Observation;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -12,13 +12,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
-/** Follows one failover to its end, with a line for each step and each machine. */
+/** Watches a failover until it finishes, printing a line for each step and each VM. */
 final class FailoverWatch {
 
     /**
-     * The end of a Failover, as a client that waits for it sees it.
+     * The result of a Failover, as observed by a waiting client.
      *
-     * @param total from the moment the Failover exists until its end is in its status
+     * @param total from the creation of the Failover until its status shows the result
      * @param steps time in each step, in order
      */
     record Outcome(
@@ -30,7 +30,7 @@ final class FailoverWatch {
     private final Map<String, Duration> steps = new LinkedHashMap<>();
     private final Set<String> running = new TreeSet<>();
     private String step = "";
-    private String seenLast = "the Failover was not seen";
+    private String lastStatus = "the Failover was not found";
     private long begun;
     private long stepBegun;
 
@@ -40,16 +40,17 @@ final class FailoverWatch {
         this.progress = progress;
     }
 
-    /** The end, or what was seen last when the deadline passes. */
+    /** The result, or the last observed status if the deadline passes. */
     Outcome follow(Duration deadline) {
         long end = WatchReports.in(deadline);
         while (true) {
-            Optional<Sighting> next = sightings.next(end);
+            Optional<Observation> next = sightings.next(end);
             if (next.isEmpty()) {
-                String message = "no end after %d s; %s".formatted(deadline.toSeconds(), seenLast);
+                String message =
+                        "timed out after %d s; %s".formatted(deadline.toSeconds(), lastStatus);
                 return new Outcome(false, message, sinceBegin(System.nanoTime()), steps);
             }
-            Sighting seen = next.get();
+            Observation seen = next.get();
             if (seen.kind().equals(ResourceKind.VIRTUAL_MACHINE_INSTANCE)) {
                 machine(seen);
             } else if (isRequest(seen)) {
@@ -67,7 +68,7 @@ final class FailoverWatch {
     }
 
     /** Whether this is the applied object, whose status clients wait for. */
-    private boolean isRequest(Sighting seen) {
+    private boolean isRequest(Observation seen) {
         return seen.site() == Role.PRIMARY
                 && seen.kind().equals(move.kind())
                 && seen.namespace().equals(move.group().namespace())
@@ -75,17 +76,17 @@ final class FailoverWatch {
     }
 
     /** Whether this is the operation on the quorum cluster, which has every step. */
-    private boolean isOperation(Sighting seen) {
+    private boolean isOperation(Observation seen) {
         return seen.site() == Role.QUORUM
                 && seen.kind().equals(ResourceKind.FAILOVER)
                 && seen.name().endsWith("." + move.name());
     }
 
-    private Optional<Outcome> request(Sighting seen) {
+    private Optional<Outcome> request(Observation seen) {
         String state = seen.text("/status/state");
         String message = seen.text("/status/message");
         if (!message.isEmpty()) {
-            seenLast = "last seen: " + message;
+            lastStatus = "last status: " + message;
         }
         if (state.isEmpty()) {
             return Optional.empty();
@@ -100,16 +101,16 @@ final class FailoverWatch {
                         times.isEmpty() ? steps : times));
     }
 
-    private void operation(Sighting seen) {
+    private void operation(Observation seen) {
         String now = seen.text("/status/step");
         String message = seen.text("/status/message");
         if (!now.isEmpty() && !now.equals(step)) {
             enter(now, seen.nanoTime());
-            tell(seen.nanoTime(), now, message);
+            printLine(seen.nanoTime(), now, message);
         }
     }
 
-    private void machine(Sighting seen) {
+    private void machine(Observation seen) {
         if (!seen.namespace().equals(move.group().namespace())
                 || !move.group().machines().contains(seen.name())) {
             return;
@@ -117,11 +118,11 @@ final class FailoverWatch {
         String where = seen.name() + " on " + seen.site().cluster();
         if (seen.object().isEmpty()) {
             if (running.remove(where) && begun != 0) {
-                tell(seen.nanoTime(), "", where + " stopped");
+                printLine(seen.nanoTime(), "", where + " stopped");
             }
         } else if (seen.text("/status/phase").equals("Running") && running.add(where)) {
             if (begun != 0) {
-                tell(seen.nanoTime(), "", where + " runs");
+                printLine(seen.nanoTime(), "", where + " is running");
             }
         }
     }
@@ -134,7 +135,7 @@ final class FailoverWatch {
         stepBegun = now;
     }
 
-    private void tell(long now, String what, String detail) {
+    private void printLine(long now, String what, String detail) {
         progress.line(
                 "         %7.3f s  %-16s %s",
                 ProgressPrinter.seconds(sinceBegin(now)), what, detail);
@@ -144,7 +145,7 @@ final class FailoverWatch {
         return begun == 0 ? Duration.ZERO : Duration.ofNanos(now - begun);
     }
 
-    private static Map<String, Duration> stated(Sighting seen) {
+    private static Map<String, Duration> stated(Observation seen) {
         Map<String, Duration> durations = new LinkedHashMap<>();
         for (Map.Entry<String, JsonNode> one :
                 seen.object().orElseThrow().at("/status/durations").properties()) {

@@ -4,8 +4,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Existing API servers, found by the kubeconfigs in a folder. Site Recovery gets ServiceAccounts of
- * its own there, so that the servers can tell it from people.
+ * Existing API servers, identified by the kubeconfigs in a directory. Site Recovery gets its own
+ * ServiceAccounts there, so that the servers can distinguish it from users.
  */
 record GivenClusters(Path folder, ProgressPrinter progress, boolean two) implements Clusters {
 
@@ -13,14 +13,14 @@ record GivenClusters(Path folder, ProgressPrinter progress, boolean two) impleme
     private static final String TOKEN_LIFETIME = "24h";
 
     /**
-     * @param two the DR cluster is the control plane's, too
+     * @param two whether the control plane runs on the DR cluster
      */
     static GivenClusters in(Path folder, ProgressPrinter progress, boolean two) {
         GivenClusters clusters = new GivenClusters(folder, progress, two);
         for (Role role : Role.values()) {
             if (!Files.isReadable(clusters.file(role))) {
                 throw new QuickstartFailure(
-                        "cannot read %s: --clusters wants %s"
+                        "cannot read %s: --clusters requires %s"
                                 .formatted(
                                         clusters.file(role),
                                         two
@@ -34,8 +34,8 @@ record GivenClusters(Path folder, ProgressPrinter progress, boolean two) impleme
     }
 
     /**
-     * Includes the contents of files that the kubeconfig names, because the control plane opens
-     * none.
+     * Inlines the files that the kubeconfig refers to, because the control plane does not read
+     * them.
      */
     @Override
     public String administrator(Role role) {
@@ -86,8 +86,8 @@ record GivenClusters(Path folder, ProgressPrinter progress, boolean two) impleme
                             NAMESPACE,
                             "--duration=" + TOKEN_LIFETIME);
         } catch (QuickstartFailure e) {
-            progress.say(
-                    "%s issues no ServiceAccount tokens: %s acts there as you",
+            progress.log(
+                    "%s does not issue ServiceAccount tokens, so %s will use your credentials there",
                     role.cluster(), name);
             return administrator(role);
         }

@@ -2,13 +2,13 @@ package io.siterecovery.sandbox.quickstart;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.sandbox.quickstart.Plan.Group;
-import io.siterecovery.sandbox.quickstart.WatchReports.Sighting;
+import io.siterecovery.sandbox.quickstart.WatchReports.Observation;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Waits until every group is accepted and runs, and both sites have its data. */
+/** Waits until every group is validated, running and replicated to both sites. */
 final class GroupWait {
 
     private final WatchReports sightings;
@@ -29,16 +29,16 @@ final class GroupWait {
         }
         long end = WatchReports.in(deadline);
         while (!missing.isEmpty()) {
-            Optional<Sighting> next = sightings.next(end);
+            Optional<Observation> next = sightings.next(end);
             if (next.isEmpty()) {
                 throw new QuickstartFailure(
                         "not ready after %d s: %s".formatted(deadline.toSeconds(), missing));
             }
-            plan.groups().forEach(group -> look(group, next.get()));
+            plan.groups().forEach(group -> observe(group, next.get()));
         }
     }
 
-    private void look(Group group, Sighting seen) {
+    private void observe(Group group, Observation seen) {
         if (seen.site() != Role.PRIMARY
                 || !seen.kind().equals(group.kind())
                 || !seen.namespace().equals(group.namespace())
@@ -51,13 +51,13 @@ final class GroupWait {
         String health = seen.text("/status/replicationHealth");
         String current = seen.text("/status/currentState");
         if (state.equals("Failed")) {
-            // It is looked at again when its VMs and disks change: they may just have been made.
-            missing.put(key(group), "was refused: " + refusal(seen));
+            // Not final: it is revalidated when its VMs and disks, which may be new, change.
+            missing.put(key(group), "failed validation: " + refusal(seen));
         } else if (state.equals("Active")
                 && health.equals("Healthy")
                 && current.equals("running")) {
             missing.remove(key(group));
-            progress.say(
+            progress.log(
                     "group %s: %s, %s VMs, %s",
                     key(group), state, seen.text("/status/vmCount"), health);
         } else {
@@ -65,7 +65,7 @@ final class GroupWait {
         }
     }
 
-    private static String refusal(Sighting seen) {
+    private static String refusal(Observation seen) {
         StringBuilder text = new StringBuilder();
         for (JsonNode condition : seen.object().orElseThrow().at("/status/conditions")) {
             if (condition.path("status").asText().equals("True")) {

@@ -50,7 +50,7 @@ final class Hardware {
     }
 
     /** Runs the agent of a node, now and whenever the node starts. */
-    synchronized void employ(AgentConfig agent) {
+    synchronized void runAgent(AgentConfig agent) {
         configs.put(agent.node(), agent.inBoot(UUID.randomUUID().toString()));
         startAgent(agent.node());
     }
@@ -84,9 +84,7 @@ final class Hardware {
         players.apply(site).ifPresent(kubevirt -> kubevirt.interruptVirtApi(outage));
     }
 
-    /**
-     * Switches off a site for good. Hosts that start under its names have no disks and no agents.
-     */
+    /** Destroys a site permanently. New hosts with the same names start without disks or agents. */
     synchronized void destroy(Role site) {
         if (!isDark(site)) {
             powerOff(site);
@@ -110,8 +108,8 @@ final class Hardware {
     }
 
     /**
-     * Ends the agents first. An agent that sees the end of DRBD would report it, which no dead host
-     * does.
+     * Stops the agents first. Otherwise they would report DRBD going down, which a dead host cannot
+     * do.
      */
     private void powerOff(Collection<String> nodes) {
         stopAgents(nodes);
@@ -170,7 +168,7 @@ final class Hardware {
         drbd.healLinks(Role.PRIMARY.nodes(), Role.DR.nodes());
     }
 
-    // --- what the orders need ---
+    // --- queries for commands ---
 
     DrbdWorld drbd() {
         return drbd;
@@ -192,6 +190,6 @@ final class Hardware {
 
     private EmbeddedClusters embedded() {
         return ownClusters()
-                .orElseThrow(() -> new IllegalStateException("not with API servers of your own"));
+                .orElseThrow(() -> new IllegalStateException("not supported with --clusters"));
     }
 }

@@ -1,6 +1,6 @@
 package io.siterecovery.sandbox.quickstart;
 
-import io.siterecovery.sandbox.quickstart.HardwareOrders.Answer;
+import io.siterecovery.sandbox.quickstart.FaultInjector.Response;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Injects or removes a fault in the world of a quickstart that runs in another terminal. */
+/** Injects or clears a fault in a quickstart that is running in another terminal. */
 @Command(mixinStandardHelpOptions = true, sortOptions = false)
 public abstract class HardwareCommand implements Callable<Integer> {
 
@@ -21,10 +21,9 @@ public abstract class HardwareCommand implements Callable<Integer> {
     @Command(
             name = "power",
             description = {
-                "Takes the power from a site, or from one of its nodes, in the world of a running"
-                        + " quickstart, and gives it back.",
-                "A site goes down with its API server, nodes, agents and replicas; a node with its"
-                        + " agent and replicas, while VMIs, pods and attachments of its VMs stay."
+                "Power a site or a node off or on in a running quickstart.",
+                "Powering off a site stops its API server, nodes, agents and replicas. Powering off a node"
+                        + " stops its agent and replicas, but leaves the VMIs, pods and volume attachments of its VMs in place."
             })
     public static final class Power extends HardwareCommand {
         @Parameters(index = "0", paramLabel = "off|on")
@@ -33,21 +32,21 @@ public abstract class HardwareCommand implements Callable<Integer> {
         @Parameters(
                 index = "1",
                 paramLabel = "NAME",
-                description = "cluster1 (primary), cluster2 (dr), or a node: cluster1-node1")
+                description = "cluster1 (primary), cluster2 (dr), or a node such as cluster1-node1")
         private String name = "";
 
         @Option(
                 names = "--virt-api-seconds",
                 paramLabel = "S",
                 description =
-                        "with on and a site: how long virt-api stays down, so that writes to VMs fail (default: 2; about 25 on real KubeVirt)")
+                        "when powering on a site, seconds until virt-api is up and VMs can be modified (default: 2; real KubeVirt takes about 25)")
         private @Nullable Integer virtApiSeconds;
 
         @Override
-        List<String> order() {
+        List<String> arguments() {
             return virtApiSeconds != null && what.equals("on")
                     ? List.of("power", "on-slowly", virtApiSeconds.toString(), name)
-                    : order("power", what, List.of("off", "on"), List.of(name));
+                    : arguments("power", what, List.of("off", "on"), List.of(name));
         }
     }
 
@@ -55,8 +54,7 @@ public abstract class HardwareCommand implements Callable<Integer> {
     @Command(
             name = "link",
             description =
-                    "Cuts replication between two nodes, or between the sites, in the world of a"
-                            + " running quickstart, and heals it.")
+                    "Cut or restore replication between two nodes, or between the sites, in a running quickstart.")
     public static final class Link extends HardwareCommand {
         @Parameters(index = "0", paramLabel = "cut|heal")
         private String what = "";
@@ -65,12 +63,12 @@ public abstract class HardwareCommand implements Callable<Integer> {
                 index = "1..*",
                 arity = "0..2",
                 paramLabel = "NODE",
-                description = "two nodes; default: every two of different sites")
+                description = "two nodes (default: all links between the sites)")
         private List<String> ends = new ArrayList<>();
 
         @Override
-        List<String> order() {
-            return order("link", what, List.of("cut", "heal"), ends);
+        List<String> arguments() {
+            return arguments("link", what, List.of("cut", "heal"), ends);
         }
     }
 
@@ -78,8 +76,7 @@ public abstract class HardwareCommand implements Callable<Integer> {
     @Command(
             name = "api",
             description =
-                    "Stops the API server of a cluster of a running quickstart, and starts it again."
-                            + " VMs and replication go on.")
+                    "Stop or start a cluster's API server in a running quickstart. VMs and replication keep running.")
     public static final class Api extends HardwareCommand {
         @Parameters(index = "0", paramLabel = "stop|start")
         private String what = "";
@@ -91,8 +88,8 @@ public abstract class HardwareCommand implements Callable<Integer> {
         private String name = "";
 
         @Override
-        List<String> order() {
-            return order("api", what, List.of("stop", "start"), List.of(name));
+        List<String> arguments() {
+            return arguments("api", what, List.of("stop", "start"), List.of(name));
         }
     }
 
@@ -100,7 +97,7 @@ public abstract class HardwareCommand implements Callable<Integer> {
     @Command(
             name = "kafka",
             description =
-                    "Stops Kafka in a running quickstart, and starts it again. VMs and replication continue.")
+                    "Stop or start Kafka in a running quickstart. VMs and replication keep running.")
     public static final class Kafka extends HardwareCommand {
         @Parameters(index = "0", paramLabel = "stop|start")
         private String what = "";
@@ -108,14 +105,14 @@ public abstract class HardwareCommand implements Callable<Integer> {
         @Option(
                 names = "--empty",
                 description =
-                        "with start: without topics, records and the deployments' users, as after a loss of Kafka's disks")
+                        "with start, discard all topics, records and deployment users, as if Kafka had lost its disks")
         private boolean empty;
 
         @Override
-        List<String> order() {
+        List<String> arguments() {
             return empty
-                    ? order("kafka", what, List.of("start"), List.of("empty"))
-                    : order("kafka", what, List.of("stop", "start"), List.of());
+                    ? arguments("kafka", what, List.of("start"), List.of("empty"))
+                    : arguments("kafka", what, List.of("stop", "start"), List.of());
         }
     }
 
@@ -123,8 +120,8 @@ public abstract class HardwareCommand implements Callable<Integer> {
     @Command(
             name = "site",
             description = {
-                "Destroys a site of a running quickstart with all its disks, and starts an empty cluster in its place.",
-                "It prints the pgctl commands that give the new cluster its role."
+                "Destroy a site and its disks in a running quickstart, and replace it with an empty cluster.",
+                "Prints the pgctl commands that add the new cluster to the deployments."
             })
     public static final class Site extends HardwareCommand {
         @Parameters(index = "0", paramLabel = "rebuild")
@@ -137,8 +134,8 @@ public abstract class HardwareCommand implements Callable<Integer> {
         private String name = "";
 
         @Override
-        List<String> order() {
-            return order("site", what, List.of("rebuild"), List.of(name));
+        List<String> arguments() {
+            return arguments("site", what, List.of("rebuild"), List.of(name));
         }
     }
 
@@ -146,18 +143,20 @@ public abstract class HardwareCommand implements Callable<Integer> {
     @Command(
             name = "module",
             description =
-                    "Unloads DRBD's kernel module on a node of a running quickstart, and loads it"
-                            + " again.")
+                    "Unload or load the DRBD kernel module on a node in a running quickstart.")
     public static final class Module extends HardwareCommand {
         @Parameters(index = "0", paramLabel = "unload|load")
         private String what = "";
 
-        @Parameters(index = "1", paramLabel = "NODE", description = "as in cluster1-node1")
+        @Parameters(
+                index = "1",
+                paramLabel = "NODE",
+                description = "node name, such as cluster1-node1")
         private String node = "";
 
         @Override
-        List<String> order() {
-            return order("module", what, List.of("unload", "load"), List.of(node));
+        List<String> arguments() {
+            return arguments("module", what, List.of("unload", "load"), List.of(node));
         }
     }
 
@@ -165,9 +164,8 @@ public abstract class HardwareCommand implements Callable<Integer> {
     @Command(
             name = "operator",
             description = {
-                "Stops the DRBD Operator of a quickstart with --storage drbd-operator, and starts it"
-                        + " again; or fills the storage pool of a cluster, and frees it.",
-                "Disks that are replicated already go on."
+                "Stop or start the DRBD Operator, or fill or free a cluster's storage pool.",
+                "Requires a quickstart started with --storage drbd-operator. Existing disks keep replicating."
             })
     public static final class Operator extends HardwareCommand {
         @Parameters(index = "0", paramLabel = "stop|start|full|free")
@@ -181,8 +179,8 @@ public abstract class HardwareCommand implements Callable<Integer> {
         private String name = "";
 
         @Override
-        List<String> order() {
-            return order(
+        List<String> arguments() {
+            return arguments(
                     "operator",
                     what,
                     List.of("stop", "start", "full", "free"),
@@ -194,11 +192,10 @@ public abstract class HardwareCommand implements Callable<Integer> {
     @Command(
             name = "writes",
             description =
-                    "Says how often the guest of each VM of a running quickstart has written, and"
-                            + " which VMs have started without their last writes.")
+                    "Show each guest's write count in a running quickstart, and list the VMs that lost writes.")
     public static final class Writes extends HardwareCommand {
         @Override
-        List<String> order() {
+        List<String> arguments() {
             return List.of("writes", "count");
         }
     }
@@ -208,19 +205,19 @@ public abstract class HardwareCommand implements Callable<Integer> {
     @Option(
             names = "--state",
             paramLabel = "DIR",
-            description = "the one that the quickstart was given (default: target/quickstart)")
+            description = "state directory of the quickstart (default: target/quickstart)")
     private @Nullable Path state;
 
     private HardwareCommand() {}
 
-    /** As {@link HardwareOrders} takes it. */
-    abstract List<String> order();
+    /** The command in the form that {@link FaultInjector} accepts. */
+    abstract List<String> arguments();
 
-    List<String> order(String command, String what, List<String> known, List<String> names) {
+    List<String> arguments(String command, String what, List<String> known, List<String> names) {
         if (!known.contains(what) && spec != null) {
             throw new CommandLine.ParameterException(
                     spec.commandLine(),
-                    "%s takes %s, not %s".formatted(command, String.join(" or ", known), what));
+                    "%s expects %s, not %s".formatted(command, String.join(" or ", known), what));
         }
         List<String> order = new ArrayList<>(List.of(command, what));
         order.addAll(names);
@@ -229,9 +226,9 @@ public abstract class HardwareCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        List<String> order = order();
+        List<String> order = arguments();
         try {
-            Answer answer = ControlChannel.order(StateFolder.shown(StateFolder.of(state)), order);
+            Response answer = ControlChannel.send(StateFolder.shown(StateFolder.of(state)), order);
             (answer.accepted() ? System.out : System.err).println(answer.text());
             return answer.accepted() ? 0 : 1;
         } catch (QuickstartFailure e) {

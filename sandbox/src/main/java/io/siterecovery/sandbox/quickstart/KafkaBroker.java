@@ -1,7 +1,7 @@
 package io.siterecovery.sandbox.quickstart;
 
 import io.siterecovery.sandbox.kafka.EmbeddedKafka;
-import io.siterecovery.sandbox.quickstart.HardwareOrders.Answer;
+import io.siterecovery.sandbox.quickstart.FaultInjector.Response;
 import java.nio.file.Path;
 
 /** The Kafka broker of a world. It can be stopped and started again on the same port. */
@@ -31,35 +31,34 @@ final class KafkaBroker implements AutoCloseable {
         return messaging;
     }
 
-    synchronized Answer stop() {
+    synchronized Response stop() {
         if (!running) {
-            return Answer.done("Kafka is already stopped; nothing was changed");
+            return Response.done("Kafka is already stopped; nothing was changed");
         }
         close();
-        return Answer.done(
-                "Kafka is stopped. VMs and replication continue. To start it again:"
+        return Response.done(
+                "Kafka is stopped. VMs and replication keep running. To start it again:"
                         + " bin/sandbox kafka start [--empty]");
     }
 
-    synchronized Answer start() {
+    synchronized Response start() {
         if (running) {
-            return Answer.done("Kafka is already running; nothing was changed");
+            return Response.done("Kafka is already running; nothing was changed");
         }
         launch();
-        return Answer.done("Kafka is running, with its data");
+        return Response.done("Kafka is running with its previous data");
     }
 
     /** Starts as after a reinstallation: only the platform's own users exist. */
-    synchronized Answer startEmpty() {
+    synchronized Response startEmpty() {
         if (running) {
-            return Answer.refused("Kafka is running. Stop it first: bin/sandbox kafka stop");
+            return Response.refused("Kafka is running. Stop it first: bin/sandbox kafka stop");
         }
         data = state.subfolder("kafka-" + ++replacements);
         launch();
-        messaging.prepareAnew(kafka);
-        return Answer.done(
-                "Kafka is running, without its data. The tenant-manager creates the topics and"
-                        + " users again");
+        messaging.prepareReplacement(kafka);
+        return Response.done(
+                "Kafka is running with no data. The tenant-manager will recreate the topics and users");
     }
 
     private void launch() {

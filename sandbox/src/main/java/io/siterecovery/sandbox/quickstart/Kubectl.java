@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The user's own kubectl, run as a user runs it. */
+/** Runs the kubectl that is installed on the user's machine. */
 record Kubectl(Path kubeconfig) {
 
     private static final long DEADLINE_SECONDS = 60;
@@ -26,7 +26,7 @@ record Kubectl(Path kubeconfig) {
 
     /**
      * @return what it printed, without the last line break
-     * @throws QuickstartFailure if it refuses
+     * @throws QuickstartFailure if kubectl fails
      */
     String run(String... arguments) {
         List<String> command = new ArrayList<>(List.of("kubectl"));
@@ -41,11 +41,12 @@ record Kubectl(Path kubeconfig) {
                     new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             if (!process.waitFor(DEADLINE_SECONDS, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
-                throw new QuickstartFailure(shown + " did not end");
+                throw new QuickstartFailure(shown + " timed out");
             }
             if (process.exitValue() != 0) {
                 throw new QuickstartFailure(
-                        "%s failed (%d): %s".formatted(shown, process.exitValue(), output.strip()));
+                        "%s failed with exit code %d: %s"
+                                .formatted(shown, process.exitValue(), output.strip()));
             }
             return output.stripTrailing();
         } catch (IOException e) {

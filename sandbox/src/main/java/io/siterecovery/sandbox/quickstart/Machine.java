@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A virtual machine of the quickstart's world; its disk is the claim {@code <name>-disk}.
+ * A VM in the quickstart. Its disk is the PVC {@code <name>-disk}.
  *
- * @param runStrategy power is given by {@code spec.runStrategy}, else by {@code spec.running}
+ * @param runStrategy whether it uses {@code spec.runStrategy} rather than {@code spec.running}
  * @param layout of a replicated disk; empty for the world's default
  */
 record Machine(
@@ -31,7 +31,7 @@ record Machine(
         return new Machine(namespace, name, storageClass, runStrategy, Optional.of(own));
     }
 
-    /** The machines that the product documents speak of, all on the primary. */
+    /** The VMs from the product documentation, all at the primary site. */
     static List<Machine> documented() {
         List<Machine> machines = new ArrayList<>();
         add(machines, "production", "app-server-1", "app-server-2", "database-primary");

@@ -14,8 +14,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 
 /**
- * Creates the machines of a world. They run on the primary, and their disks have a replica on each
- * site. The DR site has no definition of them.
+ * Creates the VMs of a world. They run at the primary site, and their disks have a replica at each
+ * site. Their resources are not yet synced to the DR site.
  */
 record MachineSetup(SiteApi primary, SiteApi dr, DrbdWorld drbd, Replicas replicas) {
 
@@ -64,7 +64,7 @@ record MachineSetup(SiteApi primary, SiteApi dr, DrbdWorld drbd, Replicas replic
         } catch (ExecutionException e) {
             throw e.getCause() instanceof QuickstartFailure failure
                     ? failure
-                    : new QuickstartFailure("cannot place the machines: " + e.getCause(), e);
+                    : new QuickstartFailure("cannot create the VMs: " + e.getCause(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new QuickstartFailure("interrupted", e);
@@ -77,8 +77,9 @@ record MachineSetup(SiteApi primary, SiteApi dr, DrbdWorld drbd, Replicas replic
         String volumeName = Definitions.volumeName(claim);
         if (!machine.isPlain()) {
             replicate(machine, number, volumeName);
-            // CDI has a boot disk created for a temporary PVC: an import in the VM's namespace, a
-            // clone in that of its source.
+            // CDI provisions a boot disk through a temporary PVC, which is in the VM's namespace
+            // for an
+            // import and in the source's namespace for a clone.
             String uid = claim.at("/metadata/uid").asText();
             boolean imported = number % 2 == 0;
             drbd.linstor()

@@ -11,7 +11,7 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Creates topics, users and their rights, as onboarding does. */
+/** Creates topics, users and their permissions, as onboarding does. */
 final class Messaging {
 
     private static final String CONTROL_PLANE = "control-plane";
@@ -42,10 +42,10 @@ final class Messaging {
         return new Messaging(present, tenantManagerPassword, controlPlanePassword);
     }
 
-    /** Prepares new brokers that replace the present ones: only the platform's two users exist. */
-    Messaging prepareAnew(EmbeddedKafka empty) {
+    /** Prepares new brokers that replace the current ones: only the platform's two users exist. */
+    Messaging prepareReplacement(EmbeddedKafka empty) {
         Messaging next = on(empty);
-        next.hireControlPlane();
+        next.createControlPlaneUser();
         next.tenantManagerEnvironment();
         return next;
     }
@@ -57,7 +57,7 @@ final class Messaging {
     void prepare(List<Deployment> deployments) {
         kafka.createTopic(Topics.TENANTS, true, TENANT_PARTITIONS);
         deployments.forEach(this::createTopics);
-        hireControlPlane();
+        createControlPlaneUser();
     }
 
     void createTopics(Deployment deployment) {
@@ -67,7 +67,7 @@ final class Messaging {
         kafka.createTopic(Topics.poison(deployment.name()), false, 1);
     }
 
-    private void hireControlPlane() {
+    private void createControlPlaneUser() {
         kafka.createUser(CONTROL_PLANE, controlPlanePassword);
         AclOperation[] readAndWrite = {
             AclOperation.READ,

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 
 /** Creates the objects of deployments, as onboarding does. */
-record Onboarding(SiteConnections ways, Map<Role, SiteApi> apis, boolean agentActions) {
+record Onboarding(Clusters clusters, Map<Role, SiteApi> apis, boolean agentActions) {
 
-    /** Installs the CRDs. They are first, because an API server serves them after a moment. */
+    /** Installs the CRDs. This comes first, because an API server takes a moment to serve them. */
     void installDefinitions() {
         for (SiteApi api : apis.values()) {
             for (Crd crd : Crd.ALL) {
@@ -23,7 +23,7 @@ record Onboarding(SiteConnections ways, Map<Role, SiteApi> apis, boolean agentAc
         SiteApi quorum = api(Role.QUORUM);
         quorum.ensure(ResourceKind.NAMESPACE, Definitions.deploymentNamespace(deployment.name()));
         for (Role role : List.of(Role.PRIMARY, Role.DR)) {
-            String kubeconfig = ways.kubeconfig(role, deployment);
+            String kubeconfig = clusters.deployment(role, deployment);
             quorum.ensure(
                     ResourceKind.SECRET,
                     Definitions.kubeconfigSecret(
@@ -34,17 +34,17 @@ record Onboarding(SiteConnections ways, Map<Role, SiteApi> apis, boolean agentAc
                 Definitions.zone(deployment.name(), zone(deployment)));
     }
 
-    /** The order that is sent to the tenant-manager. */
-    ObjectNode orderOf(Deployment deployment) {
+    /** The onboarding request for the tenant-manager. */
+    ObjectNode requestFor(Deployment deployment) {
         ObjectNode order =
-                PlatformStaff.orderOf(
+                PlatformAdmin.requestFor(
                         deployment,
                         zone(deployment),
                         Map.of(
                                 Role.PRIMARY,
-                                ways.kubeconfig(Role.PRIMARY, deployment),
+                                clusters.deployment(Role.PRIMARY, deployment),
                                 Role.DR,
-                                ways.kubeconfig(Role.DR, deployment)));
+                                clusters.deployment(Role.DR, deployment)));
         if (api(Role.QUORUM).siteId().equals(api(Role.DR).siteId())) {
             order.put("platformSite", true);
         }

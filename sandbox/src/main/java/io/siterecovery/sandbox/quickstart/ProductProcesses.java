@@ -12,12 +12,12 @@ import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
-/** The processes of the product in a world: control planes, tenant-manager and web page. */
+/** The product's processes in a world: control planes, the tenant-manager and Site Manager. */
 final class ProductProcesses {
 
     private static final int FIRST_PORT = 20_000;
     private static final int LAST_PORT = 32_000;
-    private static final int MOST_PORTS_TRIED = 100;
+    private static final int MAX_PORTS_TRIED = 100;
 
     private final Path home;
     private final Clusters clusters;
@@ -27,7 +27,7 @@ final class ProductProcesses {
     private final CleanupStack cleanup;
     private final ProgressPrinter progress;
     private final Map<String, String> settings = new HashMap<>();
-    private @Nullable PlatformStaff staff;
+    private @Nullable PlatformAdmin admin;
     private @Nullable ServiceProcess tenantManager;
     private @Nullable ServiceProcess controlPlane;
 
@@ -52,8 +52,8 @@ final class ProductProcesses {
     }
 
     /** Starts the tenant-manager, and has a platform administrator log in there. */
-    PlatformStaff startTenantManager() {
-        quorum.ensure(ResourceKind.NAMESPACE, Definitions.namespace(PlatformStaff.NAMESPACE));
+    PlatformAdmin startTenantManager() {
+        quorum.ensure(ResourceKind.NAMESPACE, Definitions.namespace(PlatformAdmin.NAMESPACE));
         // Roles that the tenant-manager and its callers need on any cluster.
         for (String roles : List.of("rbac-dedicated.yaml", "rbac-people.yaml")) {
             ManifestRoles.of(home.resolve("deploy").resolve(roles)).define(quorum);
@@ -64,7 +64,7 @@ final class ProductProcesses {
         Map<String, String> environment = new HashMap<>(messaging.tenantManagerEnvironment());
         Path kubeconfig = state.write("tenant-manager.kubeconfig", clusters.tenantManager());
         environment.put("SITE_RECOVERY_QUORUM_KUBECONFIG", kubeconfig.toString());
-        environment.put("SITE_RECOVERY_NAMESPACE", PlatformStaff.NAMESPACE);
+        environment.put("SITE_RECOVERY_NAMESPACE", PlatformAdmin.NAMESPACE);
         environment.put("SITE_RECOVERY_HTTP_HOST", "127.0.0.1");
         int port = freePort();
         environment.put(ServiceProcess.PORT, String.valueOf(port));
@@ -77,13 +77,13 @@ final class ProductProcesses {
                                 "tenant-manager",
                                 progress));
         tenantManager = process;
-        PlatformStaff.hire(quorum, PlatformStaff.ADMINISTRATOR);
+        PlatformAdmin.createAccount(quorum, PlatformAdmin.ADMINISTRATOR);
         String url = "http://127.0.0.1:" + port;
-        String token = PlatformStaff.token(quorum, PlatformStaff.ADMINISTRATOR);
+        String token = PlatformAdmin.token(quorum, PlatformAdmin.ADMINISTRATOR);
         state.write("platform-admin.token", token);
-        PlatformStaff administrator = new PlatformStaff(url, token, quorum);
-        staff = administrator;
-        progress.say(
+        PlatformAdmin administrator = new PlatformAdmin(url, token, quorum);
+        admin = administrator;
+        progress.log(
                 "tenant-manager: process %d, API on %s/api/v1, log %s",
                 process.pid(), url, state.shown("tenant-manager.log"));
         return administrator;
@@ -129,22 +129,22 @@ final class ProductProcesses {
                         name,
                         progress,
                         arguments);
-        progress.say(
+        progress.log(
                 "control plane: process %d, health and metrics on http://127.0.0.1:%d, log %s",
                 process.pid(), port, state.shown(name + ".log"));
         return process;
     }
 
-    /** Starts the web page; possible only where deployments are onboarded. */
+    /** Starts Site Manager. Available only in onboarded worlds. */
     WebPage startWebPage() {
         WebPage page = WebPage.start(home, onboardingApi(), quorum, freePort(), state, progress);
         cleanup.hold(page.process());
         return page;
     }
 
-    /** As in {@code http://127.0.0.1:8081}; there is one only where deployments are onboarded. */
+    /** For example {@code http://127.0.0.1:8081}. Available only in onboarded worlds. */
     String onboardingApi() {
-        return Objects.requireNonNull(staff).url();
+        return Objects.requireNonNull(admin).url();
     }
 
     ServiceProcess tenantManager() {
@@ -156,11 +156,11 @@ final class ProductProcesses {
     }
 
     /**
-     * A port that the system does not give to outgoing connections. So it is still free when a
-     * control plane that was stopped starts again with it.
+     * A port outside the ephemeral range, so that it is still free when a stopped control plane
+     * restarts.
      */
     private static int freePort() {
-        for (int tries = 0; tries < MOST_PORTS_TRIED; tries++) {
+        for (int tries = 0; tries < MAX_PORTS_TRIED; tries++) {
             int port = ThreadLocalRandom.current().nextInt(FIRST_PORT, LAST_PORT);
             try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
                 return port;

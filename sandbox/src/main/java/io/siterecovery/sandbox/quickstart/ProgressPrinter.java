@@ -15,7 +15,7 @@ final class ProgressPrinter {
     }
 
     /** {@code 1.9 s Kafka listens on 127.0.0.1:40001} */
-    void say(String format, Object... values) {
+    void log(String format, Object... values) {
         line("%5.1f s  %s", seconds(sinceStart()), format.formatted(values));
     }
 

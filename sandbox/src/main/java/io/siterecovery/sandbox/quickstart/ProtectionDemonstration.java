@@ -4,13 +4,13 @@ import io.siterecovery.model.ResourceKind;
 import io.siterecovery.sandbox.quickstart.FailoverWatch.Outcome;
 import io.siterecovery.sandbox.quickstart.Plan.Group;
 import io.siterecovery.sandbox.quickstart.Plan.Move;
-import io.siterecovery.sandbox.quickstart.WatchReports.Sighting;
+import io.siterecovery.sandbox.quickstart.WatchReports.Observation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Protects a VM with the DRBD Operator, moves it, and counts the writes of its guest. */
+/** Protects a VM with the DRBD Operator, fails it over, and counts its guest's writes. */
 record ProtectionDemonstration(
         World world,
         WebPage page,
@@ -19,7 +19,7 @@ record ProtectionDemonstration(
         CleanupStack cleanup,
         ProgressPrinter progress) {
 
-    private static final Duration LONGEST = Duration.ofMinutes(5);
+    private static final Duration MAX = Duration.ofMinutes(5);
     private static final String NAMESPACE = "dr-deployment";
     private static final String VM = "production/web-server";
     private static final Group GROUP =
@@ -30,7 +30,7 @@ record ProtectionDemonstration(
                     "web",
                     List.of("web-server"));
 
-    /** Whether the VM was protected and moved, and has lost no write. */
+    /** Whether the VM was protected and failed over without losing a write. */
     boolean run() {
         state.subfolder("manifests");
         apply(Role.QUORUM, "drbd-replication-policy.yaml", ProtectionManifests.policy(NAMESPACE));
@@ -46,8 +46,8 @@ record ProtectionDemonstration(
         List<String> lost = world.drbd().writes().lost();
         progress.line("");
         progress.line(
-                "the guest of web-server has written %d times; %s",
-                writes, lost.isEmpty() ? "no write is lost" : "LOST: " + lost);
+                "the web-server guest made %d writes; %s",
+                writes, lost.isEmpty() ? "no writes were lost" : "LOST: " + lost);
         page.describe(progress);
         commands();
         return hasMoved && lost.isEmpty();
@@ -59,12 +59,12 @@ record ProtectionDemonstration(
         WatchReports groups = new WatchReports();
         cleanup.hold(groups.watch(primary, GROUP.kind(), GROUP.namespace()));
         apply(Role.PRIMARY, "group.yaml", GROUP.manifest());
-        new GroupWait(groups, progress).until(new Plan(List.of(GROUP), move), LONGEST);
+        new GroupWait(groups, progress).until(new Plan(List.of(GROUP), move), MAX);
         WatchReports moves = new WatchReports();
         cleanup.hold(moves.watch(primary, move.kind(), GROUP.namespace()));
         cleanup.hold(moves.watch(world.api(Role.QUORUM), move.kind(), NAMESPACE));
         apply(Role.PRIMARY, "failover.yaml", move.manifest());
-        Outcome outcome = new FailoverWatch(move, moves, progress).follow(LONGEST);
+        Outcome outcome = new FailoverWatch(move, moves, progress).follow(MAX);
         progress.line(
                 "failover %s after %.2f s: %s",
                 outcome.completed() ? "completed" : "failed",
@@ -83,10 +83,10 @@ record ProtectionDemonstration(
     }
 
     private boolean follow(WatchReports reports) {
-        long end = WatchReports.in(LONGEST);
+        long end = WatchReports.in(MAX);
         String shown = "";
         while (true) {
-            Optional<Sighting> next = reports.next(end);
+            Optional<Observation> next = reports.next(end);
             if (next.isEmpty()) {
                 return false;
             }
@@ -96,7 +96,7 @@ record ProtectionDemonstration(
                 continue;
             }
             shown = words;
-            progress.say("%-16s %s", phase, next.get().text("/status/message"));
+            progress.log("%-16s %s", phase, next.get().text("/status/message"));
             if (phase.equals("Protected") || phase.equals("Failed")) {
                 return phase.equals("Protected");
             }
@@ -111,7 +111,7 @@ record ProtectionDemonstration(
         progress.line("");
         progress.line("  Try:");
         suggest(quorum, "get protect -n dr-deployment -o wide");
-        // Without a quorum cluster, volumes are seen where they are only.
+        // Without a quorum cluster, DRBDVolumes exist only in the VM's namespace.
         suggest(
                 options.twoClusters() ? primary : quorum,
                 "get drbdvolumes -n %s -l siterecovery.trilio.io/protected-vm=web-server"

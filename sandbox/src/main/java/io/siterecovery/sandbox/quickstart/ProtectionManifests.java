@@ -1,6 +1,6 @@
 package io.siterecovery.sandbox.quickstart;
 
-/** Objects that protect VMs with the DRBD Operator, as the product documents print them. */
+/** The manifests from the product documentation that protect VMs with the DRBD Operator. */
 public final class ProtectionManifests {
 
     /**

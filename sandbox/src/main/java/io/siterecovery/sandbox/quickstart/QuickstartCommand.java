@@ -22,14 +22,14 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Starts two Kubernetes sites with replicated VMs, a quorum cluster, Kafka and the control"
-                    + " plane on this machine, and moves a group of VMs from one site to the other.",
-            "Then it stays until Ctrl-C, which stops everything."
+            "Start two Kubernetes sites with replicated VMs, a quorum cluster, Kafka and the control"
+                    + " plane on this machine, and fail over a group of VMs from one site to the other.",
+            "Everything keeps running until you press Ctrl-C."
         })
 public final class QuickstartCommand implements Callable<Integer> {
 
     private static final double NANOS = 1e9;
-    private static final int MOST_MACHINES = 20_000;
+    private static final int MAX_MACHINES = 20_000;
     private static final String OPERATOR = "drbd-operator";
 
     @Spec private @Nullable CommandSpec spec;
@@ -38,23 +38,23 @@ public final class QuickstartCommand implements Callable<Integer> {
             names = "--clusters",
             paramLabel = "DIR",
             description =
-                    "use the API servers of DIR/primary.kubeconfig, dr.kubeconfig and"
-                            + " quorum.kubeconfig instead of embedded ones; with --two-clusters"
-                            + " without the last")
+                    "use existing API servers instead of embedded ones. DIR must contain primary.kubeconfig,"
+                            + " dr.kubeconfig and, unless --two-clusters is set, quorum.kubeconfig")
     private @Nullable Path clusters;
 
     @Option(
             names = "--groups",
             paramLabel = "M",
             description =
-                    "M more groups in the namespace production, and move group-1 instead of"
+                    "create M more groups in namespace production, and fail over group-1 instead of"
                             + " production-app (default: ${DEFAULT-VALUE})")
     private int groups;
 
     @Option(
             names = "--vms",
             paramLabel = "K",
-            description = "K VMs in each of them; alone, it means --groups 1 (default: 3)")
+            description =
+                    "VMs in each of those groups; without --groups, implies --groups 1 (default: 3)")
     private @Nullable Integer vms;
 
     @Option(
@@ -75,7 +75,7 @@ public final class QuickstartCommand implements Callable<Integer> {
             names = "--layout",
             paramLabel = "[NS/VM=]LAYOUT",
             description =
-                    "how DRBD replicates the disk of one VM, or of all; repeatable. One of auto,"
+                    "DRBD replica layout for one VM or for all VMs; can be repeated. One of auto,"
                             + " no-quorum, two-at-dr, tiebreaker-dr, tiebreaker-primary,"
                             + " tiebreaker-third, tiebreaker-unreachable, diskless-vm,"
                             + " diskless-vm-no-vote, optionally followed by +protocol-a and"
@@ -87,7 +87,7 @@ public final class QuickstartCommand implements Callable<Integer> {
             paramLabel = "S",
             defaultValue = "10",
             description =
-                    "how long DRBD takes to notice a cut link or a dead peer (default:"
+                    "how long DRBD takes to detect a broken link or a dead peer (default:"
                             + " ${DEFAULT-VALUE})")
     private double drbdTimeoutSeconds;
 
@@ -95,8 +95,8 @@ public final class QuickstartCommand implements Callable<Integer> {
             names = "--state",
             paramLabel = "DIR",
             description =
-                    "where kubeconfigs, manifests and logs go; several can run at once, each with"
-                            + " its own (default: target/quickstart)")
+                    "directory for kubeconfigs, manifests and logs; use a different one for each"
+                            + " concurrent quickstart (default: target/quickstart)")
     private @Nullable Path state;
 
     @Option(
@@ -104,20 +104,20 @@ public final class QuickstartCommand implements Callable<Integer> {
             paramLabel = "MODEL",
             defaultValue = "linstor",
             description =
-                    "linstor, or drbd-operator: VMs begin on ordinary disks, and a ProtectionRequest"
-                            + " has the DRBD Operator replicate them (default: ${DEFAULT-VALUE})")
+                    "linstor or drbd-operator. With drbd-operator, VMs start on ordinary disks, which are"
+                            + " replicated through a ProtectionRequest (default: ${DEFAULT-VALUE})")
     private String storage = "linstor";
 
     @Option(
             names = "--two-clusters",
             description =
-                    "with --storage drbd-operator: no quorum cluster; the control plane uses the API"
-                            + " server of the DR cluster")
+                    "run the control plane on the DR cluster instead of a quorum cluster; requires"
+                            + " --storage drbd-operator")
     private boolean twoClusters;
 
     @Option(
             names = "--exit",
-            description = "end after the failover; the exit code is 0 only if it completed")
+            description = "exit after the failover, with code 0 only if it completed")
     private boolean exit;
 
     @Override
@@ -185,13 +185,13 @@ public final class QuickstartCommand implements Callable<Integer> {
                     .setCause(e)
                     .log("quickstart failed");
             throw new QuickstartFailure(
-                    "%s (more in %s)".formatted(e, state.resolve("sandbox.log")), e);
+                    "%s (see %s for details)".formatted(e, state.resolve("sandbox.log")), e);
         }
     }
 
     private TenantLayout tenants(QuickstartOptions options) {
         if (storage.equals(OPERATOR)) {
-            require(layouts.isEmpty(), "--layout needs --storage linstor");
+            require(layouts.isEmpty(), "--layout requires --storage linstor");
             return TenantLayout.ofDrbdOperator(
                     "deployment", "production", "web-server", "database");
         }
@@ -214,15 +214,15 @@ public final class QuickstartCommand implements Callable<Integer> {
                 "--storage must be linstor or " + OPERATOR);
         require(
                 storage.equals("linstor") || wantedGroups == 0,
-                "--groups and --vms need --storage linstor");
+                "--groups and --vms require --storage linstor");
         require(
                 storage.equals(OPERATOR) || !twoClusters,
-                "LINSTOR needs a quorum cluster: --two-clusters goes with --storage " + OPERATOR);
+                "LINSTOR needs a quorum cluster, so --two-clusters requires --storage " + OPERATOR);
         require(wantedGroups >= 0, "--groups must not be negative");
-        require(wantedMachines >= 1 && wantedMachines <= 256, "--vms must be from 1 to 256");
+        require(wantedMachines >= 1 && wantedMachines <= 256, "--vms must be between 1 and 256");
         require(
-                (long) wantedGroups * wantedMachines <= MOST_MACHINES,
-                "--groups times --vms must be at most " + MOST_MACHINES);
+                (long) wantedGroups * wantedMachines <= MAX_MACHINES,
+                "--groups times --vms must be at most " + MAX_MACHINES);
         return new QuickstartOptions(
                 Optional.ofNullable(clusters),
                 wantedGroups,
@@ -235,7 +235,7 @@ public final class QuickstartCommand implements Callable<Integer> {
     }
 
     private Duration seconds(String option, double value) {
-        require(value >= 0 && value <= 600, option + " must be from 0 to 600");
+        require(value >= 0 && value <= 600, option + " must be between 0 and 600");
         return Duration.ofNanos((long) (value * NANOS));
     }
 

@@ -8,8 +8,8 @@ import java.util.Optional;
  * The user's options.
  *
  * @param clusters folder of the kubeconfigs to use instead of embedded API servers
- * @param groups groups besides the documented ones, each of {@code vms} machines; the first of them
- *     is moved, and without any, {@code production-app}
+ * @param groups number of groups in addition to the documented ones, each with {@code vms} VMs. The
+ *     first is failed over; if there are none, {@code production-app} is
  * @param exit whether to end after the failover
  * @param twoClusters whether there is no quorum cluster, so that the control plane uses the API
  *     server of the DR cluster

@@ -134,13 +134,13 @@ public final class ServiceProcess implements AutoCloseable {
         boolean early = !killed && System.nanoTime() - begun < EARLY.toNanos();
         earlyEnds = early ? earlyEnds + 1 : 0;
         if (earlyEnds >= EARLY_ENDS) {
-            progress.say(
-                    "%s ended with %d again, %d times in a row: see %s",
+            progress.log(
+                    "%s exited with code %d, %d times in a row: see %s",
                     program.getFileName(), ended.exitValue(), earlyEnds, log);
             return;
         }
-        progress.say(
-                "%s ended with %d: starting it again", program.getFileName(), ended.exitValue());
+        progress.log(
+                "%s exited with code %d; restarting it", program.getFileName(), ended.exitValue());
         CompletableFuture.delayedExecutor(RESTART_AFTER.toMillis(), TimeUnit.MILLISECONDS)
                 .execute(this::launch);
     }

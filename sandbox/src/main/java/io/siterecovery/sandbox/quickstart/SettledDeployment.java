@@ -46,7 +46,7 @@ public final class SettledDeployment {
     private static final int SITE_ID_LENGTH = 12;
 
     /** A record of a site's topic. */
-    record Word(String key, String value, List<Header> headers) {}
+    record SiteRecord(String key, String value, List<Header> headers) {}
 
     /**
      * The parts that differ in a copy.
@@ -75,15 +75,15 @@ public final class SettledDeployment {
             return new StoredObject(template.resource(), text(template.json()));
         }
 
-        Word of(Word template) {
-            return new Word(text(template.key()), text(template.value()), template.headers());
+        SiteRecord of(SiteRecord template) {
+            return new SiteRecord(text(template.key()), text(template.value()), template.headers());
         }
     }
 
     private final Map<Role, List<StoredObject>> shared = new EnumMap<>(Role.class);
     private final Map<Role, List<StoredObject>> own = new EnumMap<>(Role.class);
-    private final Map<Role, List<Word>> states = new EnumMap<>(Role.class);
-    private final Map<Role, List<Word>> beats = new EnumMap<>(Role.class);
+    private final Map<Role, List<SiteRecord>> states = new EnumMap<>(Role.class);
+    private final Map<Role, List<SiteRecord>> heartbeats = new EnumMap<>(Role.class);
 
     private SettledDeployment() {}
 
@@ -107,7 +107,7 @@ public final class SettledDeployment {
         for (Role role : List.of(Role.PRIMARY, Role.DR)) {
             String uid = world.apiServer(role.cluster()).kubeSystemUid();
             String topic = Topics.siteDrbd(uid.substring(0, SITE_ID_LENGTH));
-            original.listen(role, lastWords(world.kafka(), topic), deployment, marks);
+            original.listen(role, lastRecords(world.kafka(), topic), deployment, marks);
         }
         return original;
     }
@@ -122,13 +122,13 @@ public final class SettledDeployment {
     }
 
     /** The agents' reports on its disks. */
-    List<Word> states(Role role) {
+    List<SiteRecord> states(Role role) {
         return states.getOrDefault(role, List.of());
     }
 
     /** The agents' heartbeats. */
-    List<Word> beats(Role role) {
-        return beats.getOrDefault(role, List.of());
+    List<SiteRecord> heartbeats(Role role) {
+        return heartbeats.getOrDefault(role, List.of());
     }
 
     private static Map<String, String> uids(KubernetesApiServer server, String deployment) {
@@ -187,11 +187,11 @@ public final class SettledDeployment {
             List<ConsumerRecord<String, byte[]>> records,
             String deployment,
             Map<String, String> marks) {
-        List<Word> ofDisks = new ArrayList<>();
-        List<Word> ofAgents = new ArrayList<>();
+        List<SiteRecord> ofDisks = new ArrayList<>();
+        List<SiteRecord> ofAgents = new ArrayList<>();
         for (ConsumerRecord<String, byte[]> record : records) {
-            Word word =
-                    new Word(
+            SiteRecord word =
+                    new SiteRecord(
                             marked(record.key(), deployment, marks),
                             marked(
                                     new String(record.value(), StandardCharsets.UTF_8),
@@ -201,7 +201,7 @@ public final class SettledDeployment {
             (record.key().contains("/") ? ofDisks : ofAgents).add(word);
         }
         states.put(role, ofDisks);
-        beats.put(role, ofAgents);
+        heartbeats.put(role, ofAgents);
     }
 
     private static String marked(String text, String deployment, Map<String, String> marks) {
@@ -217,7 +217,7 @@ public final class SettledDeployment {
     }
 
     /** Returns the last record of each key, in order. */
-    private static List<ConsumerRecord<String, byte[]>> lastWords(
+    private static List<ConsumerRecord<String, byte[]>> lastRecords(
             EmbeddedKafka kafka, String topic) {
         TopicPartition partition = new TopicPartition(topic, 0);
         Map<String, ConsumerRecord<String, byte[]>> last = new LinkedHashMap<>();

@@ -24,7 +24,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A client of one cluster with the rights of its administrator. Calls block. */
+/** A client of one cluster with the permissions of its administrator. Calls block. */
 final class SiteApi implements AutoCloseable {
 
     /** Long enough for a machine that starts three clusters at once. */
@@ -47,7 +47,7 @@ final class SiteApi implements AutoCloseable {
         this.uid = uid;
     }
 
-    /** Connects to a cluster. Returns when the server has answered. */
+    /** Connects to a cluster and waits until its API server responds. */
     static SiteApi connect(Vertx vertx, Role role, Path kubeconfig) {
         try {
             Kubeconfig read = KubeconfigReader.read(Files.readAllBytes(kubeconfig));
@@ -58,8 +58,7 @@ final class SiteApi implements AutoCloseable {
             throw new QuickstartFailure(kubeconfig + ": " + e.getMessage(), e);
         } catch (KubernetesFailure e) {
             throw new QuickstartFailure(
-                    "%s (%s) does not answer: %s"
-                            .formatted(role.cluster(), kubeconfig, e.message()),
+                    "%s (%s) is unreachable: %s".formatted(role.cluster(), kubeconfig, e.message()),
                     e);
         }
     }
@@ -70,7 +69,9 @@ final class SiteApi implements AutoCloseable {
             try {
                 return await(cluster.get(ResourceKind.NAMESPACE, "", "kube-system"))
                         .orElseThrow(
-                                () -> new QuickstartFailure(cluster.name() + " has no kube-system"))
+                                () ->
+                                        new QuickstartFailure(
+                                                cluster.name() + " has no kube-system namespace"))
                         .getMetadata()
                         .getUid();
             } catch (KubernetesFailure e) {
@@ -112,7 +113,7 @@ final class SiteApi implements AutoCloseable {
         } catch (KubernetesFailure e) {
             if (e.reason() != Reason.ALREADY_EXISTS) {
                 throw new QuickstartFailure(
-                        "%s refuses %s %s: %s"
+                        "%s rejected %s %s: %s"
                                 .formatted(
                                         role.cluster(),
                                         kind.kind(),

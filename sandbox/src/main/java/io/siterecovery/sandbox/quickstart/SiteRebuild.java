@@ -2,7 +2,7 @@ package io.siterecovery.sandbox.quickstart;
 
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.sandbox.players.WorkloadPlayers;
-import io.siterecovery.sandbox.quickstart.HardwareOrders.Answer;
+import io.siterecovery.sandbox.quickstart.FaultInjector.Response;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.util.EnumMap;
@@ -45,20 +45,20 @@ final class SiteRebuild implements AutoCloseable {
         this.tenants = tenants;
     }
 
-    synchronized Answer rebuild(String name) {
+    synchronized Response rebuild(String name) {
         Optional<Role> site =
                 Stream.of(Role.PRIMARY, Role.DR)
                         .filter(role -> role.cluster().equals(name) || role.word().equals(name))
                         .findFirst();
         if (site.isEmpty()) {
-            return Answer.refused(
-                    "there is no site %s; there are cluster1 (primary) and cluster2 (dr)", name);
+            return Response.refused(
+                    "unknown site \"%s\". Valid names: cluster1 (primary), cluster2 (dr)", name);
         }
         if (!(world.clusters() instanceof EmbeddedClusters clusters)
                 || !tenants.onboarded()
                 || world.hardware().operator().isPresent()
                 || clusters.server(Role.DR).equals(clusters.server(Role.QUORUM))) {
-            return Answer.refused(
+            return Response.refused(
                     "a site can be rebuilt only in a quickstart with three embedded clusters and LINSTOR");
         }
         if (rebuilds++ == 0) {
@@ -67,7 +67,7 @@ final class SiteRebuild implements AutoCloseable {
                             this::installAgents, 0, CREDENTIAL_POLL_MILLIS, TimeUnit.MILLISECONDS);
         }
         rebuild(site.get(), clusters);
-        return Answer.done("%s", instructions(site.get()));
+        return Response.done("%s", instructions(site.get()));
     }
 
     private void rebuild(Role site, EmbeddedClusters clusters) {
@@ -77,7 +77,7 @@ final class SiteRebuild implements AutoCloseable {
                 site, vertx, state.subfolder("clusters/" + site.cluster() + "-" + rebuilds));
         SiteApi api = world.connect(vertx, clusters, site, home);
         WorkloadPlayers.installCrds(clusters.administrator(site));
-        new Onboarding(world.ways(), Map.of(site, api), false).installDefinitions();
+        new Onboarding(clusters, Map.of(site, api), false).installDefinitions();
         MachineSetup.prepare(api, tenants.deployments());
         world.hardware().powerOn(site);
         world.startPlayers(clusters, site);
@@ -93,7 +93,7 @@ final class SiteRebuild implements AutoCloseable {
                 String secret = "site-" + site.siteId() + "-agents";
                 if (!world.hardware().isDark(site.role())
                         && world.api(Role.QUORUM)
-                                .find(ResourceKind.SECRET, PlatformStaff.NAMESPACE, secret)
+                                .find(ResourceKind.SECRET, PlatformAdmin.NAMESPACE, secret)
                                 .isPresent()) {
                     world.startAgents(home, site.role());
                     withoutAgents.remove(site.role());
@@ -118,10 +118,10 @@ final class SiteRebuild implements AutoCloseable {
                                                         state.shown("platform-admin.token")))
                         .collect(Collectors.joining("\n"));
         return """
-                %s is destroyed, with all its disks. An empty cluster has taken its place: %s
-                Give it the role once its VMs are recovered. Its node agents then start automatically:
+                %s and all its disks were destroyed and replaced with an empty cluster: %s
+                After you have recovered its VMs, add the new cluster as shown below. Its node agents then start automatically.
                 %s
-                For the linstor commands that pgctl status prints:
+                To run the linstor commands that pgctl status prints, first run:
                   export PATH=%s:$PATH"""
                 .formatted(
                         site.cluster(),

@@ -38,7 +38,7 @@ final class StateFolder implements AutoCloseable {
         try {
             if (Files.exists(folder) && !Files.exists(folder.resolve(LOCK)) && !isEmpty(folder)) {
                 throw new QuickstartFailure(
-                        "%s holds files that are not of a quickstart: name another folder with --state"
+                        "%s contains files that do not belong to a quickstart: specify another directory with --state"
                                 .formatted(folder));
             }
             Files.createDirectories(folder);
@@ -53,7 +53,7 @@ final class StateFolder implements AutoCloseable {
             if (lock == null) {
                 lockFile.close();
                 throw new QuickstartFailure(
-                        "another quickstart runs in %s: stop it, or name another folder with --state"
+                        "another quickstart is running in %s: stop it, or specify another directory with --state"
                                 .formatted(folder));
             }
             StateFolder state = new StateFolder(folder, lockFile);
@@ -92,7 +92,7 @@ final class StateFolder implements AutoCloseable {
         return folder.resolve(name);
     }
 
-    /** The path of a file, as short as the user can type it in the current folder. */
+    /** The shortest path to a file from the current directory. */
     Path shown(String name) {
         return shown(folder.resolve(name));
     }

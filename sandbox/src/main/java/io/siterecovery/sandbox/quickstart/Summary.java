@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;
 
-/** The text at the end: the time of each step, and commands to try next. */
+/** Prints the final summary: the duration of each step, and commands to try next. */
 record Summary(
         Plan plan,
         WebPage page,
@@ -29,7 +29,7 @@ record Summary(
                 state.shown("cluster1.kubeconfig"));
         page.describe(progress);
         progress.line("  logs         %s, sandbox.log", state.shown("control-plane.log"));
-        progress.line("  memory       %d MiB in all processes", memoryMebibytes());
+        progress.line("  memory       %d MiB across all processes", memoryMebibytes());
         commands();
         progress.line("");
         if (outcome.completed()) {

@@ -6,11 +6,10 @@ import io.siterecovery.sandbox.kafka.EmbeddedKafka;
 import io.siterecovery.sandbox.kubernetes.KubernetesApiServer;
 import io.siterecovery.sandbox.kubernetes.json.Json;
 import io.siterecovery.sandbox.quickstart.SettledDeployment.Copy;
-import io.siterecovery.sandbox.quickstart.SettledDeployment.Word;
+import io.siterecovery.sandbox.quickstart.SettledDeployment.SiteRecord;
 import io.vertx.core.Vertx;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -23,7 +22,6 @@ import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -40,23 +38,7 @@ public final class TenantFleet implements AutoCloseable {
     /** The namespaces on the workload clusters have the names of their deployments. */
     private static final String PREFIX = "tenant-";
 
-    /** With more deployments, the manual tells operators to set the control plane up for many. */
-    private static final int MANY = 200;
-
     private static final int SITE_ID_LENGTH = 12;
-
-    private static final String AN_HOUR = String.valueOf(Duration.ofHours(1).toMillis());
-
-    /**
-     * Ten minutes after the start, the broker would compact thousands of topics, and check each of
-     * them for old producers, on the cores that are being measured.
-     */
-    private static final Map<String, String> LATE_CLEANING =
-            Map.of(
-                    "log.cleaner.backoff.ms",
-                    AN_HOUR,
-                    "producer.id.expiration.check.interval.ms",
-                    AN_HOUR);
 
     private final CleanupStack cleanup = new CleanupStack();
     private final SettledDeployment original;
@@ -85,7 +67,7 @@ public final class TenantFleet implements AutoCloseable {
             }
             this.pairs.add(sites);
         }
-        this.kafka = cleanup.hold(EmbeddedKafka.start(state.subfolder("kafka"), 0, LATE_CLEANING));
+        this.kafka = cleanup.hold(EmbeddedKafka.start(state.subfolder("kafka"), 0));
         this.agents =
                 cleanup.hold(
                         new KafkaProducer<>(
@@ -102,7 +84,7 @@ public final class TenantFleet implements AutoCloseable {
         }
         IntStream.rangeClosed(1, copies).forEach(this::settle);
         agents.flush();
-        letAgentsBeat();
+        startHeartbeats();
         settings.putAll(messaging.controlPlaneEnvironment());
         settings.put(
                 "SITE_RECOVERY_QUORUM_KUBECONFIG",
@@ -111,8 +93,8 @@ public final class TenantFleet implements AutoCloseable {
                                 quorum.kubeconfig("site-recovery", EmbeddedClusters.CONTROL_PLANE))
                         .toString());
         settings.put("SITE_RECOVERY_HTTP_HOST", "127.0.0.1");
-        settings.put("SITE_RECOVERY_MANY_DEPLOYMENTS", String.valueOf(copies > MANY));
-        progress.say("%d deployments on %d pairs of clusters", copies, pairs);
+        settings.put("SITE_RECOVERY_MANY_DEPLOYMENTS", "true");
+        progress.log("%d deployments on %d pairs of clusters", copies, pairs);
     }
 
     public static TenantFleet of(
@@ -134,39 +116,15 @@ public final class TenantFleet implements AutoCloseable {
     /** Stops the API servers and the agents of all primary sites. The DR sites report the cut. */
     public void losePrimarySites() {
         primariesLost = true;
-        primaries().forEach(KubernetesApiServer::stop);
-        reportDisksOfDrSites(state -> state.replace("\"Connected\"", "\"Connecting\""));
-    }
-
-    public void restorePrimarySites() {
-        primaries().forEach(KubernetesApiServer::resume);
-        primariesLost = false;
-        reportDisksOfDrSites(UnaryOperator.identity());
-    }
-
-    private List<KubernetesApiServer> primaries() {
-        return pairs.stream()
-                .map(sites -> Objects.requireNonNull(sites.get(Role.PRIMARY)))
-                .toList();
-    }
-
-    private void reportDisksOfDrSites(UnaryOperator<String> change) {
+        pairs.forEach(sites -> Objects.requireNonNull(sites.get(Role.PRIMARY)).stop());
         atDrSite.forEach(
                 (copy, site) -> {
-                    for (Word template : original.states(Role.DR)) {
-                        Word word = copy.of(template);
-                        say(site, new Word(word.key(), change.apply(word.value()), word.headers()));
+                    for (SiteRecord template : original.states(Role.DR)) {
+                        SiteRecord word = copy.of(template);
+                        String cut = word.value().replace("\"Connected\"", "\"Connecting\"");
+                        say(site, new SiteRecord(word.key(), cut, word.headers()));
                     }
                 });
-    }
-
-    /** Watches that are open now, on all clusters. */
-    public int openWatches() {
-        return quorum.openWatches()
-                + pairs.stream()
-                        .flatMap(sites -> sites.values().stream())
-                        .mapToInt(KubernetesApiServer::openWatches)
-                        .sum();
     }
 
     /** Number of writes to all clusters until now. */
@@ -217,28 +175,30 @@ public final class TenantFleet implements AutoCloseable {
         original.own(Role.QUORUM).forEach(object -> quorum.put(copy.of(object)));
     }
 
-    private void letAgentsBeat() {
+    private void startHeartbeats() {
         ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
         cleanup.hold(clock::shutdownNow);
-        var _ = clock.scheduleAtFixedRate(() -> pairs.forEach(this::beat), 0, 1, TimeUnit.SECONDS);
+        var _ =
+                clock.scheduleAtFixedRate(
+                        () -> pairs.forEach(this::sendHeartbeat), 0, 1, TimeUnit.SECONDS);
     }
 
-    private void beat(Map<Role, KubernetesApiServer> sites) {
+    private void sendHeartbeat(Map<Role, KubernetesApiServer> sites) {
         sites.forEach(
                 (role, site) -> {
                     if (role == Role.DR || !primariesLost) {
-                        original.beats(role).forEach(beat -> say(site, now(beat)));
+                        original.heartbeats(role).forEach(heartbeat -> say(site, now(heartbeat)));
                     }
                 });
     }
 
-    private static Word now(Word beat) {
-        ObjectNode value = Json.reread(beat.value().getBytes(StandardCharsets.UTF_8));
+    private static SiteRecord now(SiteRecord heartbeat) {
+        ObjectNode value = Json.reread(heartbeat.value().getBytes(StandardCharsets.UTF_8));
         value.put("observedAt", Instant.now().toString());
-        return new Word(beat.key(), value.toString(), beat.headers());
+        return new SiteRecord(heartbeat.key(), value.toString(), heartbeat.headers());
     }
 
-    private void say(KubernetesApiServer site, Word word) {
+    private void say(KubernetesApiServer site, SiteRecord word) {
         var _ =
                 agents.send(
                         new ProducerRecord<>(

@@ -8,38 +8,31 @@ import java.util.function.Predicate;
 /**
  * The deployments that share the two sites, and their machines.
  *
- * @param onboarded whether they are ordered from the tenant-manager; otherwise objects are applied,
- *     as from Git
- * @param relayed whether each deployment has connections of its own to its sites, which can be
- *     interrupted
+ * @param onboarded whether they are created through the tenant-manager rather than by applying
+ *     objects, as from Git
  * @param agentActions whether the deployments have {@code drbdActions: Agent}
  */
 record TenantLayout(
         List<Deployment> deployments,
         List<Machine> machines,
-        boolean relayed,
         boolean onboarded,
         boolean agentActions) {
 
-    TenantLayout(
-            List<Deployment> deployments,
-            List<Machine> machines,
-            boolean relayed,
-            boolean onboarded) {
-        this(deployments, machines, relayed, onboarded, false);
+    TenantLayout(List<Deployment> deployments, List<Machine> machines, boolean onboarded) {
+        this(deployments, machines, onboarded, false);
     }
 
     TenantLayout withAgentActions() {
-        return new TenantLayout(deployments, machines, relayed, onboarded, true);
+        return new TenantLayout(deployments, machines, onboarded, true);
     }
 
     static TenantLayout documented(QuickstartOptions options) {
-        return new TenantLayout(Deployment.ALL, Plan.machines(options), false, false);
+        return new TenantLayout(Deployment.ALL, Plan.machines(options), false);
     }
 
-    /** The same deployments, ordered from the tenant-manager. */
+    /** The same deployments, created through the tenant-manager. */
     static TenantLayout onboarded(QuickstartOptions options) {
-        return new TenantLayout(Deployment.ALL, Plan.machines(options), false, true);
+        return new TenantLayout(Deployment.ALL, Plan.machines(options), true);
     }
 
     /** The deployment {@code prod} with only these VMs, in the namespace {@code production}. */
@@ -50,7 +43,7 @@ record TenantLayout(
                         machines.add(
                                 new Machine("production", name, Machine.REPLICATED, true)
                                         .with(layout)));
-        return new TenantLayout(List.of(Deployment.PROD), List.copyOf(machines), false, true);
+        return new TenantLayout(List.of(Deployment.PROD), List.copyOf(machines), true);
     }
 
     /**
@@ -67,13 +60,12 @@ record TenantLayout(
                 m -> m.isReplicated() && (equals < 0 || vm.equals(m.namespace() + "/" + m.name()));
         if (machines.stream().noneMatch(selected)) {
             throw new IllegalArgumentException(
-                    "there is no VM \"%s\" with a replicated disk. Name one such as production/web-vm-1"
+                    "no VM \"%s\" with a replicated disk exists. Specify one such as production/web-vm-1"
                             .formatted(vm));
         }
         return new TenantLayout(
                 deployments,
                 machines.stream().map(m -> selected.test(m) ? m.with(layout) : m).toList(),
-                relayed,
                 onboarded,
                 agentActions);
     }
@@ -87,21 +79,24 @@ record TenantLayout(
         return new TenantLayout(
                 List.of(new Deployment(deployment, List.of(namespace), "drbd-operator")),
                 List.copyOf(machines),
-                false,
                 true);
     }
 
-    /** Deployments {@code tenant-<n>}, each with a namespace of the same name. */
-    static TenantLayout tenants(int deployments, int groups, int vms) {
+    /**
+     * Onboarded deployments {@code tenant-<n>}, each with a namespace of the same name.
+     *
+     * @param groups the number of VMs in each group of a deployment
+     */
+    static TenantLayout tenants(int deployments, List<Integer> groups) {
         List<Deployment> all = new ArrayList<>();
         List<Machine> machines = new ArrayList<>();
         for (int number = 1; number <= deployments; number++) {
             String name = "tenant-" + number;
             all.add(new Deployment(name, List.of(name)));
-            for (int group = 1; group <= groups; group++) {
-                machines.addAll(Machine.ofGroup(name, group, vms));
+            for (int group = 1; group <= groups.size(); group++) {
+                machines.addAll(Machine.ofGroup(name, group, groups.get(group - 1)));
             }
         }
-        return new TenantLayout(List.copyOf(all), List.copyOf(machines), true, false);
+        return new TenantLayout(List.copyOf(all), List.copyOf(machines), true);
     }
 }

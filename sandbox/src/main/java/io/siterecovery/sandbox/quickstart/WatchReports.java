@@ -18,7 +18,7 @@ final class WatchReports {
      * @param nanoTime time of the report
      * @param object empty if the object is gone
      */
-    record Sighting(
+    record Observation(
             long nanoTime,
             Role site,
             ResourceKind kind,
@@ -31,7 +31,7 @@ final class WatchReports {
         }
     }
 
-    private final LinkedBlockingQueue<Sighting> queue = new LinkedBlockingQueue<>();
+    private final LinkedBlockingQueue<Observation> queue = new LinkedBlockingQueue<>();
 
     /** Reports every object of a kind in a namespace from now on. */
     AutoCloseable watch(SiteApi site, ResourceKind kind, String namespace) {
@@ -39,12 +39,12 @@ final class WatchReports {
                 .follow(kind, namespace, (String) null, new Reporter(site.role(), kind));
     }
 
-    void add(Sighting sighting) {
+    void add(Observation sighting) {
         queue.add(sighting);
     }
 
     /** The next report; empty if there is none before the deadline. */
-    Optional<Sighting> next(long deadlineNanoTime) {
+    Optional<Observation> next(long deadlineNanoTime) {
         try {
             long left = Math.max(0, deadlineNanoTime - System.nanoTime());
             return Optional.ofNullable(queue.poll(left, TimeUnit.NANOSECONDS));
@@ -71,7 +71,7 @@ final class WatchReports {
         @Override
         public void observed(GenericKubernetesResource object) {
             add(
-                    new Sighting(
+                    new Observation(
                             System.nanoTime(),
                             site,
                             kind,
@@ -82,7 +82,7 @@ final class WatchReports {
 
         @Override
         public void vanished(String namespace, String name) {
-            add(new Sighting(System.nanoTime(), site, kind, namespace, name, Optional.empty()));
+            add(new Observation(System.nanoTime(), site, kind, namespace, name, Optional.empty()));
         }
 
         @Override

@@ -26,8 +26,8 @@ record WebPage(String url, Path token, ServiceProcess process) {
             int port,
             StateFolder state,
             ProgressPrinter progress) {
-        PlatformStaff.hire(quorum, OPERATOR);
-        Path token = state.write(OPERATOR + ".token", PlatformStaff.token(quorum, OPERATOR));
+        PlatformAdmin.createAccount(quorum, OPERATOR);
+        Path token = state.write(OPERATOR + ".token", PlatformAdmin.token(quorum, OPERATOR));
         ServiceProcess process =
                 ServiceProcess.start(
                         home.resolve("bin/site-manager"),
@@ -44,15 +44,15 @@ record WebPage(String url, Path token, ServiceProcess process) {
                         "site-manager",
                         progress);
         String url = "http://127.0.0.1:" + port;
-        progress.say(
-                "Site Manager: process %d, page on %s, log %s",
+        progress.log(
+                "Site Manager: process %d, console on %s, log %s",
                 process.pid(), url, state.shown("site-manager.log"));
         return new WebPage(url, token, process);
     }
 
-    /** Prints how to open the page and log in. */
+    /** Prints the console's URL and how to log in. */
     void describe(ProgressPrinter progress) {
         progress.line(
-                "  web page     %s, log in with the token in %s", url, StateFolder.shown(token));
+                "  console      %s, log in with the token in %s", url, StateFolder.shown(token));
     }
 }

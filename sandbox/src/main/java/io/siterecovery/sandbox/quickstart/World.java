@@ -42,7 +42,7 @@ final class World {
 
     private final QuickstartOptions options;
     private final Replicas replicas;
-    private final TenantLayout inhabitants;
+    private final TenantLayout tenants;
     private final StateFolder state;
     private final CleanupStack cleanup;
     private final ProgressPrinter progress;
@@ -50,28 +50,27 @@ final class World {
     private final Map<Role, SiteApi> apis = new EnumMap<>(Role.class);
     private final Map<Role, WorkloadPlayers> players = new EnumMap<>(Role.class);
     private @Nullable Clusters clusters;
-    private @Nullable SiteConnections ways;
     private @Nullable KafkaBroker broker;
     private @Nullable Messaging messaging;
     private @Nullable DrbdWorld drbd;
     private @Nullable LinstorRest linstor;
     private @Nullable DrbdOperator operator;
     private @Nullable Hardware hardware;
-    private @Nullable PlatformStaff staff;
+    private @Nullable PlatformAdmin admin;
     private @Nullable ProductProcesses processes;
     private @Nullable SiteRebuild rebuild;
 
     private World(
             QuickstartOptions options,
             Replicas replicas,
-            TenantLayout inhabitants,
+            TenantLayout tenants,
             StateFolder state,
             CleanupStack cleanup,
             ProgressPrinter progress,
             boolean startupTaint) {
         this.options = options;
         this.replicas = replicas;
-        this.inhabitants = inhabitants;
+        this.tenants = tenants;
         this.state = state;
         this.cleanup = cleanup;
         this.progress = progress;
@@ -120,10 +119,6 @@ final class World {
         return Objects.requireNonNull(clusters);
     }
 
-    SiteConnections ways() {
-        return Objects.requireNonNull(ways);
-    }
-
     EmbeddedKafka kafka() {
         return broker().current();
     }
@@ -158,35 +153,32 @@ final class World {
                             () -> cleanup.hold(new KafkaBroker(state)), beside);
             Clusters clusters = startClusters(vertx, home);
             this.clusters = clusters;
-            SiteConnections ways =
-                    cleanup.hold(new SiteConnections(clusters, inhabitants.relayed()));
-            this.ways = ways;
-            Onboarding onboarding = new Onboarding(ways, apis, inhabitants.agentActions());
+            Onboarding onboarding = new Onboarding(clusters, apis, tenants.agentActions());
             installDefinitions(clusters, onboarding);
             broker = kafkaStarts.join();
-            progress.say("Kafka listens on %s", kafka().bootstrap());
+            progress.log("Kafka is listening on %s", kafka().bootstrap());
             Messaging messaging = broker().messaging();
             this.messaging = messaging;
             ProductProcesses processes =
                     new ProductProcesses(
                             home, clusters, api(Role.QUORUM), messaging, state, cleanup, progress);
             this.processes = processes;
-            if (inhabitants.onboarded()) {
+            if (tenants.onboarded()) {
                 messaging.prepare(List.of());
-                PlatformStaff administrator = processes.startTenantManager();
-                staff = administrator;
+                PlatformAdmin administrator = processes.startTenantManager();
+                admin = administrator;
                 processes.startControlPlane();
                 order(onboarding, administrator);
             } else {
-                messaging.prepare(inhabitants.deployments());
-                inhabitants.deployments().forEach(onboarding::onboard);
+                messaging.prepare(tenants.deployments());
+                tenants.deployments().forEach(onboarding::onboard);
                 processes.startControlPlane();
             }
-            progress.say(
-                    inhabitants.deployments().size() == 1
+            progress.log(
+                    tenants.deployments().size() == 1
                             ? "%s is set up"
                             : "deployments %s are set up",
-                    inhabitants.deployments().stream()
+                    tenants.deployments().stream()
                             .map(Deployment::name)
                             .collect(Collectors.joining(" and ")));
             DrbdWorld drbd = cleanup.hold(DrbdWorld.start());
@@ -200,16 +192,16 @@ final class World {
             this.hardware = hardware;
             startMachines(clusters, drbd);
             startLinstor(clusters, drbd);
-            if (inhabitants.deployments().stream().anyMatch(Deployment::usesDrbdOperator)) {
+            if (tenants.deployments().stream().anyMatch(Deployment::usesDrbdOperator)) {
                 startDrbdOperator(clusters, drbd);
             }
             List.of(Role.PRIMARY, Role.DR).forEach(role -> startAgents(home, role));
-            progress.say("node agents read drbdsetup on 6 nodes");
-            rebuild = cleanup.hold(new SiteRebuild(this, vertx, home, state, inhabitants));
+            progress.log("node agents started on 6 nodes");
+            rebuild = cleanup.hold(new SiteRebuild(this, vertx, home, state, tenants));
             cleanup.hold(
                     ControlChannel.open(
                             state,
-                            new HardwareOrders(
+                            new FaultInjector(
                                     hardware, Optional.of(broker()), Optional.of(rebuild()))));
         }
     }
@@ -225,11 +217,11 @@ final class World {
         for (Role role : Role.values()) {
             connect(vertx, clusters, role, home);
         }
-        progress.say(
+        progress.log(
                 "API servers %s: cluster1 (primary), cluster2 (%s",
-                options.clusters().map(folder -> "of " + folder).orElse("in this process"),
+                options.clusters().map(folder -> "from " + folder).orElse("in this process"),
                 options.twoClusters()
-                        ? "dr, and used by the control plane)"
+                        ? "dr, also used by the control plane)"
                         : "dr), cluster3 (quorum)");
         return clusters;
     }
@@ -245,7 +237,7 @@ final class World {
         } else {
             new EarlierRun(api).clear();
         }
-        OrderPolicies.apply(api, home, progress);
+        RequesterPolicies.apply(api, home, progress);
         return api;
     }
 
@@ -257,17 +249,17 @@ final class World {
 
     private void startMachines(Clusters clusters, DrbdWorld drbd) {
         MachineSetup estate = new MachineSetup(api(Role.PRIMARY), api(Role.DR), drbd, replicas);
-        estate.prepareClusters(inhabitants.deployments());
+        estate.prepareClusters(tenants.deployments());
         for (Role role : List.of(Role.PRIMARY, Role.DR)) {
             role.nodes().forEach(node -> drbd.addNode(role.cluster(), node));
             startPlayers(clusters, role);
         }
-        List<Machine> machines = inhabitants.machines();
+        List<Machine> machines = tenants.machines();
         estate.place(machines);
-        progress.say(
+        progress.log(
                 machines.stream().allMatch(Machine::isPlain)
                         ? "%d VMs on cluster1, on ordinary disks"
-                        : "%d VMs on cluster1, replicas of their disks on cluster2",
+                        : "%d VMs on cluster1, with disks replicated to cluster2",
                 machines.size());
     }
 
@@ -310,7 +302,7 @@ final class World {
         DrbdOperator started = cleanup.hold(DrbdOperator.start(drbd, kubeconfigs, nodes));
         operator = started;
         hardware().install(started);
-        progress.say("DRBD Operator on cluster1 and cluster2");
+        progress.log("DRBD Operator on cluster1 and cluster2");
     }
 
     /** Adds a deployment whose VMs are on ordinary disks. Later calls only add VMs to it. */
@@ -323,7 +315,7 @@ final class World {
         estate.prepareClusters(more.deployments());
         estate.place(more.machines());
         startDrbdOperator(clusters(), drbd());
-        Onboarding onboarding = new Onboarding(ways(), apis, inhabitants.agentActions());
+        Onboarding onboarding = new Onboarding(clusters(), apis, tenants.agentActions());
         for (Deployment deployment : more.deployments()) {
             messaging().on(kafka()).createTopics(deployment);
             onboarding.onboard(deployment);
@@ -342,9 +334,9 @@ final class World {
     void startAgents(Path home, Role role) {
         String siteId = api(role).siteId();
         Map<String, String> kafka =
-                staff == null
+                admin == null
                         ? messaging().agents(siteId)
-                        : messaging().clientOf(staff.agents(siteId));
+                        : messaging().clientOf(admin.agents(siteId));
         Optional<KubernetesAccess> account =
                 hardware().ownClusters().map(own -> AgentAccount.at(api(role), own, home, state));
         Path folder = state.subfolder("nodes");
@@ -357,7 +349,7 @@ final class World {
                     agent = agent.in(account.get(), NOT_READY_LIMIT, AgentConfig.GONE_AFTER);
                 }
             }
-            hardware().employ(agent);
+            hardware().runAgent(agent);
         }
     }
 
@@ -380,10 +372,10 @@ final class World {
         players.values().forEach(site -> site.pace(callsPerSecond, burst));
     }
 
-    private void order(Onboarding onboarding, PlatformStaff ordering) {
-        inhabitants.deployments().forEach(one -> ordering.order(onboarding.orderOf(one)));
+    private void order(Onboarding onboarding, PlatformAdmin ordering) {
+        tenants.deployments().forEach(one -> ordering.submit(onboarding.requestFor(one)));
         Deployment another = new Deployment("demo", List.of("demo"));
-        state.write("manifests/demo.json", onboarding.orderOf(another).toPrettyString() + "\n");
-        inhabitants.deployments().forEach(ordering::awaitProvisioned);
+        state.write("manifests/demo.json", onboarding.requestFor(another).toPrettyString() + "\n");
+        tenants.deployments().forEach(ordering::awaitProvisioned);
     }
 }

@@ -1,4 +1,4 @@
-/** {@code ./quickstart}: the whole world on one machine, and one planned failover in it. */
+/** {@code ./quickstart}: a complete environment on one machine, and one planned failover in it. */
 @NullMarked
 package io.siterecovery.sandbox.quickstart;
 

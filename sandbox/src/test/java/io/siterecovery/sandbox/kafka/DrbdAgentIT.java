@@ -113,7 +113,7 @@ class DrbdAgentIT {
         // The agent must not report the resource as complete before DRBD does.
         assertThat(topic.all().stream().map(SiteTopicReader.Seen::beat).flatMap(Optional::stream))
                 .filteredOn(AgentBeat::streamComplete)
-                .allMatch(beat -> beat.sequence() >= 1);
+                .allMatch(heartbeat -> heartbeat.sequence() >= 1);
     }
 
     /**
@@ -227,7 +227,9 @@ class DrbdAgentIT {
         await().atMost(TIMEOUT)
                 .until(
                         () -> topic.last("n1").orElseThrow().beat().orElseThrow(),
-                        beat -> beat.streamComplete() && !beat.incarnation().equals(incarnation));
+                        heartbeat ->
+                                heartbeat.streamComplete()
+                                        && !heartbeat.incarnation().equals(incarnation));
     }
 
     @Test
@@ -387,7 +389,7 @@ class DrbdAgentIT {
         return config(node, folder, Duration.ofSeconds(5), BEATS);
     }
 
-    private AgentConfig config(String node, Path folder, Duration statistics, Duration beats) {
+    private AgentConfig config(String node, Path folder, Duration statistics, Duration heartbeats) {
         return new AgentConfig(
                 node,
                 SITE,
@@ -397,20 +399,20 @@ class DrbdAgentIT {
                         folder.toString()),
                 kafka.clientProperties("agent", "secret"),
                 statistics,
-                beats);
+                heartbeats);
     }
 
     /** The number of heartbeats that were sent earlier than the interval requires. */
     private long beatsInHaste() {
-        List<Instant> beats =
+        List<Instant> heartbeats =
                 topic.all().stream()
                         .filter(seen -> seen.beat().isPresent())
                         .map(SiteTopicReader.Seen::appendedAt)
                         .toList();
-        return IntStream.range(1, beats.size())
+        return IntStream.range(1, heartbeats.size())
                 .filter(
                         i ->
-                                Duration.between(beats.get(i - 1), beats.get(i))
+                                Duration.between(heartbeats.get(i - 1), heartbeats.get(i))
                                                 .compareTo(BEATS.dividedBy(2))
                                         < 0)
                 .count();
@@ -456,7 +458,7 @@ class DrbdAgentIT {
         return await().atMost(TIMEOUT)
                 .until(
                         () -> topic.last("n1").flatMap(SiteTopicReader.Seen::beat),
-                        beat -> beat.isPresent() && beat.get().streamComplete())
+                        heartbeat -> heartbeat.isPresent() && heartbeat.get().streamComplete())
                 .orElseThrow();
     }
 

@@ -42,7 +42,7 @@ final class SiteTopicReader implements AutoCloseable {
         }
 
         Optional<AgentBeat> beat() {
-            return value instanceof AgentBeat beat ? Optional.of(beat) : Optional.empty();
+            return value instanceof AgentBeat heartbeat ? Optional.of(heartbeat) : Optional.empty();
         }
     }
 

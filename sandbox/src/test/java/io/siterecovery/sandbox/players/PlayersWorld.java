@@ -15,6 +15,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
 import io.siterecovery.sandbox.kubernetes.KubernetesApiServer;
 import io.vertx.core.Vertx;
 import java.io.ByteArrayInputStream;
@@ -46,7 +47,11 @@ final class PlayersWorld implements AutoCloseable {
                 KubernetesApiServer.start(
                         vertx, new KubernetesApiServer.Options(site, dir.resolve(site), 0));
         Config config = ClusterApi.config(server.kubeconfig("admin", "system:masters"));
-        human = new KubernetesClientBuilder().withConfig(config).build();
+        human =
+                new KubernetesClientBuilder()
+                        .withHttpClientFactory(new JdkHttpClientFactory())
+                        .withConfig(config)
+                        .build();
         WorkloadPlayers.installCrds(server.kubeconfig("admin", "system:masters"));
         human.resource(
                         new NamespaceBuilder()

@@ -156,7 +156,7 @@ class CustomResourcesIT {
                 "ProtectionZone|{primary: {name: a}, dr: {name: b}, automaticDelaySeconds: 59}"
                         + "|automaticDelaySeconds",
                 "ProtectionZone|{primary: {name: a}, dr: {name: b}, timeouts: {LUNCH: 1}}"
-                        + "|known timeouts",
+                        + "|supported timeouts",
             })
     void malformed_resource_is_refused_by_name_of_the_fault(
             String kind, String spec, String fault) {
@@ -182,7 +182,7 @@ class CustomResourcesIT {
                 .hasMessageContaining("reason is immutable");
         patchFailover("{\"cancel\":true}");
         assertThatThrownBy(() -> patchFailover("{\"cancel\":false}"))
-                .hasMessageContaining("cancel cannot be taken back");
+                .hasMessageContaining("cancel cannot be unset");
     }
 
     @Test
@@ -190,9 +190,9 @@ class CustomResourcesIT {
         apply(ownership("{at: cluster1}", 4));
         apply(ownership("{moving: {from: cluster1, to: cluster2}}", 5));
         assertThatThrownBy(() -> apply(ownership("{at: cluster2}", 5)))
-                .hasMessageContaining("a new holder needs a higher epoch");
+                .hasMessageContaining("epoch must increase when holder changes");
         assertThatThrownBy(() -> apply(ownership("{at: cluster1}", 4)))
-                .hasMessageContaining("epoch never goes back");
+                .hasMessageContaining("epoch must not decrease");
         apply(ownership("{at: cluster2}", 6));
     }
 

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.sandbox.quickstart.FailoverWatch.Outcome;
-import io.siterecovery.sandbox.quickstart.WatchReports.Sighting;
+import io.siterecovery.sandbox.quickstart.WatchReports.Observation;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -74,7 +74,7 @@ class FailoverWatchTest {
         assertThat(text().lines().map(String::strip))
                 .containsExactly(
                         "0.500 s                   app-server-1 on cluster1 stopped",
-                        "1.000 s                   app-server-1 on cluster2 runs");
+                        "1.000 s                   app-server-1 on cluster2 is running");
     }
 
     @Test
@@ -91,7 +91,7 @@ class FailoverWatchTest {
         request(10_000, "{message: waiting for app-server-1}");
         Outcome outcome = follow();
         assertThat(outcome.completed()).isFalse();
-        assertThat(outcome.message()).contains("no end", "waiting for app-server-1");
+        assertThat(outcome.message()).contains("timed out", "waiting for app-server-1");
     }
 
     private Outcome follow() {
@@ -125,7 +125,7 @@ class FailoverWatchTest {
             @Nullable String status) {
         Optional<JsonNode> object = status == null ? Optional.empty() : Optional.of(object(status));
         sightings.add(
-                new Sighting(
+                new Observation(
                         Duration.ofMillis(millis).toNanos(), site, kind, namespace, name, object));
     }
 

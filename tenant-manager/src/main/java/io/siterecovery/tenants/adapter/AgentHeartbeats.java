@@ -17,8 +17,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reads which node agents of a physical cluster have sent heartbeats, and when. Call it on a
- * virtual-thread context, because it waits.
+ * Reads the latest heartbeat of each node agent on a physical cluster. Blocks, so call it on a
+ * virtual-thread context.
  */
 public record AgentHeartbeats(EventReader reader) {
 
@@ -39,19 +39,19 @@ public record AgentHeartbeats(EventReader reader) {
     }
 
     private static void update(ReceivedEvent event, Map<String, Agent> agents) {
-        if (event.data() instanceof AgentBeat beat) {
+        if (event.data() instanceof AgentBeat heartbeat) {
             String drbd =
-                    AgentBeat.FAILING.equals(beat.stream())
+                    AgentBeat.FAILING.equals(heartbeat.stream())
                             ? Agent.UNREADABLE
-                            : beat.versions().getOrDefault("drbd-kernel", "unknown");
+                            : heartbeat.versions().getOrDefault("drbd-kernel", "unknown");
             agents.put(
                     event.key(),
                     new Agent(
-                            beat.node(),
+                            heartbeat.node(),
                             event.appendedAt(),
                             drbd,
-                            Optional.ofNullable(beat.actions()).flatMap(Word::known),
-                            !Boolean.FALSE.equals(beat.startupTaint())));
+                            Optional.ofNullable(heartbeat.actions()).flatMap(Word::known),
+                            !Boolean.FALSE.equals(heartbeat.startupTaint())));
         } else if (event.data() == null) {
             agents.remove(event.key());
         }

@@ -6,7 +6,7 @@ import io.siterecovery.platform.Kubeconfig;
 import io.siterecovery.platform.Kubeconfig.Credential;
 import io.siterecovery.platform.KubernetesJson;
 import io.siterecovery.platform.kubernetes.kubeconfig.KubeconfigReader;
-import io.siterecovery.tenants.core.CredentialLife;
+import io.siterecovery.tenants.core.CredentialLifetime;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,40 +17,40 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.Optional;
 
-/** Reads from credentials how long they are valid. It does not check whether they are. */
+/** Extracts the validity period from a credential, without verifying the credential. */
 public final class CredentialReader {
 
-    private static final int PARTS_OF_A_JWT = 3;
+    private static final int JWT_PARTS = 3;
 
-    /** The life of the credential in a kubeconfig; unknown if nothing can be read. */
-    public static CredentialLife life(SecretText kubeconfig) {
+    /** The lifetime of the credential in a kubeconfig; unknown if it cannot be parsed. */
+    public static CredentialLifetime lifetime(SecretText kubeconfig) {
         try {
-            return life(KubeconfigReader.read(kubeconfig.bytes()).credential());
+            return lifetime(KubeconfigReader.read(kubeconfig.bytes()).credential());
         } catch (Kubeconfig.Refused e) {
-            return CredentialLife.UNKNOWN;
+            return CredentialLifetime.UNKNOWN;
         }
     }
 
-    static CredentialLife life(Credential credential) {
+    static CredentialLifetime lifetime(Credential credential) {
         return switch (credential) {
             case Credential.Token(SecretText token) -> ofToken(token.text());
-            case Credential.TokenFile _ -> CredentialLife.UNKNOWN;
+            case Credential.TokenFile _ -> CredentialLifetime.UNKNOWN;
             case Credential.ClientCertificate certificate ->
                     ofCertificate(certificate.certificate());
         };
     }
 
-    private static CredentialLife ofToken(String token) {
+    private static CredentialLifetime ofToken(String token) {
         String[] parts = token.split("\\.", -1);
-        if (parts.length != PARTS_OF_A_JWT) {
-            return CredentialLife.UNKNOWN;
+        if (parts.length != JWT_PARTS) {
+            return CredentialLifetime.UNKNOWN;
         }
         try {
             JsonNode claims =
                     KubernetesJson.mapper().readTree(Base64.getUrlDecoder().decode(parts[1]));
-            return new CredentialLife(time(claims, "iat"), time(claims, "exp"));
+            return new CredentialLifetime(time(claims, "iat"), time(claims, "exp"));
         } catch (IllegalArgumentException | IOException e) {
-            return CredentialLife.UNKNOWN;
+            return CredentialLifetime.UNKNOWN;
         }
     }
 
@@ -61,7 +61,7 @@ public final class CredentialReader {
                 : Optional.empty();
     }
 
-    private static CredentialLife ofCertificate(String pem) {
+    private static CredentialLifetime ofCertificate(String pem) {
         try {
             X509Certificate certificate =
                     (X509Certificate)
@@ -69,11 +69,11 @@ public final class CredentialReader {
                                     .generateCertificate(
                                             new ByteArrayInputStream(
                                                     pem.getBytes(StandardCharsets.UTF_8)));
-            return new CredentialLife(
+            return new CredentialLifetime(
                     Optional.of(certificate.getNotBefore().toInstant()),
                     Optional.of(certificate.getNotAfter().toInstant()));
         } catch (CertificateException e) {
-            return CredentialLife.UNKNOWN;
+            return CredentialLifetime.UNKNOWN;
         }
     }
 

@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records the deletions of the tenant-manager as Events. They are in the tenant-manager's own
- * namespace, because that of a deployment is deleted with its Events. No deletion waits for them.
+ * Records an Event for everything the tenant-manager deletes. Events go to the tenant-manager's own
+ * namespace, because a deployment's namespace is deleted along with its Events. Deletions never
+ * wait for the Event to be written.
  */
 public record DeletionEvents(KubernetesApi quorum, String namespace, Clock clock) {
 
@@ -23,8 +24,8 @@ public record DeletionEvents(KubernetesApi quorum, String namespace, Clock clock
     public enum Cause {
         REMOVAL_REQUESTED("a user requested the removal of its deployment"),
         DEPLOYMENT_REMOVED("its deployment is being removed"),
-        DEPLOYMENT_CREATED("the deployment that it requested exists now"),
-        SITE_UNUSED("no deployment uses its site any more"),
+        DEPLOYMENT_CREATED("the requested deployment has been created"),
+        SITE_UNUSED("its site is no longer used by any deployment"),
         CREDENTIAL_ROTATED("its credential was rotated, and the grace period has ended"),
         RIGHT_REVOKED("its deployment no longer uses that site or dedicated instances");
 
@@ -66,6 +67,6 @@ public record DeletionEvents(KubernetesApi quorum, String namespace, Clock clock
                                 LOG.atWarn()
                                         .addKeyValue("event", message)
                                         .addKeyValue("reason", String.valueOf(e.getMessage()))
-                                        .log("could not write an Event"));
+                                        .log("failed to write Event"));
     }
 }

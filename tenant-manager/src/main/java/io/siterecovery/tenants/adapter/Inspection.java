@@ -19,7 +19,7 @@ import io.siterecovery.platform.kubernetes.kubeconfig.KubeconfigReader;
 import io.siterecovery.tenants.core.InspectionResult;
 import io.siterecovery.tenants.core.InspectionResult.Linstor;
 import io.siterecovery.tenants.core.LinstorPods;
-import io.siterecovery.tenants.core.NeededRight;
+import io.siterecovery.tenants.core.RequiredPermission;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.net.UnknownHostException;
@@ -39,21 +39,19 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Collects what a preflight checks on one cluster of a deployment. Each inspection uses a new
- * connection and closes it. Call it on a virtual-thread context, because it waits.
+ * Gathers the input of the preflight checks from one workload cluster, over a new connection each
+ * time. Blocks, so call it on a virtual-thread context.
  *
- * @param needed rights that the control plane needs on the cluster
+ * @param needed permissions that the control plane requires on the cluster
  */
-public record Inspection(Vertx vertx, Duration deadline, List<NeededRight> needed, Clock clock) {
+public record Inspection(
+        Vertx vertx, Duration deadline, List<RequiredPermission> needed, Clock clock) {
 
     private static final String ADMISSION = "admissionregistration.k8s.io";
     private static final String AUTHORIZATION = "/apis/authorization.k8s.io/v1/";
     private static final String LINSTOR = "linstor.csi.linbit.com";
 
-    /**
-     * Labels of LINSTOR's controller, as present and earlier versions of the Piraeus operator set
-     * them.
-     */
+    /** Selects the LINSTOR controller under both current and older Piraeus operator labels. */
     private static final String LINSTOR_CONTROLLER =
             "app.kubernetes.io/component in (linstor-controller, piraeus-controller)";
 
@@ -71,21 +69,18 @@ public record Inspection(Vertx vertx, Duration deadline, List<NeededRight> neede
         try {
             kubeconfig = KubeconfigReader.read(text.bytes());
         } catch (Kubeconfig.Refused e) {
-            return new InspectionResult.NotTried(String.valueOf(e.getMessage()));
+            return new InspectionResult.Rejected(String.valueOf(e.getMessage()));
         }
-        try (KubernetesCluster cluster = dial(name, kubeconfig, addresses)) {
-            return answers(cluster);
+        try (KubernetesCluster cluster = connect(name, kubeconfig, addresses)) {
+            return inspect(cluster);
         } catch (AddressRules.Forbidden e) {
-            return new InspectionResult.NotTried(String.valueOf(e.getMessage()));
+            return new InspectionResult.Rejected(String.valueOf(e.getMessage()));
         } catch (KubernetesFailure e) {
-            return new InspectionResult.Silent(described(e));
+            return new InspectionResult.Unreachable(described(e));
         }
     }
 
-    /**
-     * The reason why a kubeconfig must not be used; empty if it may be. Does not connect to the
-     * cluster.
-     */
+    /** Why a kubeconfig is rejected; empty if it is acceptable. Does not connect to the cluster. */
     public Optional<String> refusal(SecretText text, AddressRules addresses) {
         return onWorkerThread(() -> refused(text, addresses));
     }
@@ -105,7 +100,7 @@ public record Inspection(Vertx vertx, Duration deadline, List<NeededRight> neede
     /** The UID of the namespace kube-system; empty if it cannot be read now. */
     public Optional<String> uid(String name, SecretText text, AddressRules addresses) {
         try (KubernetesCluster cluster =
-                dial(name, KubeconfigReader.read(text.bytes()), addresses)) {
+                connect(name, KubeconfigReader.read(text.bytes()), addresses)) {
             return Optional.of(uid(cluster));
         } catch (Kubeconfig.Refused | AddressRules.Forbidden | KubernetesFailure e) {
             return Optional.empty();
@@ -113,17 +108,17 @@ public record Inspection(Vertx vertx, Duration deadline, List<NeededRight> neede
     }
 
     /**
-     * The admission policies that keep a deployment's account from fencing VMs. Roles of earlier
-     * releases do not permit this question; the answer is then empty.
+     * The admission policies that prevent a deployment's ServiceAccount from fencing VMs. Empty if
+     * the ClusterRole is from an older release and cannot list policies.
      */
-    public List<String> guards(
+    public List<String> conflictingPolicies(
             String name,
             SecretText text,
             AddressRules addresses,
             String deployment,
             List<String> namespaces) {
         try (KubernetesCluster cluster =
-                dial(name, KubeconfigReader.read(text.bytes()), addresses)) {
+                connect(name, KubeconfigReader.read(text.bytes()), addresses)) {
             await(cluster.identify());
             String account = cluster.user().orElse("");
             return await(cluster.list(ResourceKind.ADMISSION_POLICY, null, Selector.ALL)).stream()
@@ -142,11 +137,11 @@ public record Inspection(Vertx vertx, Duration deadline, List<NeededRight> neede
     }
 
     /**
-     * Removes what a deployment has left on a site.
+     * Cleans up a deployment's objects on a site.
      *
-     * @return why it could not; empty if nothing is left
+     * @return why the cleanup failed; empty if it succeeded
      */
-    public Optional<String> removeTraces(
+    public Optional<String> cleanUp(
             String name,
             SecretText text,
             AddressRules addresses,
@@ -154,7 +149,7 @@ public record Inspection(Vertx vertx, Duration deadline, List<NeededRight> neede
             List<String> namespaces,
             DeletionEvents deletions) {
         try (KubernetesCluster cluster =
-                dial(name, KubeconfigReader.read(text.bytes()), addresses)) {
+                connect(name, KubeconfigReader.read(text.bytes()), addresses)) {
             new SiteLeftovers(cluster, deployment, namespaces).remove(clock.instant(), deletions);
             return Optional.empty();
         } catch (Kubeconfig.Refused | AddressRules.Forbidden e) {
@@ -164,7 +159,7 @@ public record Inspection(Vertx vertx, Duration deadline, List<NeededRight> neede
         }
     }
 
-    private KubernetesCluster dial(String name, Kubeconfig kubeconfig, AddressRules addresses) {
+    private KubernetesCluster connect(String name, Kubeconfig kubeconfig, AddressRules addresses) {
         return onWorkerThread(
                 () -> KubernetesCluster.of(vertx, name, kubeconfig, deadline, null, addresses));
     }
@@ -180,10 +175,12 @@ public record Inspection(Vertx vertx, Duration deadline, List<NeededRight> neede
                 .orElseThrow(
                         () ->
                                 new KubernetesFailure(
-                                        KubernetesFailure.Reason.OTHER, 0, "no kube-system"));
+                                        KubernetesFailure.Reason.OTHER,
+                                        0,
+                                        "namespace kube-system not found"));
     }
 
-    private InspectionResult answers(KubernetesCluster cluster) {
+    private InspectionResult inspect(KubernetesCluster cluster) {
         String uid = uid(cluster);
         Future<JsonNode> version = cluster.read("/version");
         Future<JsonNode> groups = cluster.read("/apis");
@@ -210,11 +207,11 @@ public record Inspection(Vertx vertx, Duration deadline, List<NeededRight> neede
                         .otherwise(List.of());
         Instant sentAt = clock.instant();
         Future<Optional<Duration>> ahead =
-                cluster.review(SELF_REVIEW, question("authentication.k8s.io", "SelfSubjectReview"))
+                cluster.review(SELF_REVIEW, newReview("authentication.k8s.io", "SelfSubjectReview"))
                         .map(answer -> ahead(answer, sentAt))
                         .otherwise(Optional.empty());
-        List<NeededRight> denied = denied(cluster);
-        return new InspectionResult.Answered(
+        List<RequiredPermission> denied = denied(cluster);
+        return new InspectionResult.Reachable(
                 uid,
                 await(version).path("gitVersion").asText(),
                 groups(await(groups)),
@@ -227,13 +224,13 @@ public record Inspection(Vertx vertx, Duration deadline, List<NeededRight> neede
                         await(controllers),
                         localOnly(await(classes)),
                         without(LinstorPods::isInHostNetwork, await(satellites)),
-                        without(LinstorPods::toleratesClosedNodes, await(satellites))));
+                        without(LinstorPods::toleratesStartupTaint, await(satellites))));
     }
 
-    private List<NeededRight> denied(KubernetesCluster cluster) {
+    private List<RequiredPermission> denied(KubernetesCluster cluster) {
         List<Future<Boolean>> answers = new ArrayList<>();
-        for (NeededRight right : needed) {
-            ObjectNode question = question("authorization.k8s.io", "SelfSubjectAccessReview");
+        for (RequiredPermission right : needed) {
+            ObjectNode question = newReview("authorization.k8s.io", "SelfSubjectAccessReview");
             String[] parts = right.resource().split("/", 2);
             ObjectNode attributes =
                     question.putObject("spec")
@@ -251,7 +248,7 @@ public record Inspection(Vertx vertx, Duration deadline, List<NeededRight> neede
                     cluster.review(AUTHORIZATION + "selfsubjectaccessreviews", question)
                             .map(answer -> answer.at("/status/allowed").asBoolean()));
         }
-        List<NeededRight> denied = new ArrayList<>();
+        List<RequiredPermission> denied = new ArrayList<>();
         for (int i = 0; i < answers.size(); i++) {
             if (!await(answers.get(i))) {
                 denied.add(needed.get(i));
@@ -260,7 +257,7 @@ public record Inspection(Vertx vertx, Duration deadline, List<NeededRight> neede
         return denied;
     }
 
-    private static ObjectNode question(String group, String kind) {
+    private static ObjectNode newReview(String group, String kind) {
         return KubernetesJson.mapper()
                 .createObjectNode()
                 .put("apiVersion", group + "/v1")
@@ -335,21 +332,19 @@ public record Inspection(Vertx vertx, Duration deadline, List<NeededRight> neede
                                         && "false".equalsIgnoreCase(String.valueOf(p.getValue())));
     }
 
-    /** Describes a failure without the text of the remote server, which tenants must not see. */
+    /**
+     * Describes a failure without quoting the remote server, whose response tenants must not see.
+     */
     private static String described(KubernetesFailure failure) {
         return switch (failure.reason()) {
             case UNREACHABLE ->
-                    "the API server at the address in the kubeconfig does not answer; check the"
-                            + " address and the network";
+                    "the API server is unreachable; check the server address in the kubeconfig and the network path to it";
             case FORBIDDEN ->
                     failure.code() == 401
-                            ? "the API server rejects the credential in the kubeconfig; create a"
-                                    + " new kubeconfig"
-                            : "the kubeconfig may not read the namespace kube-system; apply"
-                                    + " rbac-workload.yaml";
+                            ? "the API server rejected the credential in the kubeconfig; create a new kubeconfig"
+                            : "the kubeconfig's user cannot get namespace kube-system; apply rbac-workload.yaml";
             default ->
-                    "the server at the address in the kubeconfig does not answer like a Kubernetes"
-                            + " API server; check the address";
+                    "the server in the kubeconfig is not a Kubernetes API server, or returned an unexpected response; check its address";
         };
     }
 }

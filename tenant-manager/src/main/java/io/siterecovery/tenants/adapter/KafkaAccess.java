@@ -5,10 +5,10 @@ import io.siterecovery.platform.Configuration;
 import io.siterecovery.platform.Setting;
 import io.siterecovery.platform.kafka.KafkaSettings;
 import io.siterecovery.tenants.adapter.DeletionEvents.Cause;
-import io.siterecovery.tenants.adapter.KafkaAnswers.Part;
+import io.siterecovery.tenants.adapter.KafkaAdminCalls.Feature;
 import io.siterecovery.tenants.core.KafkaPlan;
+import io.siterecovery.tenants.core.KafkaPlan.Acl;
 import io.siterecovery.tenants.core.KafkaPlan.Pattern;
-import io.siterecovery.tenants.core.KafkaPlan.Right;
 import io.siterecovery.tenants.core.KafkaPlan.Topic;
 import io.siterecovery.tenants.core.KafkaPlan.Verb;
 import io.vertx.core.Vertx;
@@ -47,14 +47,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates and removes the Kafka resources of a plan: topics, ACLs, quotas and users. Every call can
- * be repeated and writes only differences. Call it on a virtual-thread context, because it waits.
+ * Creates and deletes the Kafka resources in a plan: topics, ACLs, quotas and users. Every call is
+ * idempotent and writes only what differs. Blocks, so call it on a virtual-thread context.
  */
 public final class KafkaAccess implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(KafkaAccess.class);
 
-    private final KafkaAnswers answers;
+    private final KafkaAdminCalls answers;
     private final KafkaQuotas quotas;
     private final KafkaUsers users;
     private final Admin admin;
@@ -64,7 +64,7 @@ public final class KafkaAccess implements AutoCloseable {
     /**
      * Connects to the brokers.
      *
-     * @param connection must be allowed to administrate them
+     * @param connection needs admin permissions on the brokers
      * @param replication replication factor of new topics
      */
     public KafkaAccess(
@@ -91,7 +91,7 @@ public final class KafkaAccess implements AutoCloseable {
             Admin admin,
             int replication,
             DeletionEvents deletions) {
-        this.answers = new KafkaAnswers(vertx);
+        this.answers = new KafkaAdminCalls(vertx);
         this.quotas = new KafkaQuotas(admin, answers);
         this.users = new KafkaUsers(admin, answers, connection, deletions);
         this.admin = admin;
@@ -104,31 +104,32 @@ public final class KafkaAccess implements AutoCloseable {
     }
 
     /** Creates missing topics and ACLs, and corrects quotas. Users are created one at a time. */
-    public void establish(KafkaPlan plan) {
+    public void ensure(KafkaPlan plan) {
         topics(plan.topics());
-        answers.ifOffered(Part.RIGHTS, () -> rights(plan.rights()));
-        answers.ifOffered(Part.QUOTAS, () -> quotas.establish(plan.quotas()));
+        answers.ifSupported(Feature.RIGHTS, () -> ensureAcls(plan.acls()));
+        answers.ifSupported(Feature.QUOTAS, () -> quotas.ensure(plan.quotas()));
     }
 
     /**
-     * The topics and users that the brokers do not have.
+     * The topics, users and ACLs that are missing on the brokers.
      *
      * @param names as from {@link KafkaPlan#names} and {@link KafkaPlan#userNamed}
      */
     public Set<String> missing(Set<String> names) {
         Set<String> missing = new TreeSet<>(names);
         topicNames().forEach(topic -> missing.remove(KafkaPlan.topicNamed(topic)));
-        Set<String> found = answers.ifOffered(Part.USERS, Set.of(), users::names);
-        if (answers.offers(Part.USERS)) {
+        Set<String> found = answers.ifSupported(Feature.USERS, Set.of(), users::names);
+        if (answers.supports(Feature.USERS)) {
             found.forEach(user -> missing.remove(KafkaPlan.userNamed(user)));
         } else {
             missing.removeIf(name -> name.startsWith(KafkaPlan.userNamed("")));
         }
-        List<AclBinding> rights = answers.ifOffered(Part.RIGHTS, List.of(), () -> bindings(""));
-        if (answers.offers(Part.RIGHTS)) {
-            rights.forEach(one -> missing.remove(KafkaPlan.rightsOf(userOf(one))));
+        List<AclBinding> rights =
+                answers.ifSupported(Feature.RIGHTS, List.of(), () -> bindings(""));
+        if (answers.supports(Feature.RIGHTS)) {
+            rights.forEach(one -> missing.remove(KafkaPlan.aclsOf(userOf(one))));
         } else {
-            missing.removeIf(name -> name.startsWith(KafkaPlan.rightsOf("")));
+            missing.removeIf(name -> name.startsWith(KafkaPlan.aclsOf("")));
         }
         return missing;
     }
@@ -138,21 +139,21 @@ public final class KafkaAccess implements AutoCloseable {
     }
 
     /**
-     * Removes users, ACLs, quotas, consumer groups and topics, in this order. Connected clients
-     * thus lose the right to write before their records are deleted.
+     * Deletes users, ACLs, quotas, consumer groups and topics, in that order, so that connected
+     * clients lose write access before their records are deleted.
      *
      * @param prefix of the names of users and topics, for example {@code dr-prod.}
      */
     public void remove(String prefix, List<String> groups, Cause cause) {
-        answers.ifOffered(
-                Part.USERS,
+        answers.ifSupported(
+                Feature.USERS,
                 () ->
                         users.names().stream()
                                 .filter(user -> user.startsWith(prefix))
                                 .forEach(user -> users.delete(user, cause)));
-        answers.ifOffered(Part.RIGHTS, () -> removeRights(prefix, cause));
-        answers.ifOffered(
-                Part.QUOTAS,
+        answers.ifSupported(Feature.RIGHTS, () -> removeAcls(prefix, cause));
+        answers.ifSupported(
+                Feature.QUOTAS,
                 () -> deletions.deletedInKafka("quotas of", quotas.remove(prefix), cause));
         removeGroups(prefix, groups, cause);
         List<String> topics = topicNames().stream().filter(t -> t.startsWith(prefix)).toList();
@@ -170,17 +171,17 @@ public final class KafkaAccess implements AutoCloseable {
         topicNames().stream()
                 .filter(t -> t.startsWith(prefix))
                 .forEach(t -> found.add("topic " + t));
-        answers.ifOffered(
-                Part.USERS,
+        answers.ifSupported(
+                Feature.USERS,
                 () ->
                         users.names().stream()
                                 .filter(u -> u.startsWith(prefix))
                                 .forEach(u -> found.add("user " + u)));
-        answers.ifOffered(
-                Part.RIGHTS,
+        answers.ifSupported(
+                Feature.RIGHTS,
                 () -> bindings(prefix).forEach(b -> found.add("right " + b.entry().principal())));
-        answers.ifOffered(
-                Part.QUOTAS, () -> quotas.users(prefix).forEach(u -> found.add("quota " + u)));
+        answers.ifSupported(
+                Feature.QUOTAS, () -> quotas.users(prefix).forEach(u -> found.add("quota " + u)));
         return found;
     }
 
@@ -208,7 +209,8 @@ public final class KafkaAccess implements AutoCloseable {
             LOG.atWarn()
                     .addKeyValue("topic", topic.name())
                     .addKeyValue("reason", e.getMessage())
-                    .log("the Kafka brokers refuse settings that keep a topic small");
+                    .log(
+                            "Kafka rejected the topic's segment and compaction settings; using broker defaults");
             settings.keySet().removeAll(Topic.TUNING);
             create(topic, settings);
         }
@@ -224,7 +226,7 @@ public final class KafkaAccess implements AutoCloseable {
             // Another process has created it.
         } catch (InvalidReplicationFactorException e) {
             throw new IllegalStateException(
-                    "set %s (chart: tenantManager.kafkaReplication) to what the brokers allow: %s"
+                    "set %s (chart: tenantManager.kafkaReplication) to a replication factor that the brokers support: %s"
                             .formatted(
                                     Setting.KAFKA_REPLICATION.environmentVariable(),
                                     e.getMessage()),
@@ -236,10 +238,10 @@ public final class KafkaAccess implements AutoCloseable {
         return result(admin.listTopics(new ListTopicsOptions().listInternal(false)).names());
     }
 
-    private void rights(List<Right> wanted) {
+    private void ensureAcls(List<Acl> wanted) {
         Set<AclBinding> missing = new HashSet<>();
         Set<String> principals = new HashSet<>();
-        for (Right right : wanted) {
+        for (Acl right : wanted) {
             principals.add("User:" + right.user());
             right.verbs().forEach(verb -> missing.add(binding(right, verb)));
         }
@@ -252,14 +254,14 @@ public final class KafkaAccess implements AutoCloseable {
             }
         }
         if (!revoked.isEmpty()) {
-            deleteRights(revoked, Cause.RIGHT_REVOKED);
+            deleteAcls(revoked, Cause.RIGHT_REVOKED);
         }
         if (!missing.isEmpty()) {
             result(admin.createAcls(missing).all());
         }
     }
 
-    /** The one right that is revoked when a deployment leaves a site or its dedicated instances. */
+    /** The only ACL that is revoked when a deployment stops using a site or dedicated instances. */
     private static boolean writesActions(AclBinding binding) {
         return binding.pattern().patternType() == PatternType.LITERAL
                 && binding.pattern().name().startsWith(Topics.SITE_ACTIONS)
@@ -267,7 +269,7 @@ public final class KafkaAccess implements AutoCloseable {
                 && binding.entry().permissionType() == AclPermissionType.ALLOW;
     }
 
-    private static AclBinding binding(Right right, Verb verb) {
+    private static AclBinding binding(Acl right, Verb verb) {
         return new AclBinding(
                 pattern(right.on()),
                 new AccessControlEntry(
@@ -309,18 +311,18 @@ public final class KafkaAccess implements AutoCloseable {
                 .toList();
     }
 
-    private void removeRights(String prefix, Cause cause) {
+    private void removeAcls(String prefix, Cause cause) {
         List<AclBindingFilter> ours =
                 bindings(prefix).stream()
                         .map(binding -> ofPrincipal(binding.entry().principal()))
                         .distinct()
                         .toList();
         if (!ours.isEmpty()) {
-            deleteRights(ours, cause);
+            deleteAcls(ours, cause);
         }
     }
 
-    private void deleteRights(List<AclBindingFilter> filters, Cause cause) {
+    private void deleteAcls(List<AclBindingFilter> filters, Cause cause) {
         List<String> users =
                 result(admin.deleteAcls(filters).all()).stream().map(KafkaAccess::userOf).toList();
         deletions.deletedInKafka("ACLs of", users, cause);
@@ -335,8 +337,8 @@ public final class KafkaAccess implements AutoCloseable {
                 result(admin.deleteConsumerGroups(List.of(group)).all());
                 deletions.deletedInKafka("consumer group", List.of(group), cause);
             } catch (GroupIdNotFoundException | GroupNotEmptyException e) {
-                // The group is gone, or a client without rights is still connected. In that case
-                // Kafka removes the group after the client leaves.
+                // The group is gone, or a now unauthorized client is still connected. Kafka expires
+                // the group once that client disconnects.
             }
         }
     }

@@ -14,15 +14,15 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.quota.ClientQuotaFilterComponent;
 
-/** The brokers' limits for the data rate and the requests of users. */
-record KafkaQuotas(Admin admin, KafkaAnswers answers) {
+/** Manages the per-user byte rate and request quotas on the brokers. */
+record KafkaQuotas(Admin admin, KafkaAdminCalls answers) {
 
     private static final String PRODUCED = "producer_byte_rate";
     private static final String CONSUMED = "consumer_byte_rate";
     private static final String REQUESTS = "request_percentage";
 
-    /** Corrects the limits of users. */
-    void establish(List<Quota> wanted) {
+    /** Updates any quotas that differ from the desired ones. */
+    void ensure(List<Quota> wanted) {
         List<ClientQuotaAlteration> missing = new ArrayList<>();
         for (Quota quota : wanted) {
             ClientQuotaEntity user = user(quota.user());
@@ -74,7 +74,7 @@ record KafkaQuotas(Admin admin, KafkaAnswers answers) {
         return rates;
     }
 
-    /** Users with limits. */
+    /** The users with this prefix that have a quota. */
     Set<String> users(String prefix) {
         Set<String> found = new HashSet<>();
         answers.of(
@@ -95,7 +95,7 @@ record KafkaQuotas(Admin admin, KafkaAnswers answers) {
         return found;
     }
 
-    /** Returns the users whose limits were removed. */
+    /** Returns the users whose quotas were removed. */
     Set<String> remove(String prefix) {
         Set<String> users = users(prefix);
         List<ClientQuotaAlteration> removals =

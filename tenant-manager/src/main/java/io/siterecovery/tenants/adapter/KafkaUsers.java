@@ -4,7 +4,7 @@ import io.siterecovery.events.KafkaLogin;
 import io.siterecovery.platform.Configuration;
 import io.siterecovery.platform.kafka.KafkaSettings;
 import io.siterecovery.tenants.adapter.DeletionEvents.Cause;
-import io.siterecovery.tenants.adapter.KafkaAnswers.Part;
+import io.siterecovery.tenants.adapter.KafkaAdminCalls.Feature;
 import io.siterecovery.tenants.core.KafkaCredential;
 import java.time.Duration;
 import java.util.HashMap;
@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Kafka users. The tenant-manager creates those that log in with SCRAM. An administrator creates
- * all others and writes them into their Secrets.
+ * Manages Kafka users. The tenant-manager creates SCRAM users. An administrator creates any other
+ * kind and stores the credentials in the Secrets.
  */
 public final class KafkaUsers {
 
@@ -34,25 +34,25 @@ public final class KafkaUsers {
     private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(10);
 
     private final Admin admin;
-    private final KafkaAnswers answers;
+    private final KafkaAdminCalls answers;
     private final Configuration.Kafka connection;
     private final DeletionEvents deletions;
 
     /**
-     * Whether users that we create can log in. Some hosted brokers create them and refuse their
-     * logins, because only users of the provider count there. The first login shows it.
+     * Whether the users we create can authenticate. Some managed services accept new SCRAM users
+     * but only authenticate their own, which the first login reveals.
      */
-    private enum Ours {
+    private enum CreatedUserLogin {
         UNTRIED,
         LET_IN,
         REFUSED
     }
 
-    private volatile Ours ours = Ours.UNTRIED;
+    private volatile CreatedUserLogin ours = CreatedUserLogin.UNTRIED;
 
     KafkaUsers(
             Admin admin,
-            KafkaAnswers answers,
+            KafkaAdminCalls answers,
             Configuration.Kafka connection,
             DeletionEvents deletions) {
         this.deletions = deletions;
@@ -61,11 +61,13 @@ public final class KafkaUsers {
         this.connection = connection;
     }
 
-    /** Whether users with this credential can be created. True until the brokers refuse it. */
-    public boolean areCreated(KafkaCredential credential) {
+    /**
+     * Whether users with this kind of credential can be created. True until the brokers reject one.
+     */
+    public boolean canCreate(KafkaCredential credential) {
         return mechanism(credential) != ScramMechanism.UNKNOWN
-                && answers.offers(Part.USERS)
-                && ours != Ours.REFUSED;
+                && answers.supports(Feature.USERS)
+                && ours != CreatedUserLogin.REFUSED;
     }
 
     private static ScramMechanism mechanism(KafkaCredential credential) {
@@ -82,8 +84,8 @@ public final class KafkaUsers {
     public boolean ensure(KafkaCredential credential) {
         boolean exists =
                 mechanism(credential) != ScramMechanism.UNKNOWN
-                        && answers.ifOffered(
-                                Part.USERS,
+                        && answers.ifSupported(
+                                Feature.USERS,
                                 false,
                                 () -> {
                                     if (!has(credential)) {
@@ -91,10 +93,10 @@ public final class KafkaUsers {
                                     }
                                     return true;
                                 });
-        if (exists && ours == Ours.UNTRIED) {
+        if (exists && ours == CreatedUserLogin.UNTRIED) {
             ours = firstLogin(credential);
         }
-        return (exists && ours == Ours.LET_IN) || logsIn(credential);
+        return (exists && ours == CreatedUserLogin.LET_IN) || canLogIn(credential);
     }
 
     private boolean has(KafkaCredential credential) {
@@ -112,22 +114,22 @@ public final class KafkaUsers {
         return all().keySet();
     }
 
-    private Ours firstLogin(KafkaCredential credential) {
-        if (logsIn(credential)) {
-            return Ours.LET_IN;
+    private CreatedUserLogin firstLogin(KafkaCredential credential) {
+        if (canLogIn(credential)) {
+            return CreatedUserLogin.LET_IN;
         }
-        // A user that existed may have another password than its Secret, as after a restore. That
-        // says nothing about the brokers.
-        answers.ifOffered(Part.USERS, () -> setPassword(credential));
+        // An existing user's password may differ from its Secret, for example after a restore, so
+        // reset it before blaming the brokers.
+        answers.ifSupported(Feature.USERS, () -> setPassword(credential));
         try {
-            tryOut(credential);
-            return Ours.LET_IN;
+            verifyLogin(credential);
+            return CreatedUserLogin.LET_IN;
         } catch (AuthenticationException e) {
             LOG.atWarn()
                     .addKeyValue("user", credential.user())
                     .addKeyValue("reason", KafkaLogin.reason(e))
-                    .log("the Kafka brokers refuse a user that they let us create");
-            return Ours.REFUSED;
+                    .log("Kafka user was created but cannot authenticate");
+            return CreatedUserLogin.REFUSED;
         }
     }
 
@@ -149,7 +151,7 @@ public final class KafkaUsers {
      *
      * @throws RuntimeException if it cannot within {@link #LOGIN_TIMEOUT}
      */
-    public void tryOut(KafkaCredential credential) {
+    public void verifyLogin(KafkaCredential credential) {
         long end = System.nanoTime() + LOGIN_TIMEOUT.toNanos();
         while (true) {
             try {
@@ -166,7 +168,7 @@ public final class KafkaUsers {
     }
 
     /** Tries a login once. */
-    public boolean logsIn(KafkaCredential credential) {
+    public boolean canLogIn(KafkaCredential credential) {
         try {
             if (credential.isUsable()) {
                 logIn(credential);
@@ -191,7 +193,7 @@ public final class KafkaUsers {
         try (Admin trial = Admin.create(Map.<String, Object>copyOf(settings))) {
             answers.of(trial.describeCluster().nodes());
         } catch (TimeoutException e) {
-            // This process need not reach the address that other clients use.
+            // The listener that other clients use may be unreachable from this process.
             if (here) {
                 throw e;
             }
@@ -200,7 +202,7 @@ public final class KafkaUsers {
 
     /** Removes the previous user of a rotated credential. */
     public void remove(String user) {
-        answers.ifOffered(Part.USERS, () -> delete(user, Cause.CREDENTIAL_ROTATED));
+        answers.ifSupported(Feature.USERS, () -> delete(user, Cause.CREDENTIAL_ROTATED));
     }
 
     void delete(String user, Cause cause) {

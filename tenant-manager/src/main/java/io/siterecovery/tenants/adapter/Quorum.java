@@ -19,8 +19,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Reads and writes objects on the quorum cluster. Call it on a virtual-thread context, because it
- * waits.
+ * Reads and writes objects on the quorum cluster. Blocks, so call it on a virtual-thread context.
  */
 public record Quorum(KubernetesCluster cluster, DeletionEvents deletions) {
 
@@ -42,8 +41,8 @@ public record Quorum(KubernetesCluster cluster, DeletionEvents deletions) {
     }
 
     /**
-     * Creates an object, or sets the same fields in the existing one if it is ours. An object of
-     * another creator stays unchanged. Writes only if a field differs.
+     * Creates an object, or patches the existing one if we manage it and a field differs. Objects
+     * that someone else created are left unchanged.
      */
     public void ensure(Manifest manifest) {
         Optional<JsonNode> present = get(manifest.kind(), manifest.namespace(), manifest.name());
@@ -71,7 +70,7 @@ public record Quorum(KubernetesCluster cluster, DeletionEvents deletions) {
                 .ifPresent(ours -> delete(kind, ours, cause));
     }
 
-    /** Deletes the very object that was read, unless it is being deleted already. */
+    /** Deletes an object with a UID precondition, unless it is already terminating. */
     public void delete(ResourceKind kind, JsonNode object, Cause cause) {
         JsonNode metadata = object.path("metadata");
         if (metadata.hasNonNull("deletionTimestamp")) {

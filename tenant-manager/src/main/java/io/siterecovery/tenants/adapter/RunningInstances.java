@@ -14,32 +14,32 @@ import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
 /**
- * Finds out whether an instance of the control plane can run a deployment. It asks for the members
- * of Kafka's consumer groups, which Kafka removes a few seconds after they died. Calls block.
+ * Checks whether any control plane instance is available to run a deployment, by describing its
+ * Kafka consumer group. Kafka evicts dead members within a few seconds. Calls block.
  */
 public final class RunningInstances implements AutoCloseable {
 
-    /** How long an answer is valid. All streams share it. */
+    /** How long a result is cached. All streams share the cache. */
     private static final long FRESH_NANOS = Duration.ofSeconds(3).toNanos();
 
     private static final long TIMEOUT_MS = 3_000;
 
-    /** The result of the question. */
-    public enum Answer {
+    /** Whether the consumer group has members. */
+    public enum Availability {
         SOME,
         NONE,
 
-        /** Kafka denies us the question. */
+        /** Kafka rejected the request. */
         UNKNOWN,
 
-        /** Kafka does not answer. The data of a stream may be outdated. */
+        /** Kafka is unreachable, so a stream's data may be stale. */
         SILENT
     }
 
-    private record Seen(long at, Answer any) {}
+    private record CachedResult(long at, Availability any) {}
 
     private final Admin admin;
-    private final Map<String, Seen> groups = new ConcurrentHashMap<>();
+    private final Map<String, CachedResult> groups = new ConcurrentHashMap<>();
 
     public RunningInstances(Configuration.Kafka connection) {
         this(Admin.create(Map.<String, Object>copyOf(KafkaSettings.admin(connection))));
@@ -55,36 +55,36 @@ public final class RunningInstances implements AutoCloseable {
      *
      * @param instances the consumer group of the instances that can run the deployment
      */
-    public Answer any(String instances) {
+    public Availability any(String instances) {
         return groups.compute(
                         instances,
                         (group, before) ->
                                 before != null && System.nanoTime() - before.at() < FRESH_NANOS
                                         ? before
-                                        : new Seen(System.nanoTime(), ask(group)))
+                                        : new CachedResult(System.nanoTime(), describe(group)))
                 .any();
     }
 
-    private Answer ask(String group) {
+    private Availability describe(String group) {
         try {
             Map<String, ConsumerGroupDescription> found =
                     admin.describeConsumerGroups(List.of(group))
                             .all()
                             .get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
             return found.values().stream().allMatch(one -> one.members().isEmpty())
-                    ? Answer.NONE
-                    : Answer.SOME;
-        } catch (TimeoutException silent) {
-            return Answer.SILENT;
+                    ? Availability.NONE
+                    : Availability.SOME;
+        } catch (TimeoutException e) {
+            return Availability.SILENT;
         } catch (ExecutionException e) {
             return switch (e.getCause()) {
-                case GroupIdNotFoundException _ -> Answer.NONE;
-                case org.apache.kafka.common.errors.TimeoutException _ -> Answer.SILENT;
-                case null, default -> Answer.UNKNOWN;
+                case GroupIdNotFoundException _ -> Availability.NONE;
+                case org.apache.kafka.common.errors.TimeoutException _ -> Availability.SILENT;
+                case null, default -> Availability.UNKNOWN;
             };
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Answer.UNKNOWN;
+            return Availability.UNKNOWN;
         }
     }
 

@@ -18,10 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The objects and marks of a deployment that remain on one of its sites: admission policies,
- * fences, claims, and statuses that report a group as protected.
+ * Cleans up what a removed deployment leaves on a site: admission policies, fences, fencing tokens,
+ * and statuses that still report a group as protected.
  *
- * @param namespaces of the deployment on this site; empty: all
+ * @param namespaces the deployment's namespaces on this site; empty means all
  */
 public record SiteLeftovers(KubernetesCluster site, String deployment, List<String> namespaces) {
 
@@ -29,12 +29,12 @@ public record SiteLeftovers(KubernetesCluster site, String deployment, List<Stri
             List.of(ResourceKind.PROTECTION_GROUP, ResourceKind.ALIAS_PROTECTION_GROUP);
 
     /**
-     * Removes them. VMs are not changed. Can be repeated.
+     * Runs the cleanup. It is idempotent, and neither starts nor stops VMs.
      *
-     * @throws KubernetesFailure if the site does not answer, or denies a right
+     * @throws KubernetesFailure if the site is unreachable or denies a request
      */
     public void remove(Instant now, DeletionEvents deletions) {
-        // The policies are first, because one of them protects the fence.
+        // Delete the policies first, because one of them protects the fence ConfigMap.
         for (FencePolicy.PolicyObject policy :
                 FencePolicy.of(deployment, namespaces, "").reversed()) {
             String name = policy.object().at("/metadata/name").asText();
@@ -51,8 +51,8 @@ public record SiteLeftovers(KubernetesCluster site, String deployment, List<Stri
             removeOurs(ResourceKind.CONFIG_MAP, fence, fence.path("data"), "data");
         }
         for (JsonNode vm : all(ResourceKind.VIRTUAL_MACHINE, Selector.METADATA)) {
-            JsonNode claim = vm.at("/metadata/annotations").path(ApiGroups.CLAIM);
-            if (isOurs(claim)) {
+            JsonNode token = vm.at("/metadata/annotations").path(ApiGroups.CLAIM);
+            if (isOurs(token)) {
                 ObjectNode patch = KubernetesJson.mapper().createObjectNode();
                 patch.putObject("metadata").putObject("annotations").putNull(ApiGroups.CLAIM);
                 merge(ResourceKind.VIRTUAL_MACHINE, vm, patch);
@@ -74,12 +74,12 @@ public record SiteLeftovers(KubernetesCluster site, String deployment, List<Stri
         }
     }
 
-    private boolean isOurs(JsonNode claim) {
-        return claim.asText("").startsWith(deployment + "/");
+    private boolean isOurs(JsonNode token) {
+        return token.asText("").startsWith(deployment + "/");
     }
 
     /**
-     * Writes a last status, and removes our finalizer, which would otherwise keep the object
+     * Writes a final status and removes our finalizer, which would otherwise block deletion
      * forever.
      */
     private void release(ResourceKind kind, JsonNode group, Instant now) {
@@ -113,10 +113,9 @@ public record SiteLeftovers(KubernetesCluster site, String deployment, List<Stri
             status.putNull(field);
         }
         String message =
-                "nothing protects this group: its deployment "
+                "this group is no longer protected because deployment "
                         + deployment
-                        + " was removed. Its VMs stay as they are. Delete the group, or create a"
-                        + " deployment for this namespace";
+                        + " was removed. Its VMs were left unchanged. Delete the group, or create a deployment for this namespace";
         status.putArray("warnings").add(message);
         status.putArray("conditions")
                 .addObject()
@@ -133,14 +132,11 @@ public record SiteLeftovers(KubernetesCluster site, String deployment, List<Stri
         unlessGone(() -> await(site.mergePatch(kind, namespace(object), name(object), patch)));
     }
 
-    /** The objects in the deployment's namespaces; none if the site does not know the kind. */
+    /** The objects in the deployment's namespaces; empty if the site does not serve the kind. */
     private List<JsonNode> all(ResourceKind kind, Selector selector) {
         List<JsonNode> found = new ArrayList<>();
-        List<String> places = new ArrayList<>(namespaces);
-        if (places.isEmpty()) {
-            places.add("");
-        }
-        for (String namespace : places) {
+        List<String> scopes = namespaces.isEmpty() ? List.of("") : namespaces;
+        for (String namespace : scopes) {
             unlessGone(
                     () ->
                             await(site.list(kind, namespace.isEmpty() ? null : namespace, selector))

@@ -1,4 +1,4 @@
-/** The quorum cluster, Kafka and the deployments' own clusters. */
+/** Adapters for the quorum cluster, Kafka and the workload clusters. */
 @NullMarked
 package io.siterecovery.tenants.adapter;
 

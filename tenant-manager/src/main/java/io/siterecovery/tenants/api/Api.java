@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The router of the HTTP API, built from the OpenAPI contract. Every route checks the caller's
- * rights, then the size of the body, then its content, so a caller without rights cannot make the
- * server keep or parse a body. Handlers run on virtual threads and may wait.
+ * The HTTP API's router, built from the OpenAPI document. Every route checks authorization, then
+ * body size, then body content, so an unauthorized caller cannot make the server buffer or parse a
+ * body. Handlers run on virtual threads and may block.
  */
 public final class Api {
 
@@ -92,24 +92,29 @@ public final class Api {
     private Endpoint endpoint(String operation) {
         return switch (operation) {
             // The list contains only what the caller may see.
-            case "listDeployments" -> new Endpoint(_ -> {}, answer(200, this::list));
+            case "listDeployments" -> new Endpoint(_ -> {}, respondWith(200, this::list));
             case "createDeployment" ->
                     new Endpoint(
                             r -> deployments.requireCreate(r.caller(), "create deployments"),
-                            answer(202, this::create));
-            case "getDeployment" -> on(Access.VIEW, answer(200, r -> deployments.get(r.name())));
+                            respondWith(202, this::create));
+            case "getDeployment" ->
+                    on(Access.VIEW, respondWith(200, r -> deployments.get(r.name())));
             case "changeDeployment" ->
                     on(
                             Access.CHANGE,
-                            answer(200, r -> deployments.change(r.caller(), r.name(), r.body())));
-            case "removeDeployment" -> on(Access.REMOVE, answer(202, this::remove));
-            case "preflight" -> on(Access.VIEW, answer(200, r -> deployments.preflight(r.name())));
+                            respondWith(
+                                    200, r -> deployments.change(r.caller(), r.name(), r.body())));
+            case "removeDeployment" -> on(Access.REMOVE, respondWith(202, this::remove));
+            case "preflight" ->
+                    on(Access.VIEW, respondWith(200, r -> deployments.preflight(r.name())));
             case "rotateCredentials" ->
                     on(
                             Access.ROTATE,
-                            answer(200, r -> rotation.rotate(r.caller(), r.name(), r.body())));
+                            respondWith(200, r -> rotation.rotate(r.caller(), r.name(), r.body())));
             case "cordonDeployment" ->
-                    on(Access.CORDON, answer(200, r -> deployments.cordon(r.name(), r.body())));
+                    on(
+                            Access.CORDON,
+                            respondWith(200, r -> deployments.cordon(r.name(), r.body())));
             case "replaceSite" -> replaceSite();
             case "followEvents" -> on(Access.VIEW, this::follow);
             case "followResources" -> on(Access.VIEW, this::followResources);
@@ -141,7 +146,7 @@ public final class Api {
         String type = context.request().getHeader("Content-Type");
         if (type == null || !JSON_TYPE.matcher(type).matches()) {
             throw new Problem(
-                    Kind.UNSUPPORTED_MEDIA_TYPE, "send the header Content-Type: application/json");
+                    Kind.UNSUPPORTED_MEDIA_TYPE, "set the Content-Type header to application/json");
         }
     }
 
@@ -161,7 +166,7 @@ public final class Api {
         }
     }
 
-    private static BiConsumer<RoutingContext, Request> answer(
+    private static BiConsumer<RoutingContext, Request> respondWith(
             int status, Function<Request, ObjectNode> handler) {
         return (context, request) ->
                 json(context, status, handler.apply(request).toString(), "application/json");
@@ -195,9 +200,10 @@ public final class Api {
         return deployments.remove(request.name(), "true".equals(request.parameter("force")));
     }
 
-    /** A replacement brings a new cluster to the platform, so it needs the right of a creation. */
+    /** Replacing a site adds a cluster to the platform, so it requires the create permission. */
     private Endpoint replaceSite() {
-        Endpoint visible = on(Access.VIEW, answer(200, r -> sites.replace(r.name(), r.body())));
+        Endpoint visible =
+                on(Access.VIEW, respondWith(200, r -> sites.replace(r.name(), r.body())));
         return new Endpoint(
                 visible.authorize()
                         .andThen(r -> deployments.requireCreate(r.caller(), "replace sites")),
@@ -240,7 +246,8 @@ public final class Api {
             deployments.requireExisting(request.name());
             if (!uid.equals(deployments.uid(request.name()))) {
                 throw new Problem(
-                        Kind.NOT_FOUND, "the deployment was removed; another one has its name now");
+                        Kind.NOT_FOUND,
+                        "the deployment was removed and recreated with the same name");
             }
         };
     }
@@ -276,7 +283,7 @@ public final class Api {
         json(context, 200, Contract.text("/asyncapi.yaml"), "application/yaml");
     }
 
-    /** Answers a request whose path cannot be decoded. Such a request matches no route. */
+    /** Rejects a request whose path cannot be decoded and therefore matches no route. */
     static void refuseMalformedPath(RoutingContext context) {
         respond(
                 context,

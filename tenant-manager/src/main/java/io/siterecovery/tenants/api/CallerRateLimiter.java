@@ -9,9 +9,9 @@ import io.siterecovery.tenants.api.Problem.Kind;
 import java.time.Duration;
 
 /**
- * Limits the requests of each caller with a token bucket. A caller may send the requests of ten
- * seconds at once. At most 10,000 buckets are kept; a caller whose bucket was evicted starts with a
- * full one.
+ * Rate limits each caller with a token bucket that allows a burst of ten seconds' worth of
+ * requests. At most 10,000 buckets are kept; a caller whose bucket was evicted starts with a full
+ * one.
  */
 final class CallerRateLimiter {
 
@@ -45,7 +45,7 @@ final class CallerRateLimiter {
         if (!probe.isConsumed()) {
             throw new Problem(
                     Kind.TOO_OFTEN,
-                    "at most %d requests per second, averaged over %d s"
+                    "the limit is %d requests per second, averaged over %d s; retry later"
                             .formatted(perSecond, WINDOW.toSeconds()),
                     Duration.ofNanos(probe.getNanosToWaitForRefill()));
         }

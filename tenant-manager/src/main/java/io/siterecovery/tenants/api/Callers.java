@@ -25,15 +25,15 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Authenticates and authorizes callers by TokenReview and SubjectAccessReview on the quorum
- * cluster. Positive answers are cached for 60 s, negative ones for 10 s. Belongs to one context.
+ * Authenticates and authorizes callers with TokenReview and SubjectAccessReview on the quorum
+ * cluster. Allowed results are cached for 60 s and denied ones for 10 s. Confined to one context.
  */
 final class Callers {
 
-    private static final Duration KEEP_ACCEPTED = Duration.ofSeconds(60);
-    private static final Duration KEEP_REJECTED = Duration.ofSeconds(10);
+    private static final Duration ALLOWED_TTL = Duration.ofSeconds(60);
+    private static final Duration DENIED_TTL = Duration.ofSeconds(10);
     private static final int CACHE_SIZE = 10_000;
-    private static final int LONGEST_TOKEN = 16 << 10;
+    private static final int MAX_TOKEN = 16 << 10;
 
     /** A user as the API server describes it. */
     record Caller(String user, String uid, List<String> groups, Map<String, List<String>> extra) {}
@@ -45,7 +45,7 @@ final class Callers {
 
     private record CachedAnswer<T>(T answer, Instant until) {}
 
-    private record AccessCheck(Caller caller, Access.Question question) {}
+    private record AccessCheck(Caller caller, Access.ResourceAttributes question) {}
 
     private final Reviews quorum;
     private final String audience;
@@ -76,28 +76,26 @@ final class Callers {
      */
     Caller caller(String authorization, String address) {
         String token = authorization.replaceFirst("(?i)^bearer ", "");
-        if (token.isEmpty() || token.length() > LONGEST_TOKEN || token.equals(authorization)) {
+        if (token.isEmpty() || token.length() > MAX_TOKEN || token.equals(authorization)) {
             throw new Problem(
                     Problem.Kind.UNAUTHENTICATED,
-                    "send a bearer token in the header Authorization");
+                    "send a bearer token in the Authorization header");
         }
         return cached(
                         callers,
                         digest(token),
                         () -> review(token, network(address)),
-                        found -> found.isPresent() ? KEEP_ACCEPTED : KEEP_REJECTED)
+                        found -> found.isPresent() ? ALLOWED_TTL : DENIED_TTL)
                 .orElseThrow(
                         () ->
                                 new Problem(
                                         Problem.Kind.UNAUTHENTICATED,
-                                        "the quorum cluster rejects this token; request a new"
-                                                + " one"));
+                                        "the quorum cluster rejected this token; request a new one"));
     }
 
-    boolean may(Caller caller, Access access, Optional<String> deployment) {
+    boolean isAllowed(Caller caller, Access access, Optional<String> deployment) {
         AccessCheck check = new AccessCheck(caller, access.to(deployment));
-        return cached(
-                rights, check, () -> allowed(check), yes -> yes ? KEEP_ACCEPTED : KEEP_REJECTED);
+        return cached(rights, check, () -> allowed(check), yes -> yes ? ALLOWED_TTL : DENIED_TTL);
     }
 
     /**
@@ -165,7 +163,7 @@ final class Callers {
         check.caller().groups().forEach(spec.putArray("groups")::add);
         ObjectNode extra = spec.putObject("extra");
         check.caller().extra().forEach((key, values) -> values.forEach(extra.withArray(key)::add));
-        Access.Question wanted = check.question();
+        Access.ResourceAttributes wanted = check.question();
         ObjectNode attributes =
                 spec.putObject("resourceAttributes")
                         .put("verb", wanted.verb())

@@ -44,7 +44,8 @@ final class Contract {
             Optional<RequestSchema> body) {
 
         /**
-         * A regular expression, because Vert.x takes the {@code :verb} of a path for a parameter.
+         * A regular expression, because Vert.x would parse a {@code :verb} suffix as a path
+         * parameter.
          */
         String pathPattern() {
             return BASE + path.replaceAll("\\{(\\w+)}", "(?<$1>[^/:]+)") + "/?";

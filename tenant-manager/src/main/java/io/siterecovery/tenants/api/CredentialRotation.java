@@ -6,7 +6,7 @@ import io.siterecovery.model.SecretText;
 import io.siterecovery.tenants.api.Callers.Caller;
 import io.siterecovery.tenants.api.Problem.Kind;
 import io.siterecovery.tenants.core.Access;
-import io.siterecovery.tenants.core.KafkaPlan.Party;
+import io.siterecovery.tenants.core.KafkaPlan.ClientRole;
 import io.siterecovery.tenants.core.Preflight;
 import io.siterecovery.tenants.core.Role;
 import io.siterecovery.tenants.reconciler.ClusterChecks;
@@ -17,7 +17,9 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 
-/** Replaces credentials: kubeconfigs, users of Kafka, and the user of a cluster's node agents. */
+/**
+ * Rotates kubeconfigs, a deployment's Kafka users, and the Kafka user of a cluster's node agents.
+ */
 final class CredentialRotation {
 
     private final KnownDeployments known;
@@ -39,14 +41,14 @@ final class CredentialRotation {
     ObjectNode rotate(Caller caller, String name, JsonNode body) {
         JsonNode zone = known.zone(name);
         String credential = body.path("credential").asText();
-        for (Party party : Party.values()) {
+        for (ClientRole party : ClientRole.values()) {
             if (party.secret().equals(credential)) {
                 refuseTooSoon(reconciler.rotate(name, party));
                 return known.view(name);
             }
         }
         for (Role role : Role.values()) {
-            if (credential.equals(role.word() + "-agents")) {
+            if (credential.equals(role.value() + "-agents")) {
                 rotateAgents(caller, name, zone, role);
                 return known.view(name);
             }
@@ -56,7 +58,7 @@ final class CredentialRotation {
         RequestBody.checkKubeconfig(sent, "/kubeconfig");
         SecretText kubeconfig = RequestBody.reduced(sent);
         List<String> faults =
-                checks.tryOut(zone, role, kubeconfig, known.terms(name)).stream()
+                checks.validate(zone, role, kubeconfig, known.policy(name)).stream()
                         .filter(finding -> finding.outcome() == Preflight.Outcome.FAILED)
                         .filter(finding -> finding.check().isAboutCredential())
                         .map(finding -> finding.check().word() + ": " + finding.message())
@@ -64,7 +66,7 @@ final class CredentialRotation {
         if (!faults.isEmpty()) {
             throw new Problem(
                     Kind.REFUSED,
-                    "the new kubeconfig failed these checks; the old one stays in use",
+                    "the new kubeconfig failed validation; the current one remains in use",
                     "/kubeconfig",
                     faults);
         }
@@ -73,11 +75,11 @@ final class CredentialRotation {
     }
 
     /**
-     * Rotates the agents' credential. Other deployments may share the cluster, so the caller needs
-     * the platform's right.
+     * Rotates the agents' credential. Other deployments may share the cluster, so only a platform
+     * administrator may do this.
      */
     private void rotateAgents(Caller caller, String name, JsonNode zone, Role role) {
-        if (!callers.may(caller, Access.GRANT, Optional.of(name))) {
+        if (!callers.isAllowed(caller, Access.SET_POLICY, Optional.of(name))) {
             throw new Problem(
                     Kind.FORBIDDEN,
                     "only platform administrators may rotate the agents' credential");
@@ -88,8 +90,7 @@ final class CredentialRotation {
                                 () ->
                                         new Problem(
                                                 Kind.TOO_SOON,
-                                                "the physical cluster is not known yet; wait until"
-                                                        + " the deployment is Active"));
+                                                "the cluster has not been identified yet; wait until the deployment is Active"));
         refuseTooSoon(reconciler.rotateAgents(name, site));
     }
 
@@ -97,8 +98,7 @@ final class CredentialRotation {
         if (possible.isPresent()) {
             throw new Problem(
                     Kind.TOO_SOON,
-                    "clients may still use the credential from before the last rotation; the next"
-                            + " rotation is possible at "
+                    "the previous credential is still in its grace period; the next rotation is possible at "
                             + possible.get().truncatedTo(ChronoUnit.SECONDS));
         }
     }

@@ -10,10 +10,10 @@ import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.SecretText;
 import io.siterecovery.tenants.adapter.Quorum;
 import io.siterecovery.tenants.api.Problem.Kind;
-import io.siterecovery.tenants.core.DeploymentOrder;
-import io.siterecovery.tenants.core.GrantedTerms;
+import io.siterecovery.tenants.core.DeploymentRequest;
 import io.siterecovery.tenants.core.Manifests;
 import io.siterecovery.tenants.core.Role;
+import io.siterecovery.tenants.core.TenantPolicy;
 import io.siterecovery.tenants.reconciler.ClusterChecks;
 import io.siterecovery.tenants.reconciler.DeploymentReconciler;
 import java.security.MessageDigest;
@@ -25,8 +25,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Accepts orders of new deployments. A repeated order, by its content or its idempotency key, gets
- * the answer of the first one.
+ * Accepts requests to create deployments. A retry, recognized by its content or its idempotency
+ * key, gets the same response as the original request.
  */
 final class DeploymentCreation {
 
@@ -50,14 +50,14 @@ final class DeploymentCreation {
     }
 
     ObjectNode create(JsonNode body, String idempotencyKey) {
-        DeploymentOrder order = RequestBody.read(body, DeploymentOrder.class);
+        DeploymentRequest order = RequestBody.read(body, DeploymentRequest.class);
         String digest = digest(body);
         Optional<ObjectNode> earlier = earlier(order.name(), digest, idempotencyKey);
         if (earlier.isPresent()) {
             return earlier.get();
         }
         refuseUnusable(order);
-        DeploymentOrder stored = order.withKubeconfigs(RequestBody::reduced);
+        DeploymentRequest stored = order.withKubeconfigs(RequestBody::reduced);
         Optional<JsonNode> namespace =
                 quorum.get(ResourceKind.NAMESPACE, "", Manifests.namespaceOf(order.name()));
         if (namespace.filter(present -> !Quorum.isOurs(present)).isPresent()) {
@@ -69,54 +69,58 @@ final class DeploymentCreation {
                     "/name",
                     List.of());
         }
-        Map<String, String> marks = new HashMap<>();
-        marks.put(ORDER_DIGEST, digest);
+        Map<String, String> annotations = new HashMap<>();
+        annotations.put(ORDER_DIGEST, digest);
         if (!idempotencyKey.isEmpty()) {
-            marks.put(IDEMPOTENCY_KEY, idempotencyKey);
+            annotations.put(IDEMPOTENCY_KEY, idempotencyKey);
         }
-        reconciler.accept(stored, marks);
+        reconciler.accept(stored, annotations);
         return known.view(order.name());
     }
 
     private Optional<ObjectNode> earlier(String name, String digest, String key) {
         for (String other : key.isEmpty() ? List.<String>of() : List.copyOf(known.all().names())) {
-            if (!other.equals(name) && key.equals(mark(other, IDEMPOTENCY_KEY))) {
+            if (!other.equals(name) && key.equals(annotation(other, IDEMPOTENCY_KEY))) {
                 throw new Problem(
                         Kind.KEY_REUSED,
-                        "the key was used for deployment " + other + "; use a new one");
+                        "this Idempotency-Key was already used for deployment "
+                                + other
+                                + "; use a new key");
             }
         }
         if (!known.exists(name)) {
             return Optional.empty();
         }
-        if (digest.equals(mark(name, ORDER_DIGEST))) {
+        if (digest.equals(annotation(name, ORDER_DIGEST))) {
             return Optional.of(known.view(name));
         }
-        if (!key.isEmpty() && key.equals(mark(name, IDEMPOTENCY_KEY))) {
-            throw new Problem(Kind.KEY_REUSED, "the key was used with another body; use a new one");
+        if (!key.isEmpty() && key.equals(annotation(name, IDEMPOTENCY_KEY))) {
+            throw new Problem(
+                    Kind.KEY_REUSED,
+                    "this Idempotency-Key was already used with a different body; use a new key");
         }
         throw new Problem(
                 Kind.EXISTS, "deployment " + name + " already exists", "/name", List.of());
     }
 
-    private String mark(String name, String annotation) {
-        Optional<JsonNode> bearer = known.all().order(name).or(() -> known.all().namespace(name));
+    private String annotation(String name, String annotation) {
+        Optional<JsonNode> bearer = known.all().request(name).or(() -> known.all().namespace(name));
         return bearer.map(o -> o.path("metadata").path("annotations").path(annotation).asText(""))
                 .orElse("");
     }
 
-    private void refuseUnusable(DeploymentOrder order) {
+    private void refuseUnusable(DeploymentRequest order) {
         RequestBody.checkRanges(order.allowedCidrs() == null ? List.of() : order.allowedCidrs());
         String primary = order.clusters().primary().name();
         if (primary.equals(order.clusters().dr().name())) {
             throw new Problem(
                     Kind.INVALID,
-                    "primary and dr are the same cluster, " + primary,
+                    "primary and dr must be different clusters, but both are named " + primary,
                     "/clusters/dr/name",
                     List.of());
         }
         for (Role role : Role.values()) {
-            String pointer = "/clusters/" + role.word();
+            String pointer = "/clusters/" + role.value();
             if (order.clusters().of(role).name().equals("quorum")) {
                 throw new Problem(
                         Kind.INVALID,
@@ -126,7 +130,7 @@ final class DeploymentCreation {
             }
             SecretText kubeconfig = order.clusters().of(role).kubeconfig();
             RequestBody.checkKubeconfig(kubeconfig, pointer + "/kubeconfig");
-            checks.refusal(kubeconfig, GrantedTerms.of(order))
+            checks.refusal(kubeconfig, TenantPolicy.of(order))
                     .ifPresent(
                             why -> {
                                 throw new Problem(

@@ -12,12 +12,12 @@ import io.siterecovery.tenants.adapter.Quorum;
 import io.siterecovery.tenants.api.Callers.Caller;
 import io.siterecovery.tenants.api.Problem.Kind;
 import io.siterecovery.tenants.core.Access;
-import io.siterecovery.tenants.core.GrantedTerms;
 import io.siterecovery.tenants.core.Limits;
 import io.siterecovery.tenants.core.Manifests;
 import io.siterecovery.tenants.core.Preflight;
 import io.siterecovery.tenants.core.Preflight.Finding;
 import io.siterecovery.tenants.core.Role;
+import io.siterecovery.tenants.core.TenantPolicy;
 import io.siterecovery.tenants.reconciler.ClusterChecks;
 import io.siterecovery.tenants.reconciler.DeploymentReconciler;
 import java.util.ArrayList;
@@ -29,13 +29,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operations of the contract for an authenticated caller. A deployment that the caller may not
- * see is reported as not found. An operation on a visible one without the necessary right is
- * forbidden.
+ * Implements the API operations for an authenticated caller. A deployment that the caller cannot
+ * view is reported as not found. An unauthorized operation on a visible deployment is forbidden.
  */
 final class DeploymentsApi {
 
-    private static final List<String> GRANTED =
+    private static final List<String> POLICY_FIELDS =
             List.of("isolation", "allowedCidrs", "limits", "platformSite");
 
     private final KnownDeployments known;
@@ -63,13 +62,13 @@ final class DeploymentsApi {
      * @param after last name of the previous page; null for the first page
      */
     ObjectNode list(Caller caller, int limit, @Nullable String after) {
-        boolean all = callers.may(caller, Access.LIST, Optional.empty());
+        boolean all = callers.isAllowed(caller, Access.LIST, Optional.empty());
         SortedSet<String> names = new TreeSet<>(known.all().names());
         ObjectNode page = ResourceJson.mapper().createObjectNode();
         var items = page.putArray("items");
         String last = "";
         for (String name : after == null ? names : names.tailSet(after + "\0")) {
-            if (!all && !callers.may(caller, Access.VIEW, Optional.of(name))) {
+            if (!all && !callers.isAllowed(caller, Access.VIEW, Optional.of(name))) {
                 continue;
             }
             if (items.size() == limit) {
@@ -86,16 +85,16 @@ final class DeploymentsApi {
         return known.view(name);
     }
 
-    /** Checks the caller's right, whether or not the deployment exists. */
+    /** Authorizes the caller, whether or not the deployment exists. */
     void authorize(Caller caller, Access access, String name) {
-        if (!callers.may(caller, Access.VIEW, Optional.of(name))) {
+        if (!callers.isAllowed(caller, Access.VIEW, Optional.of(name))) {
             throw notFound(name);
         }
-        if (access != Access.VIEW && !callers.may(caller, access, Optional.of(name))) {
+        if (access != Access.VIEW && !callers.isAllowed(caller, access, Optional.of(name))) {
             requireExisting(name);
             throw new Problem(
                     Kind.FORBIDDEN,
-                    "your roles do not permit this operation on deployment " + name);
+                    "you do not have permission to perform this operation on deployment " + name);
         }
     }
 
@@ -107,7 +106,8 @@ final class DeploymentsApi {
 
     private static Problem notFound(String name) {
         return new Problem(
-                Kind.NOT_FOUND, "deployment " + name + " does not exist, or you may not see it");
+                Kind.NOT_FOUND,
+                "deployment " + name + " does not exist, or you do not have permission to view it");
     }
 
     /**
@@ -120,30 +120,30 @@ final class DeploymentsApi {
 
     /** Consumer group of the instances that can run a deployment. */
     String instances(String name) {
-        return known.terms(name).isolation().equals("dedicated")
+        return known.policy(name).isolation().equals("dedicated")
                 ? Topics.dedicatedInstances(name)
                 : Topics.POOLED_INSTANCES;
     }
 
     void requireCreate(Caller caller, String action) {
-        if (!callers.may(caller, Access.CREATE, Optional.empty())) {
+        if (!callers.isAllowed(caller, Access.CREATE, Optional.empty())) {
             throw new Problem(Kind.FORBIDDEN, "only platform administrators may " + action);
         }
     }
 
     ObjectNode change(Caller caller, String name, JsonNode body) {
-        boolean asksForMore = GRANTED.stream().anyMatch(body::has);
-        if (asksForMore && !callers.may(caller, Access.GRANT, Optional.of(name))) {
+        boolean changesPolicy = POLICY_FIELDS.stream().anyMatch(body::has);
+        if (changesPolicy && !callers.isAllowed(caller, Access.SET_POLICY, Optional.of(name))) {
             throw new Problem(
                     Kind.FORBIDDEN,
-                    "only platform administrators may change " + String.join(", ", GRANTED));
+                    "only platform administrators may change " + String.join(", ", POLICY_FIELDS));
         }
         JsonNode zone = known.zone(name);
         ObjectNode spec = body.deepCopy();
         JsonNode namespace = known.all().namespace(name).orElseThrow();
-        GrantedTerms before = DeploymentReconciler.termsOf(namespace);
-        GrantedTerms after = changed(before, spec);
-        spec.remove(GRANTED);
+        TenantPolicy before = DeploymentReconciler.policyOf(namespace);
+        TenantPolicy after = changed(before, spec);
+        spec.remove(POLICY_FIELDS);
         refuseForeignNamespaces(zone, spec);
         if (!after.equals(before)) {
             Manifests.Manifest made = Manifests.namespace(name, after);
@@ -171,7 +171,7 @@ final class DeploymentsApi {
         if (!blockers.isEmpty()) {
             throw new Problem(
                     Kind.IN_USE,
-                    "fail back its groups and end its failovers first, or use ?force=true",
+                    "the deployment is in use; fail back its groups and let running failovers finish, or use ?force=true",
                     null,
                     blockers);
         }
@@ -192,7 +192,7 @@ final class DeploymentsApi {
 
     ObjectNode preflight(String name) {
         JsonNode zone = known.zone(name);
-        GrantedTerms terms = known.terms(name);
+        TenantPolicy terms = known.policy(name);
         Map<Role, List<Finding>> findings = checks.preflight(name, zone, terms);
         ObjectNode answer = ResourceJson.mapper().createObjectNode();
         answer.put("passed", findings.values().stream().allMatch(Preflight::passed));
@@ -200,8 +200,8 @@ final class DeploymentsApi {
         findings.forEach(
                 (role, found) -> {
                     ObjectNode cluster = clusters.addObject();
-                    cluster.put("name", zone.path("spec").path(role.word()).path("name").asText());
-                    cluster.put("role", role.word());
+                    cluster.put("name", zone.path("spec").path(role.value()).path("name").asText());
+                    cluster.put("role", role.value());
                     var list = cluster.putArray("findings");
                     found.forEach(finding -> list.add(json(finding)));
                 });
@@ -239,7 +239,7 @@ final class DeploymentsApi {
                         });
     }
 
-    private GrantedTerms changed(GrantedTerms before, JsonNode change) {
+    private TenantPolicy changed(TenantPolicy before, JsonNode change) {
         List<String> cidrs = new ArrayList<>(before.allowedCidrs());
         if (change.has("allowedCidrs")) {
             cidrs.clear();
@@ -251,7 +251,7 @@ final class DeploymentsApi {
                         ? before.limits()
                                 .with(RequestBody.read(change.path("limits"), Limits.class))
                         : before.limits();
-        return new GrantedTerms(
+        return new TenantPolicy(
                 change.path("isolation").asText(before.isolation()),
                 before.protocol(),
                 cidrs,

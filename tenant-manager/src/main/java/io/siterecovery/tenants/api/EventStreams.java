@@ -33,9 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Streams the operations of a deployment, or the present state of its resources, as server-sent
- * events. Each client has its own consumer and thread, so a slow client delays no other. The id of
- * an event is its Kafka offset; a client of the operations that reconnects with it misses no event.
+ * Streams a deployment's operations, or the current state of its resources, as server-sent events.
+ * Each client has its own consumer and thread, so a slow client cannot delay others. An event's ID
+ * is its Kafka offset, so a client that resumes the operations stream from it misses nothing.
  */
 final class EventStreams {
 
@@ -46,7 +46,7 @@ final class EventStreams {
     private static final int GUARANTEED_STREAMS = 4;
 
     private static final Duration POLL = Duration.ofSeconds(15);
-    private static final Duration BEAT = Duration.ofSeconds(1);
+    private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(1);
     private static final String PREFIX = "ce_";
 
     private final Vertx vertx;
@@ -66,11 +66,11 @@ final class EventStreams {
      * @param after offset of the last event that the client has; empty: none
      * @param fromBeginning whether to start with the oldest event; ignored if {@code after} is
      *     present
-     * @param poll longest time between two writes
-     * @param idle is sent when nothing else is; only a write reveals a lost connection
-     * @param text a record as an event; empty: the client does not get it
-     * @param listed is sent once, after the records that existed when the stream began; empty:
-     *     never
+     * @param poll maximum time between two writes
+     * @param idle keep-alive text; a dropped connection is only detected by writing to it
+     * @param text renders a record as an event; an empty result skips the record
+     * @param listed sent once, after the records that existed when the stream began; empty to send
+     *     nothing
      */
     private record Source(
             String topic,
@@ -87,7 +87,7 @@ final class EventStreams {
      * @param after offset of the last event that the client has; empty: none
      * @param fromBeginning whether to start with the oldest event; ignored if {@code after} is
      *     present
-     * @param checkAccess throws a {@link Problem} when the client has lost its right; called on
+     * @param checkAccess throws a {@link Problem} if the client is no longer authorized; called on
      *     this context before each write
      */
     void follow(
@@ -109,7 +109,7 @@ final class EventStreams {
     }
 
     /**
-     * Streams the present state of the deployment's resources and each change of it.
+     * Streams the current state of the deployment's resources, then every change.
      *
      * @param instances of the control plane that can run the deployment. Called on the stream's
      *     thread; may block
@@ -117,7 +117,7 @@ final class EventStreams {
      */
     void followResources(
             String deployment,
-            Supplier<RunningInstances.Answer> instances,
+            Supplier<RunningInstances.Availability> instances,
             HttpServerResponse response,
             Runnable checkAccess) {
         Source resources =
@@ -125,23 +125,23 @@ final class EventStreams {
                         Topics.clusters(deployment),
                         OptionalLong.empty(),
                         true,
-                        BEAT,
-                        () -> beat(instances.get()),
+                        HEARTBEAT_INTERVAL,
+                        () -> heartbeat(instances.get()),
                         ResourceEvent::of,
                         "event: listed\ndata: {}\n\n");
         start(deployment, resources, response, checkAccess);
     }
 
     /**
-     * The heartbeat of a stream. If Kafka does not answer, only a comment is sent, because new data
-     * may exist.
+     * The stream's heartbeat. While Kafka is unreachable only a comment is sent, because the client
+     * may be missing updates.
      */
-    private static String beat(RunningInstances.Answer instances) {
+    private static String heartbeat(RunningInstances.Availability instances) {
         return switch (instances) {
             case SOME -> "event: beat\ndata: {\"controlPlane\":true}\n\n";
             case NONE -> "event: beat\ndata: {\"controlPlane\":false}\n\n";
             case UNKNOWN -> "event: beat\ndata: {}\n\n";
-            case SILENT -> ": Kafka does not answer\n\n";
+            case SILENT -> ": Kafka is unreachable\n\n";
         };
     }
 
@@ -150,8 +150,7 @@ final class EventStreams {
         if (!permits.tryAcquire(deployment)) {
             throw new Problem(
                     Kind.TOO_MANY,
-                    "too many event streams are open; try again later, or read the topic with"
-                            + " Kafka",
+                    "too many event streams are open; try again later, or consume the Kafka topic directly",
                     POLL);
         }
         response.setChunked(true)
@@ -236,7 +235,9 @@ final class EventStreams {
         }
     }
 
-    /** Sends a text and waits until it is written, so that reading is as slow as the client. */
+    /**
+     * Blocks until the text is written, so that a slow client applies backpressure to the consumer.
+     */
     private static void send(HttpServerResponse response, Context context, String text) {
         var written = new CompletableFuture<Void>();
         context.runOnContext(

@@ -5,10 +5,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.tenants.adapter.Quorum;
 import io.siterecovery.tenants.api.Problem.Kind;
-import io.siterecovery.tenants.core.DeploymentOrder;
+import io.siterecovery.tenants.core.DeploymentRequest;
 import io.siterecovery.tenants.core.DeploymentView;
-import io.siterecovery.tenants.core.GrantedTerms;
 import io.siterecovery.tenants.core.Manifests;
+import io.siterecovery.tenants.core.TenantPolicy;
 import io.siterecovery.tenants.reconciler.DeploymentReconciler;
 import io.siterecovery.tenants.reconciler.Deployments;
 import java.util.Optional;
@@ -31,14 +31,14 @@ final class KnownDeployments {
         if (!reconciler.deployments().complete()) {
             throw new Problem(
                     Kind.UNAVAILABLE,
-                    "the deployments have not been listed yet; try again in a few seconds");
+                    "the tenant-manager is still loading deployments; try again in a few seconds");
         }
         return reconciler.deployments();
     }
 
-    /** Whether the deployment exists or was ordered. */
+    /** Whether the deployment exists or has been requested. */
     boolean exists(String name) {
-        return all().zone(name).isPresent() || all().order(name).isPresent();
+        return all().zone(name).isPresent() || all().request(name).isPresent();
     }
 
     JsonNode zone(String name) {
@@ -51,15 +51,15 @@ final class KnownDeployments {
                                                 + " phase is Observing or Active"));
     }
 
-    GrantedTerms terms(String name) {
+    TenantPolicy policy(String name) {
         return all().namespace(name)
-                .map(DeploymentReconciler::termsOf)
-                .orElse(GrantedTerms.STRICTEST);
+                .map(DeploymentReconciler::policyOf)
+                .orElse(TenantPolicy.DEFAULT);
     }
 
     ObjectNode view(String name) {
-        Optional<DeploymentOrder> order = reconciler.orderOf(name);
-        GrantedTerms terms = order.map(GrantedTerms::of).orElseGet(() -> terms(name));
+        Optional<DeploymentRequest> order = reconciler.requestOf(name);
+        TenantPolicy terms = order.map(TenantPolicy::of).orElseGet(() -> policy(name));
         return DeploymentView.of(name, all().zone(name), order, terms);
     }
 
@@ -77,10 +77,10 @@ final class KnownDeployments {
                                                 ResourceKind.PROTECTION_ZONE,
                                                 namespace,
                                                 known.at("/metadata/name").asText()));
-        GrantedTerms terms =
+        TenantPolicy terms =
                 quorum.get(ResourceKind.NAMESPACE, "", namespace)
-                        .map(DeploymentReconciler::termsOf)
-                        .orElseGet(() -> terms(name));
+                        .map(DeploymentReconciler::policyOf)
+                        .orElseGet(() -> policy(name));
         return DeploymentView.of(name, zone, Optional.empty(), terms);
     }
 }

@@ -9,32 +9,32 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An HTTP problem (RFC 9457): why a request was not carried out. It names fields and limits of the
- * request, never credentials or the text of a remote server.
+ * An RFC 9457 problem that explains why a request failed. It may name request fields and limits,
+ * but never quotes credentials or a remote server's response.
  */
 final class Problem extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
-    /** The kind of problem. Its {@link #type} is stable, for programs. */
+    /** The kind of problem. Its {@link #type} is stable, so clients can match on it. */
     enum Kind {
         UNAUTHENTICATED(401, "Not authenticated"),
-        FORBIDDEN(403, "Not permitted"),
+        FORBIDDEN(403, "Forbidden"),
         NOT_FOUND(404, "Not found"),
         METHOD_NOT_ALLOWED(405, "Method not allowed"),
         EXISTS(409, "Already exists"),
         IN_USE(409, "Still in use"),
-        CHANGED_MEANWHILE(409, "Changed by another request"),
+        CHANGED_MEANWHILE(409, "Conflict with another request"),
         TOO_SOON(409, "Not possible yet"),
-        TOO_LARGE(413, "The body is too large"),
+        TOO_LARGE(413, "Request body too large"),
         UNSUPPORTED_MEDIA_TYPE(415, "Unsupported media type"),
-        INVALID(400, "The request does not fit the contract"),
-        REFUSED(422, "Request refused"),
+        INVALID(400, "Invalid request"),
+        REFUSED(422, "Request rejected"),
         KEY_REUSED(422, "The Idempotency-Key was used for another request"),
-        TOO_MANY(429, "Too many at the same time"),
+        TOO_MANY(429, "Too many concurrent requests"),
         TOO_OFTEN(429, "Rate limit exceeded"),
         INTERNAL(500, "Internal error"),
-        UNAVAILABLE(503, "A required service is not available");
+        UNAVAILABLE(503, "Service unavailable");
 
         private final int status;
         private final String title;
@@ -74,8 +74,8 @@ final class Problem extends RuntimeException {
     /**
      * A problem with the request's body.
      *
-     * @param pointer JSON pointer to the field at fault; null if there is none
-     * @param faults individual faults; empty if the detail names them
+     * @param pointer JSON pointer to the invalid field; null if there is none
+     * @param faults individual errors; empty if the detail covers them
      */
     Problem(Kind kind, String detail, @Nullable String pointer, List<String> faults) {
         this(kind, detail, pointer, faults, null);

@@ -5,13 +5,10 @@ import io.siterecovery.platform.KubernetesFailure;
 import io.vertx.ext.web.handler.HttpException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Converts an exception to a problem for the caller. The text names the field at fault, but no
- * internal details.
- */
+/** Maps an exception to the problem that the caller sees, without exposing internal details. */
 final class ProblemMapper {
 
-    private static final int LONGEST = 300;
+    private static final int MAX_DETAIL_LENGTH = 300;
 
     static Problem of(@Nullable Throwable thrown, int status) {
         return switch (thrown) {
@@ -39,8 +36,7 @@ final class ProblemMapper {
             case CONFLICT ->
                     new Problem(
                             Problem.Kind.CHANGED_MEANWHILE,
-                            "the object changed during the request; read it again and repeat the"
-                                    + " request");
+                            "the object was modified during the request; get its latest version and try again");
             case INVALID -> new Problem(Problem.Kind.REFUSED, shortened(failure.message()));
             case NOT_FOUND ->
                     new Problem(
@@ -48,12 +44,11 @@ final class ProblemMapper {
             case UNREACHABLE, EXPIRED ->
                     new Problem(
                             Problem.Kind.UNAVAILABLE,
-                            "the quorum cluster does not answer; try again later");
+                            "the quorum cluster is unreachable; try again later");
             case FORBIDDEN, WRONG_CLUSTER, OTHER ->
                     new Problem(
                             Problem.Kind.UNAVAILABLE,
-                            "the quorum cluster does not permit this to the tenant-manager; check"
-                                    + " rbac-tenant-manager.yaml");
+                            "the quorum cluster denied the tenant-manager's request; check that rbac-tenant-manager.yaml is applied");
         };
     }
 
@@ -72,14 +67,17 @@ final class ProblemMapper {
                 switch (kind) {
                     case NOT_FOUND -> "this path does not exist; see /api/v1/openapi.yaml";
                     case METHOD_NOT_ALLOWED, INVALID -> "see /api/v1/openapi.yaml";
-                    case TOO_LARGE -> "the body may have at most 1 MiB";
-                    case UNSUPPORTED_MEDIA_TYPE -> "send application/json";
-                    default -> "see the log of the tenant-manager";
+                    case TOO_LARGE -> "the request body must not exceed 1 MiB";
+                    case UNSUPPORTED_MEDIA_TYPE ->
+                            "set the Content-Type header to application/json";
+                    default -> "see the tenant-manager log for details";
                 });
     }
 
     private static String shortened(String text) {
-        return text.length() > LONGEST ? text.substring(0, LONGEST) + "…" : text;
+        return text.length() > MAX_DETAIL_LENGTH
+                ? text.substring(0, MAX_DETAIL_LENGTH) + "…"
+                : text;
     }
 
     private ProblemMapper() {}

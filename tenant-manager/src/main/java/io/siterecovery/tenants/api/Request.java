@@ -18,9 +18,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request of an authenticated caller that fits the contract.
+ * An authenticated request that has been validated against the OpenAPI document.
  *
- * @param body a missing node until the caller's rights have been checked
+ * @param body a missing node until the caller has been authorized
  */
 record Request(Caller caller, Map<String, String> parameters, JsonNode body) {
 
@@ -63,11 +63,11 @@ record Request(Caller caller, Map<String, String> parameters, JsonNode body) {
         try (JsonParser parser = ResourceJson.mapper().createParser(json)) {
             return parse(parser);
         } catch (IOException e) {
-            throw new Problem(Kind.INVALID, "the body is not JSON in UTF-8");
+            throw new Problem(Kind.INVALID, "the body is not valid UTF-8 JSON");
         }
     }
 
-    /** Jackson's messages are not passed on: they quote the body, which has credentials. */
+    /** Jackson's messages are discarded because they quote the body, which contains credentials. */
     private static JsonNode parse(JsonParser parser) {
         try {
             JsonNode body =
@@ -82,12 +82,12 @@ record Request(Caller caller, Map<String, String> parameters, JsonNode body) {
             }
             return body;
         } catch (MismatchedInputException e) {
-            throw malformed(parser, "has a field twice");
+            throw malformed(parser, "has a duplicate field");
         } catch (StreamConstraintsException e) {
             throw malformed(
                     parser, "is nested too deeply, or has a name or number that is too long");
         } catch (IOException e) {
-            throw malformed(parser, "is not JSON");
+            throw malformed(parser, "is not valid JSON");
         }
     }
 

@@ -11,7 +11,7 @@ import io.siterecovery.platform.kubernetes.kubeconfig.KubeconfigWriter;
 import io.siterecovery.tenants.api.Problem.Kind;
 import java.util.List;
 
-/** Reads and checks parts of a request. Each problem names the field at fault. */
+/** Parses and validates parts of a request body. Each problem names the invalid field. */
 final class RequestBody {
 
     static <T extends Record> T read(JsonNode body, Class<T> type) {

@@ -17,15 +17,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates a value against a schema of the contract. The size of a list or string is checked
- * before its content and the first fault ends the check, so the cost is linear in the input. A
- * general JSON Schema validator evaluates every keyword, and compares all pairs for uniqueItems.
+ * Validates a value against a schema from the OpenAPI document. Sizes are checked before content
+ * and validation stops at the first error, so the cost is linear in the input. A general JSON
+ * Schema validator would evaluate every keyword and compare all pairs for uniqueItems.
  */
 final class RequestSchema {
 
     private static final int MAX_SHOWN_CHARACTERS = 64;
 
-    /** A schema with any other keyword is rejected at the start, so that no rule is ignored. */
+    /** A schema with any other keyword fails at startup, so that no rule is silently ignored. */
     private static final Set<String> KEYWORDS =
             Set.of(
                     ("type description default writeOnly enum pattern x-rule minLength maxLength"
@@ -38,7 +38,7 @@ final class RequestSchema {
         OBJECT("an object"),
         ARRAY("a list"),
         STRING("a string"),
-        INTEGER("a whole number"),
+        INTEGER("an integer"),
         BOOLEAN("true or false");
 
         private final String expected;
@@ -59,7 +59,7 @@ final class RequestSchema {
     }
 
     /**
-     * Where a value is.
+     * The location of a value in the request.
      *
      * @param name for messages, such as {@code clusters.dr.aliases[2]}
      * @param pointer JSON pointer into the body; null for a parameter
@@ -151,12 +151,12 @@ final class RequestSchema {
                 property.validate(entry.getValue(), field.child(entry.getKey()));
             } else if (!schema.path("additionalProperties").asBoolean(true)) {
                 throw field.child(clipped(entry.getKey()))
-                        .invalid("is an unknown field; the fields here are " + fields());
+                        .invalid("is an unknown field; valid fields are " + fields());
             }
         }
         for (JsonNode required : schema.path("required")) {
             if (!object.has(required.asText())) {
-                throw field.child(required.asText()).invalid("is missing; it is required");
+                throw field.child(required.asText()).invalid("is required");
             }
         }
         int least = schema.path("minProperties").asInt();
@@ -215,7 +215,7 @@ final class RequestSchema {
             return value.isArray() ? Type.ARRAY.expected : Type.OBJECT.expected;
         }
         if (schema.path("writeOnly").asBoolean() && !value.isNull()) {
-            return "of another type";
+            return "of the wrong type";
         }
         int length = value.asText().length();
         return length > MAX_SHOWN_CHARACTERS ? length + " characters long" : value.toString();

@@ -11,8 +11,8 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The present state of one resource as a server-sent event. Of VirtualMachines only the names are
- * sent, because definitions of VMs may contain passwords of guests.
+ * Renders the current state of one resource as a server-sent event. For VirtualMachines only the
+ * name is sent, because a VM spec may contain guest passwords.
  */
 final class ResourceEvent {
 

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The TLS certificate of the API, which receives tokens and kubeconfigs. A renewal replaces the
- * files, so they are read again periodically.
+ * The API's TLS certificate, which protects tokens and kubeconfigs in transit. Renewal replaces the
+ * files, so they are reloaded periodically.
  */
 record ServedCertificate(Certificate files) {
 
@@ -33,8 +33,7 @@ record ServedCertificate(Certificate files) {
                                         .addKeyValue("file", files.chain())
                                         .addKeyValue("reason", e.getMessage())
                                         .log(
-                                                "cannot load the new certificate; the old one stays"
-                                                        + " in use"));
+                                                "failed to reload the TLS certificate; still using the previous one"));
     }
 
     private PemKeyCertOptions read() {

@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Accepts requests to give the role of a lost site to a new cluster. */
+/** Handles requests to replace a lost site with a new cluster. */
 final class SiteReplacementApi {
 
     private final KnownDeployments known;
@@ -46,7 +46,7 @@ final class SiteReplacementApi {
         if (!running.add(name)) {
             throw new Problem(
                     Kind.CHANGED_MEANWHILE,
-                    "another request is replacing a site of this deployment; try again");
+                    "a site replacement is already in progress for this deployment; try again later");
         }
         try {
             return switch (replacements.replace(request, zone)) {
@@ -63,7 +63,7 @@ final class SiteReplacementApi {
     private SecretText kubeconfig(String name, JsonNode body) {
         SecretText sent = SecretText.of(body.path("kubeconfig").asText());
         RequestBody.checkKubeconfig(sent, "/kubeconfig");
-        checks.refusal(sent, known.terms(name))
+        checks.refusal(sent, known.policy(name))
                 .ifPresent(
                         why -> {
                             throw new Problem(Kind.REFUSED, why, "/kubeconfig", List.of());
@@ -89,6 +89,6 @@ final class SiteReplacementApi {
     }
 
     private static String name(JsonNode zone, Role role) {
-        return zone.path("spec").path(role.word()).path("name").asText();
+        return zone.path("spec").path(role.value()).path("name").asText();
     }
 }

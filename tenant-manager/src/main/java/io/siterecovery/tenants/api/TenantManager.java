@@ -21,7 +21,7 @@ import io.siterecovery.tenants.adapter.Inspection;
 import io.siterecovery.tenants.adapter.KafkaAccess;
 import io.siterecovery.tenants.adapter.Quorum;
 import io.siterecovery.tenants.adapter.RunningInstances;
-import io.siterecovery.tenants.core.NeededRight;
+import io.siterecovery.tenants.core.RequiredPermission;
 import io.siterecovery.tenants.reconciler.ClusterChecks;
 import io.siterecovery.tenants.reconciler.DeploymentReconciler;
 import io.siterecovery.tenants.reconciler.SiteReplacements;
@@ -54,19 +54,19 @@ public final class TenantManager extends VerticleBase {
     private static final Logger LOG = LoggerFactory.getLogger(TenantManager.class);
 
     /**
-     * Interval at which the certificate files are read again. Certificates are renewed days before
-     * they expire.
+     * How often the certificate files are reloaded. Certificates are renewed days before they
+     * expire.
      */
     private static final Duration RENEWAL = Duration.ofHours(1);
 
     private static final String HELP =
             """
             Usage: tenant-manager [-h]
-            Serves the onboarding API, and makes, checks and removes the deployments of a
+            Serves the onboarding API, and creates, validates and removes deployments on a
             quorum cluster.
-            Settings come from the environment (SITE_RECOVERY_*) and from the file that
-            SITE_RECOVERY_CONFIG_FILE names.
-              -h, --help   show this and end
+            Settings are read from SITE_RECOVERY_* environment variables and from the file
+            specified by SITE_RECOVERY_CONFIG_FILE.
+              -h, --help   show this help and exit
             """;
 
     private final Configuration configuration;
@@ -113,7 +113,7 @@ public final class TenantManager extends VerticleBase {
             vertx.close().await(configuration.stopTimeout().toMillis(), TimeUnit.MILLISECONDS);
             LOG.info("tenant manager stopped");
         } catch (Exception e) {
-            LOG.atWarn().addKeyValue("reason", String.valueOf(e)).log("stop timed out");
+            LOG.atWarn().addKeyValue("reason", String.valueOf(e)).log("shutdown timed out");
         }
     }
 
@@ -140,7 +140,8 @@ public final class TenantManager extends VerticleBase {
                         configuration.onboarding().kafkaReplication(),
                         deletions);
         Inspection inspection =
-                new Inspection(vertx, configuration.kubernetesDeadline(), neededRights(), clock);
+                new Inspection(
+                        vertx, configuration.kubernetesDeadline(), requiredPermissions(), clock);
         ClusterChecks checks =
                 new ClusterChecks(
                         hub,
@@ -249,15 +250,15 @@ public final class TenantManager extends VerticleBase {
                                         .end(metrics.scrape()));
     }
 
-    /** The rights that a preflight checks: those of the manifest that administrators apply. */
-    private static List<NeededRight> neededRights() throws IOException {
+    /** The permissions that preflight checks, read from the manifest that administrators apply. */
+    private static List<RequiredPermission> requiredPermissions() throws IOException {
         try (InputStream in = TenantManager.class.getResourceAsStream("/rbac-workload.yaml");
                 var documents =
                         new YAMLMapper().readerFor(JsonNode.class).<JsonNode>readValues(in)) {
             while (documents.hasNext()) {
                 JsonNode document = documents.next();
                 if (document.path("kind").asText().equals("ClusterRole")) {
-                    return NeededRight.of(document);
+                    return RequiredPermission.of(document);
                 }
             }
         }

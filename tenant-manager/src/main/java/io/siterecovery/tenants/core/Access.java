@@ -4,16 +4,16 @@ import io.siterecovery.model.ApiGroups;
 import java.util.Optional;
 
 /**
- * The right on the quorum cluster that each operation of the API needs. All are rights on
- * ProtectionZones, so Kubernetes roles alone decide.
+ * The permission on the quorum cluster that each API operation requires. All of them apply to
+ * ProtectionZones, so Kubernetes RBAC alone controls access.
  */
 public enum Access {
     LIST("get", ""),
     CREATE("create", ""),
     VIEW("get", ""),
     CHANGE("patch", ""),
-    /** Change what the platform grants: isolation, addresses, limits. */
-    GRANT("update", "terms"),
+    /** Change the tenant policy: isolation, allowed addresses and limits. */
+    SET_POLICY("update", "terms"),
     REMOVE("delete", ""),
     ROTATE("update", "credentials"),
     CORDON("update", "cordon");
@@ -23,7 +23,7 @@ public enum Access {
      *
      * @param namespace empty: all namespaces
      */
-    public record Question(
+    public record ResourceAttributes(
             String verb, String group, String resource, String subresource, String namespace) {}
 
     private final String verb;
@@ -34,8 +34,8 @@ public enum Access {
         this.subresource = subresource;
     }
 
-    public Question to(Optional<String> deployment) {
-        return new Question(
+    public ResourceAttributes to(Optional<String> deployment) {
+        return new ResourceAttributes(
                 verb,
                 ApiGroups.CANONICAL,
                 "protectionzones",

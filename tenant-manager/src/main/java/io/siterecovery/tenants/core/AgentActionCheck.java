@@ -28,18 +28,18 @@ public final class AgentActionCheck {
         String advice =
                 first.actions()
                         .map(AgentActionCheck::advice)
-                        .orElse("is too old for that; " + UPGRADE);
+                        .orElse("is too old to support them; " + UPGRADE);
         return Optional.of(
                 new Finding(
                         Check.AGENTS,
                         Outcome.WARNING,
-                        "%d of %d node agents cannot run DRBD commands, so a recovery may need a shell on their nodes. The agent on %s %s"
+                        "%d of %d node agents cannot run DRBD commands, so a recovery may require shell access to their nodes. The agent on %s %s"
                                 .formatted(unable.size(), agents.size(), first.node(), advice)));
     }
 
     private static String advice(ActionSupport support) {
         return switch (support) {
-            case ENABLED, DISABLED -> "has them switched off; " + UPGRADE;
+            case ENABLED, DISABLED -> "has them disabled; " + UPGRADE;
             case NO_ACCESS ->
                     "cannot read its action topic; allow its Kafka user to read and describe dr-_actions.<site id>";
         };

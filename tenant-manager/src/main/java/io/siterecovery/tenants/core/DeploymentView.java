@@ -19,15 +19,15 @@ public final class DeploymentView {
     public static ObjectNode of(
             String name,
             Optional<JsonNode> zone,
-            Optional<DeploymentOrder> order,
-            GrantedTerms terms) {
+            Optional<DeploymentRequest> order,
+            TenantPolicy terms) {
         ObjectNode view = ResourceJson.mapper().createObjectNode();
         view.put("name", name).put("namespace", Manifests.namespaceOf(name));
         if (zone.isPresent()) {
             ofZone(zone.get(), view);
         } else {
             view.put("phase", "Provisioning");
-            view.put("message", "creating the namespace, topics, users and rights");
+            view.put("message", "creating the namespace and the Kafka topics, users and ACLs");
             order.ifPresent(o -> ofOrder(o, view));
         }
         view.put("isolation", terms.isolation()).put("protocol", terms.protocol());
@@ -66,7 +66,7 @@ public final class DeploymentView {
                 status.path("conditions").isArray() ? status.path("conditions") : view.arrayNode());
     }
 
-    private static void ofOrder(DeploymentOrder order, ObjectNode view) {
+    private static void ofOrder(DeploymentRequest order, ObjectNode view) {
         ofSpec(ResourceJson.write(order.zone(Map.of())), view);
     }
 
@@ -89,7 +89,7 @@ public final class DeploymentView {
         }
         ObjectNode clusters = view.putObject("clusters");
         for (Role role : Role.values()) {
-            clusters.set(role.word(), spec.path(role.word()).deepCopy());
+            clusters.set(role.value(), spec.path(role.value()).deepCopy());
         }
     }
 

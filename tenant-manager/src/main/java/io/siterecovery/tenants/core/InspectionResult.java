@@ -15,34 +15,34 @@ public sealed interface InspectionResult {
      *
      * @param why names keys and limits, never values
      */
-    record NotTried(String why) implements InspectionResult {}
+    record Rejected(String why) implements InspectionResult {}
 
     /**
-     * The cluster did not answer as expected.
+     * The cluster was unreachable or returned an unexpected response.
      *
      * @param why the kind of failure, without the text of the remote server
      */
-    record Silent(String why) implements InspectionResult {}
+    record Unreachable(String why) implements InspectionResult {}
 
     /**
-     * The answers of the cluster.
+     * What a reachable cluster reported.
      *
      * @param uid of its namespace kube-system
      * @param version for example 1.34
      * @param groups API groups that it serves
      * @param resources {@code plural.group} of our API groups and of admission
-     * @param denied rights that the control plane lacks
+     * @param denied permissions that the control plane lacks
      * @param provisioners of its storage classes
-     * @param clockAhead difference to our clock; empty if the cluster did not report its time
+     * @param clockAhead offset from our clock; empty if the cluster did not report its time
      * @param agents time of the last heartbeat and DRBD version of each node's agent
      * @param linstor how LINSTOR is installed there
      */
-    record Answered(
+    record Reachable(
             String uid,
             String version,
             Set<String> groups,
             Set<String> resources,
-            List<NeededRight> denied,
+            List<RequiredPermission> denied,
             Set<String> provisioners,
             Optional<Duration> clockAhead,
             List<Agent> agents,
@@ -55,8 +55,8 @@ public sealed interface InspectionResult {
             return uid.substring(0, Math.min(SITE_ID_LENGTH, uid.length()));
         }
 
-        public Answered with(List<Agent> agents) {
-            return new Answered(
+        public Reachable with(List<Agent> agents) {
+            return new Reachable(
                     uid,
                     version,
                     groups,
@@ -70,13 +70,13 @@ public sealed interface InspectionResult {
     }
 
     /**
-     * The installation of LINSTOR, which decides whether the other site can attach volumes after
-     * the loss of this one.
+     * How LINSTOR is installed, which determines whether the other site can attach volumes if this
+     * one is lost.
      *
      * @param controllers Pods of LINSTOR's controller, as {@code <namespace>/<name>}
      * @param localOnly storage classes whose volumes can be attached only to nodes with a replica
-     * @param inPodNetwork Pods of its satellites that do not use the network of their node
-     * @param lockedOut Pods of its satellites that cannot start on a node that the agent closes
+     * @param inPodNetwork satellite Pods that do not use the host network
+     * @param lockedOut satellite Pods that do not tolerate the agent's startup taint
      */
     record Linstor(
             List<String> controllers,

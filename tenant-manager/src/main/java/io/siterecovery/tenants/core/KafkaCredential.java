@@ -16,7 +16,7 @@ public record KafkaCredential(Map<String, SecretText> secret) {
         secret = Map.copyOf(secret);
     }
 
-    /** A user with a password for the usual mechanism. */
+    /** A user with a password for the default SASL mechanism. */
     public static KafkaCredential of(String user, SecretText password) {
         return new KafkaCredential(
                 Map.of(KafkaLogin.USER, SecretText.of(user), KafkaLogin.PASSWORD, password));
@@ -27,7 +27,7 @@ public record KafkaCredential(Map<String, SecretText> secret) {
         return value == null ? otherwise : value.text().strip();
     }
 
-    /** Earlier releases knew passwords only. */
+    /** Defaults to SASL_SSL, because Secrets from older releases only held passwords. */
     public String protocol() {
         return text(KafkaLogin.PROTOCOL, "SASL_SSL");
     }
@@ -46,8 +46,8 @@ public record KafkaCredential(Map<String, SecretText> secret) {
     }
 
     /**
-     * The name by which the brokers know the user. For a certificate without a user name that is
-     * its subject, unless the brokers have rules of their own.
+     * The Kafka principal name. For a certificate without a user name this is its subject, unless
+     * the brokers have their own principal mapping rules.
      */
     public String user() {
         String user = text(KafkaLogin.USER, "");
@@ -68,7 +68,7 @@ public record KafkaCredential(Map<String, SecretText> secret) {
         }
     }
 
-    /** Whether it has all that its protocol needs, and all of it fits. */
+    /** Whether every entry that the protocol requires is present and valid. */
     public boolean isUsable() {
         return KafkaLogin.missing(login()).isEmpty() && KafkaLogin.faults(login()).isEmpty();
     }

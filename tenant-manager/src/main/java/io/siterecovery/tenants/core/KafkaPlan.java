@@ -13,13 +13,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The Kafka resources of a deployment or a physical cluster: topics, ACLs and quotas. */
-public record KafkaPlan(List<Topic> topics, List<Right> rights, List<Quota> quotas) {
+public record KafkaPlan(List<Topic> topics, List<Acl> acls, List<Quota> quotas) {
 
-    /** Instances of the control plane that can share the work at most. */
+    /** The maximum number of control plane instances that can share the work. */
     private static final int TENANT_PARTITIONS = 16;
 
     /**
-     * A request expires much sooner, but a restarted agent looks for a discard that it left armed.
+     * Requests expire much sooner, but a restarted agent has to find any discard that it left
+     * armed.
      */
     private static final Duration ACTION_RETENTION = Duration.ofDays(1);
 
@@ -30,7 +31,7 @@ public record KafkaPlan(List<Topic> topics, List<Right> rights, List<Quota> quot
 
     public sealed interface Topic {
 
-        /** Settings that only keep a topic small. Hosted brokers may refuse them. */
+        /** Settings that only limit a topic's size. Managed Kafka services may reject them. */
         Set<String> TUNING =
                 Set.of(
                         "segment.bytes",
@@ -55,23 +56,23 @@ public record KafkaPlan(List<Topic> topics, List<Right> rights, List<Quota> quot
 
         record Kept(String name, Duration time) implements Topic {}
 
-        /** Its settings at the brokers. */
+        /** The topic configuration. */
         default Map<String, String> settings(int replicas) {
             Map<String, String> settings = new HashMap<>();
             settings.put("segment.bytes", String.valueOf(4 << 20));
-            // The broker sets the timestamps. Freshness is judged by append time, so a writer must
-            // not choose it.
+            // Freshness is measured by append time, so the broker must set timestamps, not the
+            // producer.
             settings.put("message.timestamp.type", "LogAppendTime");
             if (replicas >= 3) {
-                // With one, a record that was acknowledged can be lost with the only broker that
-                // has it. One of three may still be missing.
+                // With 1, an acknowledged record could be lost with a single broker. With 2, one of
+                // three brokers can still be down.
                 settings.put("min.insync.replicas", "2");
             }
             switch (this) {
                 case Compacted _ -> {
                     settings.put("cleanup.policy", "compact");
-                    // Kafka does not compact the active segment. Short segments keep a read from
-                    // the start short.
+                    // Kafka does not compact the active segment, so small segments keep a full read
+                    // fast.
                     settings.put("segment.ms", "600000");
                     settings.put("min.cleanable.dirty.ratio", "0.2");
                     settings.put("delete.retention.ms", "3600000");
@@ -91,28 +92,28 @@ public record KafkaPlan(List<Topic> topics, List<Right> rights, List<Quota> quot
                 List.of());
     }
 
-    /** The same rights for a user that Site Recovery did not create. */
-    public KafkaPlan rightsFor(String ours, String theirs) {
+    /** The same ACLs for a user that Site Recovery did not create. */
+    public KafkaPlan aclsFor(String ours, String theirs) {
         return new KafkaPlan(
                 List.of(),
-                rights.stream()
+                acls.stream()
                         .filter(right -> right.user().equals(ours))
-                        .map(right -> new Right(theirs, right.on(), right.verbs()))
+                        .map(right -> new Acl(theirs, right.on(), right.verbs()))
                         .toList(),
                 List.of());
     }
 
     /**
-     * Adds the right of a deployment's dedicated instances to send DRBD actions to its sites.
-     * Pooled instances use the platform's own user, so other deployments get no such right.
+     * Allows a deployment's dedicated instances to send DRBD actions to its sites. Pooled instances
+     * use the platform's own user, so pooled deployments need no such ACL.
      */
     public KafkaPlan withActions(String deployment, Set<String> sites) {
-        List<Right> all = new ArrayList<>(rights);
+        List<Acl> all = new ArrayList<>(acls);
         for (Slot slot : Slot.values()) {
             for (String site : sites) {
                 all.add(
-                        new Right(
-                                Party.CONTROLLER.user(deployment, slot),
+                        new Acl(
+                                ClientRole.CONTROLLER.user(deployment, slot),
                                 new Pattern.TopicNamed(Topics.siteActions(site)),
                                 Set.of(Verb.WRITE, Verb.DESCRIBE)));
             }
@@ -121,13 +122,13 @@ public record KafkaPlan(List<Topic> topics, List<Right> rights, List<Quota> quot
     }
 
     /**
-     * The names of all topics and rights that must exist. Users are not included, because they are
-     * in Secrets.
+     * The names of all topics and ACLs that must exist. Users are excluded, because their names
+     * come from Secrets.
      */
     public Set<String> names() {
         return Stream.concat(
                         topics.stream().map(topic -> topicNamed(topic.name())),
-                        rights.stream().map(right -> rightsOf(right.user())))
+                        acls.stream().map(right -> aclsOf(right.user())))
                 .collect(Collectors.toSet());
     }
 
@@ -139,8 +140,8 @@ public record KafkaPlan(List<Topic> topics, List<Right> rights, List<Quota> quot
         return "user " + name;
     }
 
-    public static String rightsOf(String user) {
-        return "rights of " + user;
+    public static String aclsOf(String user) {
+        return "ACLs of " + user;
     }
 
     public enum Verb {
@@ -162,10 +163,10 @@ public record KafkaPlan(List<Topic> topics, List<Right> rights, List<Quota> quot
         record GroupsFrom(String prefix) implements Pattern {}
     }
 
-    public record Right(String user, Pattern on, Set<Verb> verbs) {}
+    public record Acl(String user, Pattern on, Set<Verb> verbs) {}
 
     /**
-     * Limits of a user; 0 means no limit.
+     * A user's quotas; 0 means unlimited.
      *
      * @param producedBytes per second
      * @param consumedBytes per second
@@ -177,13 +178,13 @@ public record KafkaPlan(List<Topic> topics, List<Right> rights, List<Quota> quot
      * The users of a deployment's topics. Each has two slots: one is in use while a rotation
      * prepares the other.
      */
-    public enum Party {
+    public enum ClientRole {
         CONTROLLER("controller"),
         READER("reader");
 
         private final String word;
 
-        Party(String word) {
+        ClientRole(String word) {
             this.word = word;
         }
 
@@ -227,7 +228,7 @@ public record KafkaPlan(List<Topic> topics, List<Right> rights, List<Quota> quot
         long bytes = limits.eventBytes();
         List<Topic> topics =
                 Stream.of(TenantTopic.values()).map(topic -> topic(topic, name)).toList();
-        Stream<Right> rights =
+        Stream<Acl> rights =
                 Stream.of(Slot.values())
                         .flatMap(
                                 slot ->
@@ -238,9 +239,9 @@ public record KafkaPlan(List<Topic> topics, List<Right> rights, List<Quota> quot
                         .flatMap(
                                 slot ->
                                         Stream.of(
-                                                unlimited(Party.CONTROLLER.user(name, slot)),
+                                                unlimited(ClientRole.CONTROLLER.user(name, slot)),
                                                 new Quota(
-                                                        Party.READER.user(name, slot),
+                                                        ClientRole.READER.user(name, slot),
                                                         1,
                                                         bytes,
                                                         50)))
@@ -261,15 +262,15 @@ public record KafkaPlan(List<Topic> topics, List<Right> rights, List<Quota> quot
         String topic = Topics.siteDrbd(siteId);
         List<String> agents = Stream.of(Slot.values()).map(slot -> agents(siteId, slot)).toList();
         String actions = Topics.siteActions(siteId);
-        List<Right> rights = new ArrayList<>();
+        List<Acl> rights = new ArrayList<>();
         for (String user : agents) {
             rights.add(
-                    new Right(
+                    new Acl(
                             user,
                             new Pattern.TopicNamed(topic),
                             Set.of(Verb.READ, Verb.WRITE, Verb.DESCRIBE)));
             rights.add(
-                    new Right(
+                    new Acl(
                             user,
                             new Pattern.TopicNamed(actions),
                             Set.of(Verb.READ, Verb.DESCRIBE)));
@@ -292,35 +293,34 @@ public record KafkaPlan(List<Topic> topics, List<Right> rights, List<Quota> quot
         };
     }
 
-    private static Stream<Right> controller(String name, Slot slot, Set<String> sites) {
-        String user = Party.CONTROLLER.user(name, slot);
+    private static Stream<Acl> controller(String name, Slot slot, Set<String> sites) {
+        String user = ClientRole.CONTROLLER.user(name, slot);
         Set<Verb> read = Set.of(Verb.READ, Verb.DESCRIBE);
-        Stream<Right> own =
+        Stream<Acl> own =
                 Stream.of(
-                        new Right(
-                                user, new Pattern.TopicsFrom(prefix(name)), Set.of(Verb.values())),
-                        new Right(user, new Pattern.TopicNamed(Topics.TENANTS), read),
-                        new Right(
+                        new Acl(user, new Pattern.TopicsFrom(prefix(name)), Set.of(Verb.values())),
+                        new Acl(user, new Pattern.TopicNamed(Topics.TENANTS), read),
+                        new Acl(
                                 user,
                                 new Pattern.GroupNamed(Topics.dedicatedInstances(name)),
                                 read));
-        Stream<Right> routed =
+        Stream<Acl> routed =
                 sites.stream()
                         .sorted()
                         .map(
                                 site ->
-                                        new Right(
+                                        new Acl(
                                                 user,
                                                 new Pattern.TopicNamed(Topics.siteDrbd(site)),
                                                 read));
         return Stream.concat(own, routed);
     }
 
-    private static Stream<Right> reader(String name, Slot slot) {
-        String user = Party.READER.user(name, slot);
+    private static Stream<Acl> reader(String name, Slot slot) {
+        String user = ClientRole.READER.user(name, slot);
         Set<Verb> read = Set.of(Verb.READ, Verb.DESCRIBE);
         return Stream.of(
-                new Right(user, new Pattern.TopicsFrom(prefix(name)), read),
-                new Right(user, new Pattern.GroupsFrom(prefix(name)), read));
+                new Acl(user, new Pattern.TopicsFrom(prefix(name)), read),
+                new Acl(user, new Pattern.GroupsFrom(prefix(name)), read));
     }
 }

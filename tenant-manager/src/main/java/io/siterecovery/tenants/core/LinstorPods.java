@@ -3,21 +3,21 @@ package io.siterecovery.tenants.core;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.ApiGroups;
 
-/** The requirements of a deployment for the Pods of LINSTOR's satellites. */
+/** What a deployment requires of LINSTOR satellite Pods. */
 public final class LinstorPods {
 
     private static final String EFFECT = "NoSchedule";
 
-    /** Whether nodes of other clusters reach the satellite, and DRBD behind it. */
+    /** Whether nodes in other clusters can reach the satellite, and DRBD behind it. */
     public static boolean isInHostNetwork(JsonNode pod) {
         return pod.at("/spec/hostNetwork").asBoolean();
     }
 
     /**
-     * Whether the satellite can start on a node that its agent keeps closed. The node opens when
-     * DRBD is connected, and only the satellite connects it.
+     * Whether the satellite tolerates the agent's startup taint. The taint is removed once DRBD is
+     * connected, and only the satellite can connect it.
      */
-    public static boolean toleratesClosedNodes(JsonNode pod) {
+    public static boolean toleratesStartupTaint(JsonNode pod) {
         return pod.at("/spec/tolerations").valueStream().anyMatch(LinstorPods::tolerates);
     }
 

@@ -33,10 +33,7 @@ public final class Manifests {
 
     public static final String CONTROL_PLANE_ACCOUNT = "siterecovery-control-plane";
 
-    /**
-     * Label of a dedicated control plane's pod, which the network policy permits to connect
-     * outwards.
-     */
+    /** Labels a dedicated control plane's Pod, for which the network policy allows egress. */
     static final String COMPONENT = "app.kubernetes.io/component";
 
     static final String CONTROL_PLANE = "control-plane";
@@ -62,7 +59,7 @@ public final class Manifests {
         return "dr-" + deployment;
     }
 
-    public static Manifest namespace(String deployment, GrantedTerms terms) {
+    public static Manifest namespace(String deployment, TenantPolicy terms) {
         Manifest manifest = manifest(ResourceKind.NAMESPACE, "", namespaceOf(deployment));
         ObjectNode labels = manifest.object().withObject("/metadata/labels");
         labels.put(ApiGroups.DEPLOYMENT_LABEL, deployment);
@@ -74,10 +71,10 @@ public final class Manifests {
     }
 
     /**
-     * The quota, network policies, account and role of a deployment's namespace, also of one that
-     * Git or a user created.
+     * The quota, network policies, ServiceAccount and RoleBinding for a deployment's namespace,
+     * including a namespace created by a user or through GitOps.
      */
-    public static List<Manifest> guards(String deployment) {
+    public static List<Manifest> namespaceResources(String deployment) {
         String namespace = namespaceOf(deployment);
         Manifest quota = manifest(RESOURCE_QUOTA, namespace, "site-recovery");
         ObjectNode hard = quota.object().putObject("spec").putObject("hard");
@@ -104,15 +101,14 @@ public final class Manifests {
                 .put("kind", "ServiceAccount")
                 .put("namespace", namespace)
                 .put("name", CONTROL_PLANE_ACCOUNT);
-        return List.of(quota, network, controlPlaneCallsOut(namespace), account, binding);
+        return List.of(quota, network, controlPlaneEgress(namespace), account, binding);
     }
 
     /**
-     * Permits all outgoing connections of the control plane, because the addresses of brokers and
-     * API servers are known at run time only. The control plane itself refuses addresses that the
-     * deployment may not use.
+     * Allows all egress from the control plane, because broker and API server addresses are only
+     * known at run time. The control plane enforces the deployment's allowed addresses itself.
      */
-    private static Manifest controlPlaneCallsOut(String namespace) {
+    private static Manifest controlPlaneEgress(String namespace) {
         Manifest network = manifest(NETWORK_POLICY, namespace, CONTROL_PLANE_ACCOUNT);
         ObjectNode policy = network.object().putObject("spec");
         policy.putObject("podSelector").putObject("matchLabels").put(COMPONENT, CONTROL_PLANE);

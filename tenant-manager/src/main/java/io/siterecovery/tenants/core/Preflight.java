@@ -3,10 +3,10 @@ package io.siterecovery.tenants.core;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.tenants.core.InspectionResult.Agent;
-import io.siterecovery.tenants.core.InspectionResult.Answered;
 import io.siterecovery.tenants.core.InspectionResult.Linstor;
-import io.siterecovery.tenants.core.InspectionResult.NotTried;
-import io.siterecovery.tenants.core.InspectionResult.Silent;
+import io.siterecovery.tenants.core.InspectionResult.Reachable;
+import io.siterecovery.tenants.core.InspectionResult.Rejected;
+import io.siterecovery.tenants.core.InspectionResult.Unreachable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -53,7 +53,7 @@ public final class Preflight {
             return name().toLowerCase(Locale.ROOT);
         }
 
-        /** Whether another kubeconfig could solve a failure of this check. */
+        /** Whether a different kubeconfig could fix a failure of this check. */
         public boolean isAboutCredential() {
             return switch (this) {
                 case KUBECONFIG, CREDENTIAL, REACHABLE, CLUSTER, RIGHTS -> true;
@@ -77,7 +77,7 @@ public final class Preflight {
     /**
      * The result of a check.
      *
-     * @param message what was seen, and what to do unless the outcome is OK
+     * @param message what was observed, and what to do unless the outcome is OK
      */
     public record Finding(Check check, Outcome outcome, String message) {}
 
@@ -86,22 +86,22 @@ public final class Preflight {
      *
      * @param expectedSite id of the cluster in the deployment's zone; null if the zone has none
      */
-    public static List<Finding> judge(
+    public static List<Finding> evaluate(
             InspectionResult seen,
             @Nullable String expectedSite,
             String storageModel,
             Instant now) {
         return switch (seen) {
-            case NotTried(String why) -> List.of(failed(Check.KUBECONFIG, why));
-            case Silent(String why) ->
+            case Rejected(String why) -> List.of(failed(Check.KUBECONFIG, why));
+            case Unreachable(String why) ->
                     List.of(ok(Check.KUBECONFIG, "accepted"), failed(Check.REACHABLE, why));
-            case Answered answered -> judge(answered, expectedSite, storageModel, now);
+            case Reachable answered -> evaluate(answered, expectedSite, storageModel, now);
         };
     }
 
     /**
-     * Whether no check failed. Warnings and unknown results do not keep a deployment from becoming
-     * Active.
+     * Whether no check failed. Warnings and unknown results do not prevent a deployment from
+     * becoming Active.
      */
     public static boolean passed(List<Finding> findings) {
         return findings.stream().noneMatch(finding -> finding.outcome() == Outcome.FAILED);
@@ -115,11 +115,11 @@ public final class Preflight {
                 .collect(Collectors.joining("; "));
     }
 
-    private static List<Finding> judge(
-            Answered seen, @Nullable String expectedSite, String storageModel, Instant now) {
+    private static List<Finding> evaluate(
+            Reachable seen, @Nullable String expectedSite, String storageModel, Instant now) {
         List<Finding> findings = new ArrayList<>();
         findings.add(ok(Check.KUBECONFIG, "accepted"));
-        findings.add(ok(Check.REACHABLE, "answers"));
+        findings.add(ok(Check.REACHABLE, "the API server responds"));
         findings.add(cluster(seen.siteId(), expectedSite));
         findings.add(version(seen.version(), seen.resources().contains(FENCE_POLICIES)));
         boolean operator = storageModel.equals(DRBD_OPERATOR);
@@ -141,13 +141,13 @@ public final class Preflight {
                 ? ok(Check.CLUSTER, "site-" + site)
                 : failed(
                         Check.CLUSTER,
-                        "the kubeconfig leads to site-"
+                        "the kubeconfig points to site-"
                                 + site
-                                + ", not to the cluster in the ProtectionZone. If a new cluster replaces a lost one, run pgctl deployment replace-site");
+                                + ", not to the cluster recorded in the ProtectionZone. To replace a lost cluster with a new one, run pgctl deployment replace-site");
     }
 
     /**
-     * @param refuses whether the API server can refuse to start a fenced VM
+     * @param refuses whether the API server can deny the start of a fenced VM
      */
     private static Finding version(String version, boolean refuses) {
         Matcher matcher = VERSION.matcher(version);
@@ -167,9 +167,7 @@ public final class Preflight {
                     Outcome.WARNING,
                     "Kubernetes "
                             + shown
-                            + " serves no ValidatingAdmissionPolicy: a VM that another tool starts"
-                            + " at the wrong site is not refused, but stopped again within seconds;"
-                            + " upgrade to 1."
+                            + " does not serve ValidatingAdmissionPolicy, so another tool can start a VM at the wrong site, where it runs for a few seconds until it is stopped; upgrade to 1."
                             + MINOR_VERSION_WITH_POLICIES
                             + " or later");
         }
@@ -177,37 +175,43 @@ public final class Preflight {
                 ? ok(Check.VERSION, "Kubernetes " + shown)
                 : failed(
                         Check.VERSION,
-                        "Kubernetes " + shown + "; 1." + MIN_MINOR_VERSION + " or later is needed");
+                        "Kubernetes "
+                                + shown
+                                + " is not supported; upgrade to 1."
+                                + MIN_MINOR_VERSION
+                                + " or later");
     }
 
-    private static Finding rights(List<NeededRight> all) {
+    private static Finding rights(List<RequiredPermission> all) {
         if (all.isEmpty()) {
-            return ok(Check.RIGHTS, "all rights of rbac-workload.yaml are granted");
+            return ok(Check.RIGHTS, "all permissions in rbac-workload.yaml are granted");
         }
-        List<NeededRight> denied = all.stream().filter(right -> !isForTests(right)).toList();
+        List<RequiredPermission> denied = all.stream().filter(right -> !isForTests(right)).toList();
         if (denied.isEmpty()) {
             return new Finding(
                     Check.RIGHTS,
                     Outcome.WARNING,
-                    "TestFailovers cannot be carried out; apply rbac-workload.yaml");
+                    "missing permissions to run TestFailovers; apply rbac-workload.yaml");
         }
         if (denied.stream().allMatch(Preflight::isForQuiescing)) {
             return new Finding(
                     Check.RIGHTS,
                     Outcome.WARNING,
-                    "groups with shutdown: Quiesce wait for their guests to shut down; apply"
-                            + " rbac-workload.yaml");
+                    "missing permissions for shutdown: Quiesce, so those groups wait for a full guest shutdown; apply rbac-workload.yaml");
         }
         denied = denied.stream().filter(right -> !isForQuiescing(right)).toList();
         String lost = lostWithout(denied);
         denied = denied.stream().filter(right -> !isOfLaterReleases(right)).toList();
         if (denied.isEmpty()) {
-            return new Finding(Check.RIGHTS, Outcome.WARNING, lost + "; apply rbac-workload.yaml");
+            return new Finding(
+                    Check.RIGHTS,
+                    Outcome.WARNING,
+                    "missing permissions: " + lost + "; apply rbac-workload.yaml");
         }
         String some =
                 denied.stream()
                         .limit(MAX_SHOWN)
-                        .map(NeededRight::toString)
+                        .map(RequiredPermission::toString)
                         .collect(Collectors.joining(", "));
         String more =
                 denied.size() > MAX_SHOWN ? " and " + (denied.size() - MAX_SHOWN) + " more" : "";
@@ -216,41 +220,42 @@ public final class Preflight {
                 ? new Finding(
                         Check.RIGHTS,
                         Outcome.WARNING,
-                        "missing rights: " + some + more + "; Secrets of VMs will not be copied")
+                        "missing permissions: "
+                                + some
+                                + more
+                                + "; Secrets used by VMs will not be synced")
                 : failed(
                         Check.RIGHTS,
-                        "missing rights: " + some + more + "; apply rbac-workload.yaml");
+                        "missing permissions: " + some + more + "; apply rbac-workload.yaml");
     }
 
-    /** The function that is lost without rights that roles of earlier releases lack. */
-    private static String lostWithout(List<NeededRight> denied) {
+    /** What stops working without the permissions that ClusterRoles from older releases lack. */
+    private static String lostWithout(List<RequiredPermission> denied) {
         if (denied.stream().anyMatch(Preflight::isForMigrations)) {
-            return "a VM that is migrated live to another cluster is not recognized, and would be"
-                    + " started here again";
+            return "a live migration to another cluster cannot be detected, so the migrated VM would be restarted here";
         }
         if (denied.stream().anyMatch(Preflight::isForCancellingStarts)) {
             return "pending start requests cannot be cancelled, so KubeVirt may start a halted VM";
         }
         if (denied.stream().allMatch(Preflight::isForStartRequests)) {
-            return "VMs with runStrategy: Manual have Always while they start";
+            return "VMs with runStrategy: Manual are temporarily set to Always in order to start them";
         }
         return denied.stream().anyMatch(Preflight::isForRemoval)
-                ? "the admission policies of the fence cannot be removed with the deployment"
-                : "it is not known beforehand whether VMs exceed the quotas and limits of their"
-                        + " namespace";
+                ? "the fence's admission policies cannot be deleted when the deployment is removed"
+                : "VMs cannot be checked in advance against their namespace's quotas and limit ranges";
     }
 
-    private static boolean isForOperator(NeededRight right) {
+    private static boolean isForOperator(RequiredPermission right) {
         return right.group().equals(ApiGroups.DRBD) || isForSnapshots(right);
     }
 
-    private static boolean isForSnapshots(NeededRight right) {
+    private static boolean isForSnapshots(RequiredPermission right) {
         return right.group().equals(ResourceKind.VOLUME_SNAPSHOT.group())
                 || right.group().equals(ResourceKind.VOLUME_GROUP_SNAPSHOT.group());
     }
 
-    /** Rights that roles of earlier releases lack, and that only TestFailovers need. */
-    private static boolean isForTests(NeededRight right) {
+    /** Permissions that only TestFailovers need. ClusterRoles from older releases lack them. */
+    private static boolean isForTests(RequiredPermission right) {
         return right.resource().startsWith("testfailovers")
                 || isForSnapshots(right)
                 || right.resource().equals("networkpolicies")
@@ -259,34 +264,34 @@ public final class Preflight {
                 || (right.resource().equals("namespaces") && !right.name().equals("kube-system"));
     }
 
-    /** Rights that roles of earlier releases lack, and that a running deployment does not need. */
-    private static boolean isForRemoval(NeededRight right) {
+    /** Permissions that only a removal needs. ClusterRoles from older releases lack them. */
+    private static boolean isForRemoval(RequiredPermission right) {
         return right.group().equals("admissionregistration.k8s.io")
                 && (right.verb().equals("list") || right.verb().equals("delete"));
     }
 
-    private static boolean isForQuiescing(NeededRight right) {
+    private static boolean isForQuiescing(RequiredPermission right) {
         return right.resource().endsWith("freeze")
                 || (right.resource().equals("pods") && right.verb().equals("delete"));
     }
 
-    private static boolean isForMigrations(NeededRight right) {
+    private static boolean isForMigrations(RequiredPermission right) {
         return right.resource().equals("virtualmachineinstancemigrations");
     }
 
-    private static boolean isForLimits(NeededRight right) {
+    private static boolean isForLimits(RequiredPermission right) {
         return right.resource().equals("resourcequotas") || right.resource().equals("limitranges");
     }
 
-    private static boolean isForStartRequests(NeededRight right) {
+    private static boolean isForStartRequests(RequiredPermission right) {
         return right.resource().equals("virtualmachines/start");
     }
 
-    private static boolean isForCancellingStarts(NeededRight right) {
+    private static boolean isForCancellingStarts(RequiredPermission right) {
         return right.resource().equals("virtualmachines/status");
     }
 
-    private static boolean isOfLaterReleases(NeededRight right) {
+    private static boolean isOfLaterReleases(RequiredPermission right) {
         return isForStartRequests(right)
                 || isForCancellingStarts(right)
                 || isForRemoval(right)
@@ -297,17 +302,15 @@ public final class Preflight {
     /**
      * Checks whether the deployment's account may write the fence.
      *
-     * @param guards admission policies that let only another account write it in the deployment's
-     *     namespaces
+     * @param guards admission policies that restrict the fence in these namespaces to another
+     *     ServiceAccount
      */
     public static Finding fence(List<String> guards) {
         return guards.isEmpty()
-                ? ok(Check.FENCE, "no other deployment guards the fence here")
+                ? ok(Check.FENCE, "no conflicting admission policy from another deployment")
                 : failed(
                         Check.FENCE,
-                        "VMs cannot be fenced: an admission policy of another deployment, perhaps"
-                                + " a removed one, lets only its own account do so. If that"
-                                + " deployment is gone: kubectl delete"
+                        "VMs cannot be fenced because an admission policy restricts the fence to another deployment's ServiceAccount. If that deployment has been removed, run: kubectl delete"
                                 + " validatingadmissionpolicybinding,validatingadmissionpolicy "
                                 + String.join(" ", guards));
     }
@@ -324,7 +327,7 @@ public final class Preflight {
                 : failed(Check.VIRTUALIZATION, "KubeVirt is not installed");
     }
 
-    private static Finding storage(Answered seen, String declared) {
+    private static Finding storage(Reachable seen, String declared) {
         boolean linstor = seen.provisioners().contains(LINSTOR_CSI);
         boolean operator = seen.groups().contains(ApiGroups.DRBD);
         boolean found = declared.equals(DRBD_OPERATOR) ? operator : linstor;
@@ -350,35 +353,30 @@ public final class Preflight {
         List<String> warnings = new ArrayList<>();
         if (!seen.controllers().isEmpty()) {
             warnings.add(
-                    "run LINSTOR's controller outside both sites: it runs on this one ("
+                    "the LINSTOR controller runs at this site ("
                             + String.join(", ", seen.controllers())
-                            + "), and without it the other site can attach no volume when this one"
-                            + " is lost");
+                            + "), so the other site cannot attach volumes if this one is lost: run the controller outside both sites");
         }
         if (!seen.localOnly().isEmpty()) {
             warnings.add(
-                    "set allowRemoteVolumeAccess: \"true\" in storage class "
+                    "storage class "
                             + String.join(", ", seen.localOnly())
-                            + ": a VM may be started on a node without a replica");
+                            + " prevents VMs from starting on nodes without a replica: set allowRemoteVolumeAccess: \"true\"");
         }
         if (!seen.inPodNetwork().isEmpty()) {
             warnings.add(
-                    "set hostNetwork: true for LINSTOR's satellites, in a"
-                            + " LinstorSatelliteConfiguration: unless the sites share their pod"
-                            + " networks, no data is replicated from or to "
-                            + some(seen.inPodNetwork()));
+                    "LINSTOR satellites use the pod network ("
+                            + some(seen.inPodNetwork())
+                            + "), so they cannot replicate unless the sites share that network: set hostNetwork: true in a LinstorSatelliteConfiguration");
         }
         if (!seen.lockedOut().isEmpty()) {
             warnings.add(
-                    "add the toleration {key: siterecovery.trilio.io/not-ready, operator: Exists}"
-                            + " to spec.tolerations of the LinstorCluster: the node agents close"
-                            + " nodes with this taint until DRBD is connected, and without its"
-                            + " satellite DRBD is never connected ("
+                    "LINSTOR satellites do not tolerate the startup taint ("
                             + some(seen.lockedOut())
-                            + ")");
+                            + "), so DRBD cannot connect on a tainted node and the taint is never removed: add the toleration {key: siterecovery.trilio.io/not-ready, operator: Exists} to spec.tolerations of the LinstorCluster");
         }
         return warnings.isEmpty()
-                ? ok(Check.LINSTOR, "no controller of LINSTOR runs on this site")
+                ? ok(Check.LINSTOR, "the LINSTOR controller does not run at this site")
                 : new Finding(Check.LINSTOR, Outcome.WARNING, String.join("; ", warnings));
     }
 
@@ -393,12 +391,12 @@ public final class Preflight {
                         .filter(name -> !resources.contains(name))
                         .toList();
         return missing.isEmpty()
-                ? ok(Check.DEFINITIONS, "the custom resources are installed")
+                ? ok(Check.DEFINITIONS, "the CRDs are installed")
                 : failed(
                         Check.DEFINITIONS,
-                        "missing: "
+                        "missing CRDs: "
                                 + String.join(", ", missing)
-                                + "; apply the CRDs of Site Recovery");
+                                + "; apply the Site Recovery CRDs");
     }
 
     private static Finding agents(List<Agent> agents, Instant now) {
@@ -428,23 +426,22 @@ public final class Preflight {
             return new Finding(
                     Check.AGENTS,
                     Outcome.WARNING,
-                    "the state of DRBD cannot be read on "
+                    "the DRBD state cannot be read on "
                             + blind
-                            + ", so no VM can be moved from or to there; the log of the node"
-                            + " agent says why");
+                            + ", so VMs cannot fail over from or to those nodes; check the node agent's log");
         }
         Set<String> versions =
                 agents.stream().map(Agent::drbd).collect(Collectors.toCollection(TreeSet::new));
-        String shown = fresh.size() + " alive; DRBD " + String.join(", ", versions);
+        String shown = fresh.size() + " reporting; DRBD " + String.join(", ", versions);
         return fresh.size() < agents.size() || versions.size() > 1
                 ? new Finding(
                         Check.AGENTS,
                         Outcome.WARNING,
-                        shown + "; silent: " + (agents.size() - fresh.size()))
+                        shown + "; not reporting: " + (agents.size() - fresh.size()))
                 : ok(Check.AGENTS, shown);
     }
 
-    private static Finding clock(Answered seen) {
+    private static Finding clock(Reachable seen) {
         if (seen.clockAhead().isEmpty()) {
             return new Finding(
                     Check.CLOCK, Outcome.UNKNOWN, "the cluster does not report its time");
@@ -460,8 +457,7 @@ public final class Preflight {
                         Math.abs(ahead.toSeconds())
                                 + " s "
                                 + (ahead.isNegative() ? "behind" : "ahead of")
-                                + " the control plane's clock; synchronize the clocks, or the times"
-                                + " in messages will differ");
+                                + " the control plane's clock, so timestamps in messages will not match; synchronize the clocks");
     }
 
     private static Finding ok(Check check, String message) {

@@ -13,13 +13,13 @@ import java.util.Objects;
 public final class Removal {
 
     /**
-     * How long a forced removal waits for groups to be released and for an operation to end. After
-     * that it continues, even if a site is silent or the operation still runs.
+     * How long a forced removal waits for groups to be released and operations to finish. After
+     * that it proceeds, even if a site is unreachable or an operation is still running.
      */
     static final Duration FORCED_WAIT = Duration.ofSeconds(60);
 
     /**
-     * The reasons against a removal; empty if there are none.
+     * What blocks a removal; empty if nothing does.
      *
      * @param ownerships the GroupOwnerships of the deployment
      * @param failovers its Failovers
@@ -33,7 +33,7 @@ public final class Removal {
             String group = spec.path("namespace").asText() + "/" + spec.path("group").asText();
             String at = spec.path("holder").path("at").asText("");
             if (spec.path("holder").has("moving")) {
-                blockers.add("group " + group + " is being moved");
+                blockers.add("group " + group + " is failing over");
             } else if (!at.isEmpty() && !at.equals(primary)) {
                 blockers.add("group " + group + " is failed over to " + at);
             }
@@ -49,8 +49,8 @@ public final class Removal {
     /**
      * Whether a forced removal has waited long enough.
      *
-     * @param zone status of the ProtectionZone; its condition Removable says since when the removal
-     *     waits
+     * @param zone status of the ProtectionZone, whose Removable condition records when the wait
+     *     began
      */
     public static boolean isOverdue(ProtectionZoneStatus zone, Instant now) {
         List<Condition> conditions = zone.conditions() == null ? List.of() : zone.conditions();

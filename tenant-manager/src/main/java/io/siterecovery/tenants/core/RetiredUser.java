@@ -18,7 +18,8 @@ public record RetiredUser(String user, Instant until) {
     public static final String USER = "retired-user";
 
     /**
-     * Kept while the user is valid: Kafka may lose it, and its holders do not notice a rotation.
+     * Stored during the grace period so that the user can be recreated if Kafka loses it, because
+     * its clients may not have seen the rotation yet.
      */
     public static final String PASSWORD = "retired-password";
 
@@ -35,14 +36,14 @@ public record RetiredUser(String user, Instant until) {
                                         user, changed(secret).orElse(Instant.EPOCH).plus(grace)));
     }
 
-    /** When the present password was created, if the Secret says so. */
+    /** When the current password was created, if the Secret records it. */
     public static Optional<Instant> changed(Map<String, SecretText> secret) {
         return Optional.ofNullable(secret.get(ROTATED_AT))
                 .map(SecretText::text)
                 .map(RetiredUser::at);
     }
 
-    /** The rest of the grace period; zero or negative once the user may be removed. */
+    /** The remaining grace period; zero or negative once the user can be deleted. */
     public Duration left(Instant now) {
         return Duration.between(now, until);
     }

@@ -5,18 +5,18 @@ public enum Role {
     PRIMARY("primary"),
     DR("dr");
 
-    private final String word;
+    private final String value;
 
-    Role(String word) {
-        this.word = word;
+    Role(String value) {
+        this.value = value;
     }
 
-    public String word() {
-        return word;
+    public String value() {
+        return value;
     }
 
     /** Name of the Secret with the site's kubeconfig. */
     public String kubeconfigSecret() {
-        return word + "-kubeconfig";
+        return value + "-kubeconfig";
     }
 }

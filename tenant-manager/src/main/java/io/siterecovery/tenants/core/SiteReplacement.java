@@ -12,15 +12,15 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Decides whether a new cluster may take the role of a site.
+ * Decides whether a new cluster may replace a site.
  *
  * <p>Safety: the control plane never fences a retired cluster again. So that cluster must show no
  * sign of life, and no group may depend on it unless the user has abandoned that group by name.
  *
  * @param zone the deployment's ProtectionZone
  * @param candidate clusterId of the new cluster
- * @param reachable clusterIds that the site's stored kubeconfigs lead to now
- * @param reportingNodes nodes of the site's present cluster whose agents send heartbeats
+ * @param reachable clusterIds that are currently reachable through the site's stored kubeconfigs
+ * @param reportingNodes nodes of the site's current cluster whose agents are sending heartbeats
  * @param ownerships the deployment's GroupOwnerships
  * @param abandoned groups, as {@code <namespace>/<name>}, whose VMs need not be recovered
  */
@@ -43,25 +43,25 @@ public record SiteReplacement(
 
         record Replace(ReplacedSites next) implements Decision {}
 
-        /** The candidate has the role since an earlier request. */
+        /** An earlier request already replaced the site with this candidate. */
         record AlreadyReplaced() implements Decision {}
 
         /** The candidate can never have the role. */
         record Unsuitable(String message) implements Decision {}
 
-        /** The present cluster cannot be retired yet. */
+        /** The current cluster cannot be retired yet. */
         record InUse(String message) implements Decision {}
     }
 
     /** The clusterId of the cluster that has a role now; empty if it was never observed. */
     public static String clusterId(JsonNode zone, Role role, ReplacedSites replaced) {
-        String inZone = zone.path("spec").path(role.word()).path("clusterId").asText("");
-        return replaced.override(role.word(), inZone).orElse(inZone);
+        String inZone = zone.path("spec").path(role.value()).path("clusterId").asText("");
+        return replaced.override(role.value(), inZone).orElse(inZone);
     }
 
     public Decision decide() {
-        if (replaced.wasReplaced(role.word())
-                && isSameCluster(candidate, replaced.clusterId(role.word()))
+        if (replaced.wasReplaced(role.value())
+                && isSameCluster(candidate, replaced.clusterId(role.value()))
                 && isSameCluster(candidate, present())) {
             return new Decision.AlreadyReplaced();
         }
@@ -78,7 +78,7 @@ public record SiteReplacement(
                                 new Decision.Replace(
                                         replaced.with(
                                                 new ReplacedSites.Retired(
-                                                        role.word(),
+                                                        role.value(),
                                                         isPredecessorKnown() ? present() : ""),
                                                 candidate,
                                                 survivor())));
@@ -87,26 +87,26 @@ public record SiteReplacement(
     private Optional<String> unsuitable() {
         if (survivor().isEmpty()) {
             return Optional.of(
-                    ("%s has never been reachable, so the new cluster cannot be told apart from it."
-                                    + " Find out why: pgctl deployment preflight %s")
+                    ("%s has never been reachable, so the new cluster cannot be distinguished from it."
+                                    + " To find out why, run: pgctl deployment preflight %s")
                             .formatted(name(other()), deployment()));
         }
         if (isSameCluster(candidate, survivor())) {
             return Optional.of(
-                    ("the kubeconfig leads to %s, the other site of this deployment."
-                                    + " Use a kubeconfig of the new cluster")
+                    ("the kubeconfig points to %s, the other site of this deployment."
+                                    + " Use a kubeconfig for the new cluster")
                             .formatted(name(other())));
         }
         if (replaced.isRetired(candidate)) {
             return Optional.of(
-                    "the kubeconfig leads to a cluster that this deployment has retired. Its VMs and"
+                    "the kubeconfig points to a cluster that this deployment has retired. Its VMs and"
                             + " disks are outdated, so it cannot rejoin. Reinstall it, or use another cluster");
         }
         if (!isPredecessorKnown()
                 && reachable.stream().anyMatch(id -> isSameCluster(id, candidate))) {
             return Optional.of(
-                    ("the kubeconfig leads to the cluster that is %s now, so there is nothing to"
-                                    + " replace. Use a kubeconfig of the new cluster")
+                    ("the kubeconfig points to the cluster that is already %s, so there is nothing to"
+                                    + " replace. Use a kubeconfig for the new cluster")
                             .formatted(name(role)));
         }
         return replaced.retired().size() < MAX_RETIRED
@@ -120,7 +120,7 @@ public record SiteReplacement(
         return evidenceOfLife()
                 .map(
                         evidence ->
-                                ("%s is still reachable: %s. Only a site that is lost for good can be replaced."
+                                ("%s is still reachable: %s. Only a permanently lost site can be replaced."
                                                 + " Fail its groups over to %s, shut it down, and try again")
                                         .formatted(name(role), evidence, name(other())));
     }
@@ -142,7 +142,7 @@ public record SiteReplacement(
                 .filter(site -> site.path("name").asText().equals(name(role)))
                 .filter(site -> site.path("verdict").asText().equals("ApiOnlyDown"))
                 .findAny()
-                .map(_ -> "DRBD is connected to VMs that run there");
+                .map(_ -> "DRBD is still connected to nodes that run VMs there");
     }
 
     private Optional<String> operations() {
@@ -159,7 +159,7 @@ public record SiteReplacement(
                 .filter(groups -> !groups.isEmpty())
                 .map(
                         groups ->
-                                "a failover is in progress for %s. Wait until it ends, or cancel it: pgctl list failovers -A"
+                                "a failover is in progress for %s. Wait for it to finish, or cancel it. To find it, run: pgctl list failovers -A"
                                         .formatted(some(groups)));
     }
 
@@ -204,7 +204,7 @@ public record SiteReplacement(
     }
 
     private String name(Role of) {
-        return zone.path("spec").path(of.word()).path("name").asText();
+        return zone.path("spec").path(of.value()).path("name").asText();
     }
 
     private String deployment() {

@@ -19,7 +19,7 @@ public final class StartupTaintCheck {
                 new Finding(
                         Check.AGENTS,
                         Outcome.WARNING,
-                        "%d of %d node agents set no start-up taint, such as the one on %s. If this site returns after an emergency failover while the control plane is down, VMs can run at both sites. Set STARTUP_TAINT=on"
+                        "%d of %d node agents do not set the startup taint (for example, on %s). If this site returns after an emergency failover while the control plane is down, VMs can run at both sites. Set STARTUP_TAINT=on"
                                 .formatted(
                                         without.size(), agents.size(), without.getFirst().node())));
     }

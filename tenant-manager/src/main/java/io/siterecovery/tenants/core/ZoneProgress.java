@@ -25,17 +25,17 @@ public final class ZoneProgress {
     public static final String PREFLIGHT = "PreflightPassed";
     public static final String REMOVABLE = "Removable";
 
-    /** Reason of the condition about Kafka where the tenant-manager has written it. */
+    /** The reason of the Kafka condition when the tenant-manager writes it. */
     public static final String NO_BROKER = "NoBroker";
 
-    /** Present only if the brokers have lacked a user of the deployment before. */
+    /** Present only if one of the deployment's Kafka users has been missing at some point. */
     public static final String USERS = "KafkaUsersExist";
 
     /**
      * An observed condition.
      *
      * @param holds whether its status is True
-     * @param message what was seen, what it prevents and what to do
+     * @param message what was observed, what it prevents and what to do
      */
     public record Observed(String type, boolean holds, String reason, String message) {}
 
@@ -65,12 +65,9 @@ public final class ZoneProgress {
                 false,
                 "CreateThem",
                 missing.stream().allMatch(MissingUser::hasPassword)
-                        ? "the Kafka brokers do not let Site Recovery create users. Create these"
-                                + " with the passwords in their Secrets, or write users of your own"
-                                + " into the Secrets: "
+                        ? "Kafka does not allow Site Recovery to create users. Create the following users with the passwords in their Secrets, or store your own credentials in those Secrets: "
                                 + names
-                        : "Site Recovery cannot issue client certificates for Kafka. Write user.crt"
-                                + " and user.key of a user that the brokers let in into each Secret: "
+                        : "Site Recovery cannot issue Kafka client certificates. Add the user.crt and user.key of a valid Kafka user to each of these Secrets: "
                                 + names);
     }
 
@@ -98,7 +95,7 @@ public final class ZoneProgress {
         return with(before, phase, conditions);
     }
 
-    /** Adds or removes our condition about Kafka. One that the control plane has written stays. */
+    /** Adds or removes our Kafka condition. One written by the control plane is left unchanged. */
     public static ProtectionZoneStatus withKafka(
             ProtectionZoneStatus before, boolean reachable, Instant now) {
         List<Condition> conditions =
@@ -111,7 +108,7 @@ public final class ZoneProgress {
                             ZoneConditions.KAFKA,
                             "False",
                             NO_BROKER,
-                            "Kafka is unavailable (no broker responds to the tenant-manager), so node agents cannot report\nNext: restore Kafka; its data is not needed. See: pgctl explain kafka",
+                            "Kafka is unavailable (the tenant-manager cannot reach any broker), so VM states may be outdated and node agents cannot report\nNext: restore Kafka; its data is not needed. See: pgctl explain kafka",
                             now,
                             before.observedGeneration()));
         }
@@ -132,8 +129,8 @@ public final class ZoneProgress {
     }
 
     /**
-     * The phase after a preflight. An Active deployment stays Active, because the site verdicts
-     * report later faults.
+     * The phase after a preflight. An Active deployment stays Active, because later failures are
+     * reported in the site status.
      */
     public static String phase(ProtectionZoneStatus before, boolean passed) {
         return passed || ACTIVE.equals(before.phase()) ? ACTIVE : OBSERVING;

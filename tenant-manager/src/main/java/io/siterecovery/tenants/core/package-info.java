@@ -1,4 +1,4 @@
-/** The resources of a deployment, the rights on it, and the preflight. Pure. */
+/** Pure logic: a deployment's desired resources, its access rules and its preflight checks. */
 @NullMarked
 package io.siterecovery.tenants.core;
 

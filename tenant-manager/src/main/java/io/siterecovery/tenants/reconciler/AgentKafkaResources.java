@@ -47,11 +47,11 @@ final class AgentKafkaResources {
      *
      * @return time until an old password must be removed; empty if there is none
      */
-    Optional<Duration> establish(Set<String> sites) {
+    Optional<Duration> ensure(Set<String> sites) {
         Optional<Duration> later = Optional.empty();
         for (String site : sites) {
             Optional<Duration> due = credentials.ensureAgents(site);
-            kafka.establish(KafkaPlan.ofSite(site));
+            kafka.ensure(KafkaPlan.ofSite(site));
             later = Stream.concat(later.stream(), due.stream()).min(Comparator.naturalOrder());
         }
         return later;

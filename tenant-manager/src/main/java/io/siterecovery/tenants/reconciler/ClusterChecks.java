@@ -12,15 +12,15 @@ import io.siterecovery.tenants.adapter.CredentialReader;
 import io.siterecovery.tenants.adapter.Inspection;
 import io.siterecovery.tenants.adapter.Quorum;
 import io.siterecovery.tenants.core.AgentActionCheck;
-import io.siterecovery.tenants.core.GrantedTerms;
 import io.siterecovery.tenants.core.InspectionResult;
-import io.siterecovery.tenants.core.InspectionResult.Answered;
-import io.siterecovery.tenants.core.InspectionResult.NotTried;
+import io.siterecovery.tenants.core.InspectionResult.Reachable;
+import io.siterecovery.tenants.core.InspectionResult.Rejected;
 import io.siterecovery.tenants.core.Manifests;
 import io.siterecovery.tenants.core.Preflight;
 import io.siterecovery.tenants.core.Preflight.Finding;
 import io.siterecovery.tenants.core.Role;
 import io.siterecovery.tenants.core.StartupTaintCheck;
+import io.siterecovery.tenants.core.TenantPolicy;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -35,7 +35,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Checks the clusters of a deployment, within the address ranges that the platform allows.
  *
  * @param addresses rules for all deployments
- * @param seen UID of each cluster that answered, by deployment and role
+ * @param observedUids UID of each cluster that responded, by deployment and role
  */
 public record ClusterChecks(
         Quorum quorum,
@@ -43,7 +43,7 @@ public record ClusterChecks(
         AgentHeartbeats agents,
         AddressRules addresses,
         Clock clock,
-        Map<String, Map<Role, String>> seen) {
+        Map<String, Map<Role, String>> observedUids) {
 
     public ClusterChecks(
             Quorum quorum,
@@ -56,25 +56,25 @@ public record ClusterChecks(
 
     /** Checks both clusters with the kubeconfigs that are in use. */
     public Map<Role, List<Finding>> preflight(
-            String deployment, JsonNode zone, GrantedTerms terms) {
+            String deployment, JsonNode zone, TenantPolicy terms) {
         Map<Role, List<Finding>> findings = new EnumMap<>(Role.class);
         for (Role role : Role.values()) {
-            JsonNode site = zone.path("spec").path(role.word());
+            JsonNode site = zone.path("spec").path(role.value());
             InspectionResult cluster =
                     kubeconfig(deployment, role)
                             .map(text -> of(site.path("name").asText(), text, terms))
                             .orElse(
-                                    new NotTried(
+                                    new Rejected(
                                             "the Secret "
                                                     + role.kubeconfigSecret()
                                                     + " is missing"));
             remember(deployment, role, cluster);
-            List<Finding> found = new ArrayList<>(judge(cluster, site, zone));
+            List<Finding> found = new ArrayList<>(evaluate(cluster, site, zone));
             kubeconfig(deployment, role)
-                    .map(CredentialReader::life)
+                    .map(CredentialReader::lifetime)
                     .map(life -> life.finding(role, clock.instant()))
                     .ifPresent(found::add);
-            if (cluster instanceof Answered answered) {
+            if (cluster instanceof Reachable answered) {
                 found.add(fence(deployment, zone, role, terms));
                 StartupTaintCheck.of(answered.agents()).ifPresent(found::add);
                 if (zone.at("/spec/drbdActions").asText().equals(ProtectionZoneSpec.AGENT)) {
@@ -86,13 +86,13 @@ public record ClusterChecks(
         return findings;
     }
 
-    private Finding fence(String deployment, JsonNode zone, Role role, GrantedTerms terms) {
-        String site = zone.path("spec").path(role.word()).path("name").asText();
+    private Finding fence(String deployment, JsonNode zone, Role role, TenantPolicy terms) {
+        String site = zone.path("spec").path(role.value()).path("name").asText();
         return Preflight.fence(
                 kubeconfig(deployment, role)
                         .map(
                                 text ->
-                                        inspection.guards(
+                                        inspection.conflictingPolicies(
                                                 site,
                                                 text,
                                                 rules(terms),
@@ -111,22 +111,19 @@ public record ClusterChecks(
     }
 
     /** Checks one cluster with a new kubeconfig. */
-    public List<Finding> tryOut(
-            JsonNode zone, Role role, SecretText kubeconfig, GrantedTerms terms) {
-        JsonNode site = zone.path("spec").path(role.word());
-        return judge(of(site.path("name").asText(), kubeconfig, terms), site, zone);
+    public List<Finding> validate(
+            JsonNode zone, Role role, SecretText kubeconfig, TenantPolicy terms) {
+        JsonNode site = zone.path("spec").path(role.value());
+        return evaluate(of(site.path("name").asText(), kubeconfig, terms), site, zone);
     }
 
-    /**
-     * The reason why a kubeconfig is refused without a call to its cluster; empty if it may be
-     * tried.
-     */
-    public Optional<String> refusal(SecretText kubeconfig, GrantedTerms terms) {
+    /** Why a kubeconfig is rejected before connecting to its cluster; empty if it can be tried. */
+    public Optional<String> refusal(SecretText kubeconfig, TenantPolicy terms) {
         return inspection.refusal(kubeconfig, rules(terms));
     }
 
-    /** UID of the cluster that a kubeconfig leads to; empty if it cannot be read now. */
-    Optional<String> uid(String name, SecretText kubeconfig, GrantedTerms terms) {
+    /** The UID of the cluster that a kubeconfig points to; empty if it cannot be read now. */
+    Optional<String> uid(String name, SecretText kubeconfig, TenantPolicy terms) {
         return inspection.uid(name, kubeconfig, rules(terms));
     }
 
@@ -135,19 +132,19 @@ public record ClusterChecks(
      *
      * @return the reason for each site where some remain; empty if none do
      */
-    List<String> removeTraces(String deployment, JsonNode zone, GrantedTerms terms) {
+    List<String> cleanUp(String deployment, JsonNode zone, TenantPolicy terms) {
         List<String> left = new ArrayList<>();
         for (Role role : Role.values()) {
-            String site = zone.path("spec").path(role.word()).path("name").asText();
+            String site = zone.path("spec").path(role.value()).path("name").asText();
             kubeconfig(deployment, role)
                     .flatMap(
                             text ->
-                                    inspection.removeTraces(
+                                    inspection.cleanUp(
                                             site,
                                             text,
                                             rules(terms),
                                             deployment,
-                                            had(zone),
+                                            allNamespaces(zone),
                                             quorum.deletions()))
                     .ifPresent(why -> left.add(site + ": " + why));
         }
@@ -155,39 +152,39 @@ public record ClusterChecks(
     }
 
     /**
-     * The namespaces that the deployment had, including those that it has not given back yet;
-     * empty: all.
+     * The deployment's namespaces, including those that it has not released yet; empty means all.
      */
-    private static List<String> had(JsonNode zone) {
+    private static List<String> allNamespaces(JsonNode zone) {
         Set<String> names = new TreeSet<>(namespaces(zone));
         if (!names.isEmpty()) {
             zone.at("/status/namespaces")
-                    .forEach(place -> names.add(place.asText().replaceFirst("^[^/]*/", "")));
+                    .forEach(entry -> names.add(entry.asText().replaceFirst("^[^/]*/", "")));
         }
         return names.contains("*") ? List.of() : List.copyOf(names);
     }
 
-    Map<Role, String> sitesSeen(String deployment) {
-        return seen.getOrDefault(deployment, Map.of());
+    Map<Role, String> observedSites(String deployment) {
+        return observedUids.getOrDefault(deployment, Map.of());
     }
 
-    InspectionResult of(String name, SecretText kubeconfig, GrantedTerms terms) {
+    InspectionResult of(String name, SecretText kubeconfig, TenantPolicy terms) {
         AddressRules rules;
         try {
             rules = rules(terms);
         } catch (IllegalArgumentException e) {
-            return new NotTried("an allowed address range is invalid: " + e.getMessage());
+            return new Rejected("an allowed address range is invalid: " + e.getMessage());
         }
         InspectionResult cluster = inspection.of(name, kubeconfig, rules);
-        if (!(cluster instanceof Answered answered)) {
+        if (!(cluster instanceof Reachable answered)) {
             return cluster;
         }
         return !terms.platformSite() && isQuorum(answered)
-                ? new NotTried("the kubeconfig leads to the quorum cluster, which cannot be a site")
+                ? new Rejected(
+                        "the kubeconfig points to the quorum cluster, which cannot be a site")
                 : answered.with(agents.at(answered.siteId()));
     }
 
-    private boolean isQuorum(Answered cluster) {
+    private boolean isQuorum(Reachable cluster) {
         return await(
                 quorum.cluster()
                         .identify()
@@ -196,22 +193,23 @@ public record ClusterChecks(
     }
 
     private void remember(String deployment, Role role, InspectionResult cluster) {
-        if (cluster instanceof Answered answered) {
-            seen.computeIfAbsent(deployment, none -> new ConcurrentHashMap<>())
+        if (cluster instanceof Reachable answered) {
+            observedUids
+                    .computeIfAbsent(deployment, none -> new ConcurrentHashMap<>())
                     .put(role, answered.uid());
         }
     }
 
-    private List<Finding> judge(InspectionResult cluster, JsonNode site, JsonNode zone) {
+    private List<Finding> evaluate(InspectionResult cluster, JsonNode site, JsonNode zone) {
         String expected = site.path("clusterId").asText("");
-        return Preflight.judge(
+        return Preflight.evaluate(
                 cluster,
                 expected.isEmpty() ? null : expected,
                 zone.path("spec").path("storageModel").asText("linstor"),
                 clock.instant());
     }
 
-    private AddressRules rules(GrantedTerms terms) {
+    private AddressRules rules(TenantPolicy terms) {
         return addresses
                 .allowing(terms.allowedCidrs().stream().map(Cidr::parse).toList())
                 .onPlatformSite(terms.platformSite());

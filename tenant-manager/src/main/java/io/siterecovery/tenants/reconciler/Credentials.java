@@ -16,7 +16,7 @@ import io.siterecovery.tenants.adapter.Passwords;
 import io.siterecovery.tenants.adapter.Quorum;
 import io.siterecovery.tenants.core.KafkaCredential;
 import io.siterecovery.tenants.core.KafkaPlan;
-import io.siterecovery.tenants.core.KafkaPlan.Party;
+import io.siterecovery.tenants.core.KafkaPlan.ClientRole;
 import io.siterecovery.tenants.core.KafkaPlan.Slot;
 import io.siterecovery.tenants.core.Manifests;
 import io.siterecovery.tenants.core.RetiredUser;
@@ -57,7 +57,7 @@ final class Credentials {
      * The user that a Secret names.
      *
      * @param first the user that Site Recovery would create for it
-     * @param usable whether the brokers let it in
+     * @param usable whether it can authenticate
      */
     record InUse(
             String secret, String first, KafkaCredential credential, boolean ours, boolean usable) {
@@ -106,7 +106,7 @@ final class Credentials {
         this.ages = ages;
     }
 
-    private static Login of(String deployment, Party party) {
+    private static Login of(String deployment, ClientRole party) {
         return new Login(
                 deployment,
                 Manifests.namespaceOf(deployment),
@@ -136,7 +136,7 @@ final class Credentials {
      *
      * @return time until the next removal of a user; empty if none is due
      */
-    Optional<Duration> ensure(String deployment, Party party) {
+    Optional<Duration> ensure(String deployment, ClientRole party) {
         return ensure(of(deployment, party));
     }
 
@@ -152,7 +152,7 @@ final class Credentials {
     /** The users of a deployment and of the agents of its clusters. */
     List<InUse> inUse(String deployment, Set<String> sites) {
         return Stream.concat(
-                        Stream.of(Party.values()).map(party -> of(deployment, party)),
+                        Stream.of(ClientRole.values()).map(party -> of(deployment, party)),
                         sites.stream().sorted().map(this::ofAgents))
                 .flatMap(login -> Stream.ofNullable(inUse.get(key(login))))
                 .toList();
@@ -186,7 +186,7 @@ final class Credentials {
 
     /** Drops the metrics of a removed deployment's credentials. */
     void forget(String deployment) {
-        for (Party party : Party.values()) {
+        for (ClientRole party : ClientRole.values()) {
             ages.forget(deployment, party.secret());
         }
     }
@@ -199,7 +199,7 @@ final class Credentials {
      * @return the earliest time of the next rotation, if the user before the last one is still
      *     valid; empty if the rotation is done
      */
-    Optional<Instant> rotate(String deployment, Party party) {
+    Optional<Instant> rotate(String deployment, ClientRole party) {
         return rotate(of(deployment, party));
     }
 
@@ -218,7 +218,7 @@ final class Credentials {
                         .orElseThrow(
                                 () ->
                                         new IllegalStateException(
-                                                "the credential does not exist yet"));
+                                                "the credential has not been created yet"));
         Optional<Instant> tooSoon =
                 RetiredUser.in(present, login.grace())
                         .filter(retired -> retired.left(clock.instant()).isPositive())
@@ -227,19 +227,18 @@ final class Credentials {
             return tooSoon;
         }
         SecretText old = present.getOrDefault(USER, NONE);
-        if (!login.owns(old.text()) || !kafka.users().areCreated(new KafkaCredential(present))) {
+        if (!login.owns(old.text()) || !kafka.users().canCreate(new KafkaCredential(present))) {
             throw new KubernetesFailure(
                     KubernetesFailure.Reason.CONFLICT,
                     409,
-                    "Site Recovery did not create this Kafka user; replace its password or"
-                            + " certificate at the brokers, then in the Secret "
+                    "this Kafka user is not managed by Site Recovery; change its password or certificate in Kafka, then update the Secret "
                             + key(login));
         }
         String user = login.otherThan(old.text());
         SecretText password = Passwords.next();
         KafkaCredential next = other(present, user, password);
         kafka.users().setPassword(next);
-        kafka.users().tryOut(next);
+        kafka.users().verifyLogin(next);
         ObjectNode patch = KubernetesJson.mapper().createObjectNode();
         patch.putObject("data")
                 .put(USER, Manifests.encoded(SecretText.of(user)))
@@ -306,17 +305,17 @@ final class Credentials {
             }
             values.put(RetiredUser.ROTATED_AT, now());
             quorum.create(Manifests.secret(login.namespace(), login.secret(), values));
-            // If two processes try at the same time, one of them creates the Secret. Its content
-            // counts.
+            // Another process may have created the Secret first, so use whatever is stored.
             present = quorum.secret(login.namespace(), login.secret());
         }
         Map<String, SecretText> secret =
                 present.orElseThrow(
-                        () -> new IllegalStateException("Secret " + login.secret() + " is gone"));
+                        () -> new IllegalStateException("Secret " + login.secret() + " not found"));
         secret.putAll(updateBrokers(login, secret));
         KafkaCredential credential = credential(login, secret);
         boolean ours = login.owns(credential.user());
-        boolean usable = ours ? kafka.users().ensure(credential) : kafka.users().logsIn(credential);
+        boolean usable =
+                ours ? kafka.users().ensure(credential) : kafka.users().canLogIn(credential);
         inUse.put(key(login), new InUse(key(login), login.first(), credential, ours, usable));
         return secret;
     }
@@ -333,8 +332,8 @@ final class Credentials {
     }
 
     /**
-     * Updates how the brokers are reached, for example after their authority was replaced. A Secret
-     * with other addresses than ours is for another listener, which only its author knows.
+     * Updates the broker connection settings, for example after a CA rotation. A Secret with
+     * different bootstrap servers is for another listener, whose settings we do not know.
      *
      * @return the changed entries
      */

@@ -10,14 +10,14 @@ import io.siterecovery.platform.KubernetesFailure.Reason;
 import io.siterecovery.tenants.adapter.DeletionEvents.Cause;
 import io.siterecovery.tenants.adapter.KafkaAccess;
 import io.siterecovery.tenants.adapter.Quorum;
-import io.siterecovery.tenants.core.DeploymentOrder;
-import io.siterecovery.tenants.core.GrantedTerms;
+import io.siterecovery.tenants.core.DeploymentRequest;
 import io.siterecovery.tenants.core.KafkaPlan;
-import io.siterecovery.tenants.core.KafkaPlan.Party;
+import io.siterecovery.tenants.core.KafkaPlan.ClientRole;
 import io.siterecovery.tenants.core.Manifests;
 import io.siterecovery.tenants.core.Preflight;
 import io.siterecovery.tenants.core.Preflight.Finding;
 import io.siterecovery.tenants.core.Role;
+import io.siterecovery.tenants.core.TenantPolicy;
 import io.siterecovery.tenants.core.ZoneProgress;
 import io.siterecovery.tenants.core.ZoneProgress.Observed;
 import io.vertx.core.Context;
@@ -42,9 +42,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reconciles deployments: creates what an order or a ProtectionZone asks for, checks it, and
- * removes it when the zone is deleted. Each reconciliation starts from the observed state, so it
- * can continue after an interruption at any point.
+ * Reconciles deployments: creates what a request or a ProtectionZone specifies, checks it, and
+ * removes it when the zone is deleted. Each reconcile starts from the observed state, so it can
+ * resume after an interruption at any point.
  */
 public final class DeploymentReconciler {
 
@@ -52,8 +52,8 @@ public final class DeploymentReconciler {
     private static final Duration RETRY_UNTIL_ACTIVE = Duration.ofSeconds(5);
     private static final Duration RETRY_USERS = Duration.ofSeconds(30);
 
-    /** Users that other people created may expire or lose their rights at any time. */
-    private static final Duration CHECK_BROUGHT_USERS = Duration.ofMinutes(5);
+    /** Externally managed users can expire or lose their ACLs at any time. */
+    private static final Duration CHECK_EXTERNAL_USERS = Duration.ofMinutes(5);
 
     private static final Duration RETRY_AFTER_REMOVAL = Duration.ofSeconds(1);
 
@@ -64,7 +64,7 @@ public final class DeploymentReconciler {
     private final KafkaAccess kafka;
     private final Credentials credentials;
     private final Deployments deployments;
-    private final DeploymentOrders orders;
+    private final DeploymentRequests requests;
     private final ClusterChecks checks;
     private final Clock clock;
     private final ReconcileQueue queue;
@@ -72,7 +72,7 @@ public final class DeploymentReconciler {
     private final Removals removals;
     private final AgentKafkaResources sites;
     private final Kubeconfigs kubeconfigs;
-    private final KafkaLosses losses;
+    private final KafkaDriftDetector losses;
     private final KafkaOutages kafkaOutages;
 
     /**
@@ -101,7 +101,7 @@ public final class DeploymentReconciler {
         this.clock = clock;
         String namespace = configuration.onboarding().namespace();
         this.deployments = new Deployments(quorum.cluster(), namespace);
-        this.orders = new DeploymentOrders(quorum, deployments);
+        this.requests = new DeploymentRequests(quorum, deployments);
         this.credentials =
                 new Credentials(
                         quorum,
@@ -113,7 +113,7 @@ public final class DeploymentReconciler {
         this.zones = new ZoneWrites(quorum, clock);
         this.removals = new Removals(quorum, kafka, deployments, checks, zones, clock);
         this.kubeconfigs = new Kubeconfigs(quorum);
-        this.losses = new KafkaLosses(kafka);
+        this.losses = new KafkaDriftDetector(kafka);
         this.kafkaOutages = new KafkaOutages(deployments, zones);
         this.sites = new AgentKafkaResources(kafka, credentials, deployments);
         this.queue = new ReconcileQueue(vertx, context, this::reconcile);
@@ -122,7 +122,7 @@ public final class DeploymentReconciler {
     public void start() {
         deployments.follow(queue::add, () -> queue.add(AgentKafkaResources.QUEUE_KEY));
         kubeconfigs.follow(queue::add);
-        queue.add(KafkaLosses.QUEUE_KEY);
+        queue.add(KafkaDriftDetector.QUEUE_KEY);
     }
 
     public void stop() {
@@ -135,26 +135,23 @@ public final class DeploymentReconciler {
         return deployments;
     }
 
-    /** Stores an order durably and starts to carry it out. */
-    public void accept(DeploymentOrder order, Map<String, String> annotations) {
-        orders.store(order, annotations);
+    /** Persists a request and enqueues it. */
+    public void accept(DeploymentRequest order, Map<String, String> annotations) {
+        requests.store(order, annotations);
         queue.add(order.name());
     }
 
-    /** Withdraws an order that has not become a deployment yet. */
+    /** Cancels a request whose deployment has not been created yet. */
     public void withdraw(String deployment) {
-        orders.withdraw(deployment);
+        requests.withdraw(deployment);
     }
 
-    /** The order of a deployment that is not complete yet. */
-    public Optional<DeploymentOrder> orderOf(String deployment) {
-        return orders.of(deployment);
+    /** The request for a deployment that is still being created. */
+    public Optional<DeploymentRequest> requestOf(String deployment) {
+        return requests.of(deployment);
     }
 
-    /**
-     * Replaces a kubeconfig by a tested one. The instance that runs the deployment notices the
-     * change.
-     */
+    /** Stores a validated kubeconfig. The instance that runs the deployment picks up the change. */
     public void replaceKubeconfig(String deployment, Role role, SecretText kubeconfig) {
         kubeconfigs.replace(deployment, role, kubeconfig);
     }
@@ -166,7 +163,7 @@ public final class DeploymentReconciler {
      *     rotation is done
      * @throws KubernetesFailure if another rotation is running
      */
-    public Optional<Instant> rotate(String deployment, Party party) {
+    public Optional<Instant> rotate(String deployment, ClientRole party) {
         return rotate(deployment, deployment, () -> credentials.rotate(deployment, party));
     }
 
@@ -185,7 +182,7 @@ public final class DeploymentReconciler {
             String deployment, String credential, Supplier<Optional<Instant>> rotation) {
         if (!rotating.add(credential)) {
             throw new KubernetesFailure(
-                    Reason.CONFLICT, 409, "another rotation of this credential is running");
+                    Reason.CONFLICT, 409, "a rotation of this credential is already in progress");
         }
         Optional<Instant> tooSoon;
         try {
@@ -199,7 +196,7 @@ public final class DeploymentReconciler {
         return tooSoon;
     }
 
-    /** The reasons against a removal. */
+    /** What blocks a removal. */
     public List<String> blockers(String deployment, JsonNode zone) {
         return removals.blockers(deployment, zone);
     }
@@ -209,15 +206,15 @@ public final class DeploymentReconciler {
             sites.removeUnused();
             return Optional.empty();
         }
-        if (deployment.equals(KafkaLosses.QUEUE_KEY)) {
-            for (String affected : kafkaOutages.during(losses::look)) {
+        if (deployment.equals(KafkaDriftDetector.QUEUE_KEY)) {
+            for (String affected : kafkaOutages.during(losses::detect)) {
                 established.remove(affected);
                 queue.add(affected);
             }
-            return Optional.of(KafkaLosses.INTERVAL);
+            return Optional.of(KafkaDriftDetector.INTERVAL);
         }
         Optional<JsonNode> zone = deployments.zone(deployment);
-        Optional<JsonNode> order = deployments.order(deployment);
+        Optional<JsonNode> order = deployments.request(deployment);
         if (zone.isPresent() && Deployments.isBeingDeleted(zone.get())) {
             established.remove(deployment);
             losses.forget(deployment);
@@ -225,7 +222,10 @@ public final class DeploymentReconciler {
             return removals.remove(deployment, zone.get());
         }
         if (order.isPresent()) {
-            return order.get().path("metadata").path("annotations").has(DeploymentOrders.WITHDRAWN)
+            return order.get()
+                            .path("metadata")
+                            .path("annotations")
+                            .has(DeploymentRequests.WITHDRAWN)
                     ? removals.forget(deployment)
                     : provision(deployment);
         }
@@ -241,19 +241,19 @@ public final class DeploymentReconciler {
     }
 
     private Optional<Duration> provision(String deployment) {
-        Optional<DeploymentOrder> read = orders.of(deployment);
+        Optional<DeploymentRequest> read = requests.of(deployment);
         if (read.isEmpty()) {
             return Optional.empty();
         }
-        DeploymentOrder order = read.get();
-        Manifests.Manifest namespace = Manifests.namespace(deployment, GrantedTerms.of(order));
-        orders.annotations(deployment)
+        DeploymentRequest order = read.get();
+        Manifests.Manifest namespace = Manifests.namespace(deployment, TenantPolicy.of(order));
+        requests.annotations(deployment)
                 .forEach(namespace.object().withObject("/metadata/annotations")::put);
         Optional<JsonNode> present = quorum.get(ResourceKind.NAMESPACE, "", namespace.name());
         if (present.isPresent()
                 && (Deployments.isBeingDeleted(present.get()) || !Quorum.isOurs(present.get()))) {
-            // A namespace that is being deleted will be gone soon. The API has refused foreign
-            // ones.
+            // A terminating namespace will be gone soon. The API has already rejected requests for
+            // namespaces that we do not manage.
             return Optional.of(RETRY_AFTER_REMOVAL);
         }
         quorum.ensure(namespace);
@@ -261,17 +261,17 @@ public final class DeploymentReconciler {
         for (Role role : Role.values()) {
             SecretText kubeconfig = order.clusters().of(role).kubeconfig();
             quorum.ensure(Manifests.kubeconfig(deployment, role, kubeconfig));
-            checks.uid(order.clusters().of(role).name(), kubeconfig, GrantedTerms.of(order))
+            checks.uid(order.clusters().of(role).name(), kubeconfig, TenantPolicy.of(order))
                     .ifPresent(uid -> ids.put(role, uid));
         }
-        establish(deployment, GrantedTerms.of(order), Set.of());
+        ensureResources(deployment, TenantPolicy.of(order), Set.of());
         if (deployments.zone(deployment).isEmpty()) {
             quorum.create(Manifests.zone(deployment, order.zone(ids)));
         }
         quorum.deleteIfOurs(
                 ResourceKind.SECRET,
                 deployments.platformNamespace(),
-                Deployments.orderName(deployment),
+                Deployments.requestSecretName(deployment),
                 Cause.DEPLOYMENT_CREATED);
         LOG.atInfo().addKeyValue("tenant", deployment).log("deployment created");
         return Optional.empty();
@@ -279,8 +279,8 @@ public final class DeploymentReconciler {
 
     private Optional<Duration> reconcileExisting(String deployment, JsonNode zone) {
         JsonNode namespace = deployments.namespace(deployment).orElseThrow();
-        GrantedTerms terms = termsOf(namespace);
-        zones.hold(zone);
+        TenantPolicy terms = policyOf(namespace);
+        zones.addFinalizer(zone);
         if (zones.pinSites(zone, SiteReplacements.replacedIn(namespace))) {
             // The change of the zone starts the next reconciliation.
             return Optional.empty();
@@ -296,7 +296,8 @@ public final class DeploymentReconciler {
                         .isPresent();
         if (overdue || !state.equals(established.get(deployment))) {
             nextCheck.remove(deployment);
-            establish(deployment, terms, used).ifPresent(wait -> checkAgain(deployment, wait));
+            ensureResources(deployment, terms, used)
+                    .ifPresent(wait -> checkAgain(deployment, wait));
             established.put(deployment, state);
             reportUsers(deployment, zone, used);
             // The deployment may have stopped using another site.
@@ -322,16 +323,17 @@ public final class DeploymentReconciler {
      *
      * @return time until an old password must be removed; empty if there is none
      */
-    private Optional<Duration> establish(String deployment, GrantedTerms terms, Set<String> used) {
-        Manifests.guards(deployment).forEach(quorum::ensure);
+    private Optional<Duration> ensureResources(
+            String deployment, TenantPolicy terms, Set<String> used) {
+        Manifests.namespaceResources(deployment).forEach(quorum::ensure);
         KafkaPlan plan =
                 KafkaPlan.ofDeployment(deployment, terms.limits(), used)
                         .withActions(
                                 deployment,
                                 terms.isolation().equals("dedicated") ? used : Set.of());
-        kafka.establish(plan);
-        Optional<Duration> later = sites.establish(used);
-        for (Party party : Party.values()) {
+        kafka.ensure(plan);
+        Optional<Duration> later = sites.ensure(used);
+        for (ClientRole party : ClientRole.values()) {
             Optional<Duration> nextCheck = credentials.ensure(deployment, party);
             later =
                     Stream.concat(later.stream(), nextCheck.stream())
@@ -343,19 +345,18 @@ public final class DeploymentReconciler {
             if (user.ours()) {
                 names.add(KafkaPlan.userNamed(user.name()));
             } else if (user.usable()) {
-                kafka.establish(plan.rightsFor(user.first(), user.name()));
+                kafka.ensure(plan.aclsFor(user.first(), user.name()));
                 used.forEach(
                         site ->
-                                kafka.establish(
-                                        KafkaPlan.ofSite(site)
-                                                .rightsFor(user.first(), user.name())));
+                                kafka.ensure(
+                                        KafkaPlan.ofSite(site).aclsFor(user.first(), user.name())));
             }
         }
         losses.created(deployment, Set.copyOf(names));
         return later;
     }
 
-    /** Names the Kafka users that cannot log in and that we cannot create. */
+    /** Reports the Kafka users that cannot log in and that we cannot create. */
     private void reportUsers(String deployment, JsonNode zone, Set<String> used) {
         List<Credentials.InUse> users = credentials.inUse(deployment, used);
         List<ZoneProgress.MissingUser> missing =
@@ -371,7 +372,7 @@ public final class DeploymentReconciler {
         if (!missing.isEmpty()) {
             checkAgain(deployment, RETRY_USERS);
         } else if (!users.stream().allMatch(Credentials.InUse::ours)) {
-            checkAgain(deployment, CHECK_BROUGHT_USERS);
+            checkAgain(deployment, CHECK_EXTERNAL_USERS);
         }
         if (!missing.isEmpty() || ZoneProgress.has(ZoneWrites.status(zone), ZoneProgress.USERS)) {
             zones.report(
@@ -391,9 +392,9 @@ public final class DeploymentReconciler {
 
     /** Runs the preflight and reports its result in the zone; returns whether it passed. */
     private boolean check(
-            String deployment, JsonNode zone, GrantedTerms terms, Optional<String> refusal) {
+            String deployment, JsonNode zone, TenantPolicy terms, Optional<String> refusal) {
         Map<Role, List<Finding>> findings = checks.preflight(deployment, zone, terms);
-        zones.learnSites(zone, checks.sitesSeen(deployment));
+        zones.recordSites(zone, checks.observedSites(deployment));
         boolean passed =
                 refusal.isEmpty() && findings.values().stream().allMatch(Preflight::passed);
         if (findings.values().stream().allMatch(Preflight::passed)) {
@@ -404,7 +405,7 @@ public final class DeploymentReconciler {
                 (role, found) -> {
                     if (!Preflight.passed(found)) {
                         faults.add(
-                                zone.path("spec").path(role.word()).path("name").asText()
+                                zone.path("spec").path(role.value()).path("name").asText()
                                         + ": "
                                         + Preflight.summary(found));
                     }
@@ -417,7 +418,7 @@ public final class DeploymentReconciler {
                                 ZoneProgress.PROVISIONED,
                                 true,
                                 "Made",
-                                "the namespace, topics, users and rights exist"),
+                                "the namespace and the Kafka topics, users and ACLs exist"),
                         new Observed(
                                 ZoneProgress.PREFLIGHT,
                                 passed,
@@ -428,9 +429,9 @@ public final class DeploymentReconciler {
         return passed;
     }
 
-    /** The terms that the platform has written on a deployment's Namespace. */
-    public static GrantedTerms termsOf(JsonNode namespace) {
-        return GrantedTerms.read(
+    /** The tenant policy stored on a deployment's Namespace. */
+    public static TenantPolicy policyOf(JsonNode namespace) {
+        return TenantPolicy.read(
                 texts(namespace.path("metadata").path("labels")),
                 texts(namespace.path("metadata").path("annotations")));
     }

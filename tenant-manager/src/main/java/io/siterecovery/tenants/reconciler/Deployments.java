@@ -28,14 +28,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The existing and the ordered deployments, from watches on the quorum cluster: Namespaces,
- * ProtectionZones, and orders that are not complete.
+ * A cache of existing and requested deployments, fed by watches on the quorum cluster for
+ * Namespaces, ProtectionZones and pending requests.
  */
 public final class Deployments {
 
     private static final Logger LOG = LoggerFactory.getLogger(Deployments.class);
 
-    /** Label of an order's Secret. */
+    /** Labels the Secret that stores a request. */
     static final String ORDER_LABEL = ApiGroups.PREFIX + "order";
 
     private static final int SITE_ID_LENGTH = 12;
@@ -45,7 +45,7 @@ public final class Deployments {
     private final String platformNamespace;
     private final SortedMap<String, JsonNode> namespaces = new ConcurrentSkipListMap<>();
     private final SortedMap<String, JsonNode> zones = new ConcurrentSkipListMap<>();
-    private final SortedMap<String, JsonNode> orders = new ConcurrentSkipListMap<>();
+    private final SortedMap<String, JsonNode> requests = new ConcurrentSkipListMap<>();
     private final Set<Map<String, JsonNode>> listedKinds =
             Collections.newSetFromMap(new IdentityHashMap<>());
     private final List<Watch> watches = new ArrayList<>();
@@ -92,7 +92,7 @@ public final class Deployments {
                         ResourceKind.SECRET,
                         platformNamespace,
                         Selector.labels(ORDER_LABEL),
-                        new Store(orders, changed) {
+                        new Store(requests, changed) {
                             @Override
                             Optional<String> deployment(JsonNode object) {
                                 return Optional.of(
@@ -113,10 +113,10 @@ public final class Deployments {
         return complete;
     }
 
-    /** The names of all deployments and orders, sorted. */
+    /** The names of all existing and requested deployments, sorted. */
     public SortedSet<String> names() {
         SortedSet<String> names = new TreeSet<>(zones.keySet());
-        names.addAll(orders.keySet());
+        names.addAll(requests.keySet());
         return names;
     }
 
@@ -128,13 +128,13 @@ public final class Deployments {
         return Optional.ofNullable(zones.get(deployment));
     }
 
-    public Optional<JsonNode> order(String deployment) {
-        return Optional.ofNullable(orders.get(deployment));
+    public Optional<JsonNode> request(String deployment) {
+        return Optional.ofNullable(requests.get(deployment));
     }
 
-    /** Adds an order that was just written. The watch delivers the same object later. */
-    void wroteOrder(String deployment, JsonNode secret) {
-        orders.put(deployment, secret);
+    /** Caches a request that was just written, before the watch delivers it. */
+    void cacheRequest(String deployment, JsonNode secret) {
+        requests.put(deployment, secret);
     }
 
     /** Ids of the physical clusters that a deployment's zone names. */
@@ -148,7 +148,7 @@ public final class Deployments {
 
     /** Id of one of a deployment's physical clusters, if its zone names it. */
     public static Optional<String> siteOf(JsonNode zone, Role role) {
-        return siteOf(zone.path("spec").path(role.word()).path("clusterId").asText(""));
+        return siteOf(zone.path("spec").path(role.value()).path("clusterId").asText(""));
     }
 
     static Optional<String> siteOf(String uid) {
@@ -168,9 +168,9 @@ public final class Deployments {
     }
 
     /**
-     * The reason why a deployment does not get the namespaces in its zone; empty if it gets them.
+     * Why a deployment cannot be allocated the namespaces in its zone; empty if it can.
      *
-     * @param zone present or future
+     * @param zone current or proposed
      */
     public Optional<String> refusal(JsonNode zone) {
         return NamespaceAllocation.of(zone)
@@ -248,7 +248,7 @@ public final class Deployments {
         public void lost(KubernetesFailure failure) {
             LOG.atWarn()
                     .addKeyValue("reason", failure.reason())
-                    .log("watch of deployments interrupted");
+                    .log("deployment watch interrupted");
         }
 
         private void notifyChanged(String deployment) {
@@ -258,8 +258,8 @@ public final class Deployments {
         }
     }
 
-    /** The name of an order's Secret. */
-    static String orderName(String deployment) {
+    /** The name of the Secret that stores a request. */
+    static String requestSecretName(String deployment) {
         return "order-" + deployment;
     }
 

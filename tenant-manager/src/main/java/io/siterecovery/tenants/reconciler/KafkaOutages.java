@@ -6,8 +6,8 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /**
- * Names an outage of Kafka in every ProtectionZone. A control plane that starts during the outage
- * is assigned no deployments, so it cannot report that itself.
+ * Reports a Kafka outage in every ProtectionZone. A control plane that starts during the outage is
+ * assigned no deployments, so it cannot report the outage itself.
  */
 record KafkaOutages(Deployments deployments, ZoneWrites zones) {
     /** Runs requests to the brokers, and reports whether they responded. */

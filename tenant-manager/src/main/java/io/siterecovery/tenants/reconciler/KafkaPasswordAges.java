@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Metrics with the age of each Kafka password, to reveal missing rotations. */
+/** Exports the age of each Kafka password, so that overdue rotations can be detected. */
 final class KafkaPasswordAges {
 
     private final MeterRegistry metrics;

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The kubeconfigs of each deployment. Users and Git also write them, so each Secret keeps the last
- * one that passed the preflight. The control plane uses that one if the new one does not work.
+ * Manages each deployment's kubeconfigs. Users and GitOps tools also write them, so each Secret
+ * keeps the last one that passed preflight, which the control plane falls back to.
  */
 final class Kubeconfigs {
 
@@ -73,17 +73,14 @@ final class Kubeconfigs {
         }
     }
 
-    /**
-     * Replaces a kubeconfig by a tested one. The instance that runs the deployment notices the
-     * change.
-     */
+    /** Stores a validated kubeconfig. The instance that runs the deployment picks up the change. */
     void replace(String deployment, Role role, SecretText kubeconfig) {
         write(deployment, role, Map.of(KUBECONFIG, kubeconfig, LAST_GOOD, kubeconfig));
     }
 
     /**
-     * Stores the kubeconfig of a cluster that does not have the role yet. Until it has, the control
-     * plane falls back to the last good one.
+     * Stores the kubeconfig of a replacement cluster. Until the replacement is committed, the
+     * control plane falls back to the last good one.
      */
     void stage(String deployment, Role role, SecretText kubeconfig) {
         SecretText lastGood = stored(deployment, role).stream().findFirst().orElse(kubeconfig);
@@ -139,8 +136,8 @@ final class Kubeconfigs {
             String namespace = secret.getMetadata().getNamespace();
             String version = secret.getMetadata().getResourceVersion();
             String before = versions.put(namespace + "/" + secret.getMetadata().getName(), version);
-            // A Secret that existed at the start is in use, or its deployment is checked in any
-            // case.
+            // Skip the initial list: those Secrets are already in use, or their deployment is
+            // checked anyway.
             if (before != null && !before.equals(version)) {
                 Deployments.deploymentOf(namespace)
                         .ifPresent(
@@ -165,7 +162,7 @@ final class Kubeconfigs {
         public void lost(KubernetesFailure failure) {
             LOG.atWarn()
                     .addKeyValue("reason", failure.reason())
-                    .log("watch of kubeconfigs interrupted");
+                    .log("kubeconfig watch interrupted");
         }
     }
 }

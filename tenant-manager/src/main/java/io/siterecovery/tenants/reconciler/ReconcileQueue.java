@@ -1,5 +1,6 @@
 package io.siterecovery.tenants.reconciler;
 
+import io.siterecovery.platform.KubernetesFailure;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import java.time.Duration;
@@ -12,11 +13,12 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
- * A work queue that reconciles up to 8 deployments at the same time, and each deployment only once
- * at a time. A failed reconciliation is repeated after 0.5 s; the delay doubles up to 60 s. Belongs
- * to one virtual-thread context.
+ * A work queue that reconciles up to 8 deployments concurrently, and never the same one twice at
+ * once. Failures are retried with exponential backoff from 0.5 s to 60 s. Confined to one
+ * virtual-thread context.
  */
 final class ReconcileQueue {
 
@@ -24,6 +26,7 @@ final class ReconcileQueue {
     private static final int MAX_CONCURRENT = 8;
     private static final Duration MIN_RETRY_DELAY = Duration.ofMillis(500);
     private static final Duration MAX_RETRY_DELAY = Duration.ofMinutes(1);
+    private static final Duration MAX_QUIET_RETRY_DELAY = Duration.ofSeconds(4);
 
     private final Vertx vertx;
     private final Context context;
@@ -53,10 +56,7 @@ final class ReconcileQueue {
         private Duration wait = MIN_RETRY_DELAY;
     }
 
-    /**
-     * Adds a deployment, or marks a running reconciliation for repetition. May be called from any
-     * thread.
-     */
+    /** Enqueues a deployment, or requeues it if it is being reconciled. Thread-safe. */
     void add(String deployment) {
         context.runOnContext(now -> enqueue(deployment));
     }
@@ -115,11 +115,21 @@ final class ReconcileQueue {
         Duration wait = entry.wait;
         Duration doubled = wait.multipliedBy(2);
         entry.wait = doubled.compareTo(MAX_RETRY_DELAY) > 0 ? MAX_RETRY_DELAY : doubled;
-        LOG.atWarn()
+        LOG.atLevel(logLevel(failure, wait))
                 .addKeyValue("tenant", deployment)
                 .addKeyValue("reason", String.valueOf(failure.getMessage()))
                 .addKeyValue("retryMs", wait.toMillis())
                 .log("reconciliation failed; retrying later");
         return wait.plusMillis(ThreadLocalRandom.current().nextLong(wait.toMillis() / 4 + 1));
+    }
+
+    /** A write conflict is normal with optimistic concurrency, unless the retries fail, too. */
+    static Level logLevel(Exception failure, Duration retryDelay) {
+        boolean conflict =
+                failure instanceof KubernetesFailure api
+                        && api.reason() == KubernetesFailure.Reason.CONFLICT;
+        return conflict && retryDelay.compareTo(MAX_QUIET_RETRY_DELAY) <= 0
+                ? Level.DEBUG
+                : Level.WARN;
     }
 }

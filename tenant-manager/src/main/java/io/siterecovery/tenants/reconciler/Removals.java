@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.events.Topics;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.CustomKind;
+import io.siterecovery.model.CustomKind.Trait;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesFailure.Reason;
@@ -13,11 +15,11 @@ import io.siterecovery.platform.KubernetesJson;
 import io.siterecovery.tenants.adapter.DeletionEvents.Cause;
 import io.siterecovery.tenants.adapter.KafkaAccess;
 import io.siterecovery.tenants.adapter.Quorum;
-import io.siterecovery.tenants.core.GrantedTerms;
 import io.siterecovery.tenants.core.KafkaPlan;
-import io.siterecovery.tenants.core.KafkaPlan.Party;
+import io.siterecovery.tenants.core.KafkaPlan.ClientRole;
 import io.siterecovery.tenants.core.Manifests;
 import io.siterecovery.tenants.core.Removal;
+import io.siterecovery.tenants.core.TenantPolicy;
 import io.siterecovery.tenants.core.ZoneProgress;
 import io.siterecovery.tenants.core.ZoneProgress.Observed;
 import java.time.Clock;
@@ -28,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes deployments. Our finalizer keeps a deleted ProtectionZone until all resources of its
- * deployment are gone. An interrupted removal is therefore noticed and continued.
+ * Removes deployments. Our finalizer holds a deleted ProtectionZone until all of the deployment's
+ * resources are gone, so an interrupted removal resumes.
  */
 record Removals(
         Quorum quorum,
@@ -43,31 +45,16 @@ record Removals(
     private static final Duration RETRY_WHILE_IN_USE = Duration.ofSeconds(5);
     private static final Duration RETRY_WHILE_RELEASING = Duration.ofSeconds(1);
 
-    /** Kinds with a finalizer that the control plane removes after its clean-up. */
-    private static final List<ResourceKind> WITH_FINALIZER =
-            List.of(
-                    ResourceKind.FAILOVER,
-                    ResourceKind.ALIAS_FAILOVER,
-                    ResourceKind.TEST_FAILOVER,
-                    ResourceKind.PROTECTION_REQUEST,
-                    ResourceKind.PROTECTION_GROUP,
-                    ResourceKind.ALIAS_PROTECTION_GROUP,
-                    ResourceKind.GROUP_OWNERSHIP);
-
-    /** Roles of earlier releases do not list these. */
-    private static final List<ResourceKind> UNKNOWN_TO_OLD_ROLES =
-            List.of(ResourceKind.TEST_FAILOVER, ResourceKind.PROTECTION_REQUEST);
-
     /**
-     * On a zone: remove the deployment even if groups are failed over or a site is silent. Groups
-     * that can be released within 60 s still are.
+     * Zone annotation: remove the deployment even if groups are failed over or a site is
+     * unreachable. Groups that can be released within 60 s still are.
      */
     static final String FORCED = ApiGroups.PREFIX + "force-removal";
 
-    /** On a zone: also remove the namespace, even if Git or a user created it. */
+    /** Zone annotation: also delete the namespace, even if the tenant-manager did not create it. */
     static final String REMOVE_NAMESPACE = ApiGroups.PREFIX + "remove-namespace";
 
-    /** The reasons against a removal. */
+    /** What blocks a removal. */
     List<String> blockers(String deployment, JsonNode zone) {
         String namespace = Manifests.namespaceOf(deployment);
         return Removal.blockers(
@@ -79,7 +66,7 @@ record Removals(
     Optional<Duration> remove(String deployment, JsonNode zone) {
         JsonNode annotations = zone.path("metadata").path("annotations");
         boolean force = annotations.path(FORCED).asText().equals("true");
-        if (!ZoneWrites.isHeld(zone)) {
+        if (!ZoneWrites.hasFinalizer(zone)) {
             return Optional.empty();
         }
         List<String> blockers = force ? List.of() : blockers(deployment, zone);
@@ -92,7 +79,7 @@ record Removals(
                                 blockers.isEmpty(),
                                 blockers.isEmpty() ? "Leaving" : "InUse",
                                 blockers.isEmpty()
-                                        ? "claims, copies, topics and users are being removed"
+                                        ? "removing fencing tokens, synced resources, and Kafka topics and users"
                                         : String.join("; ", blockers)
                                                 + ". Fail back first, or set the annotation "
                                                 + FORCED
@@ -105,21 +92,20 @@ record Removals(
         if (!overdue && !list(ResourceKind.GROUP_OWNERSHIP, namespace).isEmpty()) {
             return Optional.of(RETRY_WHILE_RELEASING);
         }
-        List<String> left = checks.removeTraces(deployment, zone, termsOf(deployment));
+        List<String> left = checks.cleanUp(deployment, zone, policyOf(deployment));
         if (!left.isEmpty()) {
             LOG.atWarn()
                     .addKeyValue("tenant", deployment)
                     .addKeyValue("sites", left)
                     .log(
-                            "admission policies and fences of the deployment stay on these sites;"
-                                    + " see docs/runbook.md, After a removal");
+                            "failed to remove the deployment's admission policies and fences from these sites; see \"After a removal\" in docs/runbook.md");
             boolean retry = !Removal.isOverdue(ZoneWrites.status(zone), clock.instant());
             if (retry) {
                 return Optional.of(RETRY_WHILE_IN_USE);
             }
         }
-        // The order goes first. While it exists, it would create the deployment again.
-        deleteOrder(deployment);
+        // Delete the request first, or it would recreate the deployment.
+        deleteRequest(deployment);
         removeResources(deployment);
         boolean requested = annotations.path(REMOVE_NAMESPACE).asText().equals("true");
         quorum.get(ResourceKind.NAMESPACE, "", namespace)
@@ -128,9 +114,9 @@ record Removals(
                         present ->
                                 quorum.delete(
                                         ResourceKind.NAMESPACE, present, Cause.DEPLOYMENT_REMOVED));
-        WITH_FINALIZER.forEach(kind -> removeFinalizers(kind, namespace));
-        // The zone goes last. Without it, an interrupted removal would not be continued.
-        zones.release(zone);
+        CustomKind.with(Trait.FINALIZER).forEach(kind -> removeFinalizers(kind, namespace));
+        // Release the zone last: without it, an interrupted removal would not resume.
+        zones.removeFinalizer(zone);
         LOG.atInfo()
                 .addKeyValue("tenant", deployment)
                 .addKeyValue("force", force)
@@ -138,26 +124,26 @@ record Removals(
         return Optional.empty();
     }
 
-    private GrantedTerms termsOf(String deployment) {
+    private TenantPolicy policyOf(String deployment) {
         return deployments
                 .namespace(deployment)
-                .map(DeploymentReconciler::termsOf)
-                .orElse(GrantedTerms.STRICTEST);
+                .map(DeploymentReconciler::policyOf)
+                .orElse(TenantPolicy.DEFAULT);
     }
 
-    /** Removes the resources that a withdrawn order has created. */
+    /** Removes whatever a cancelled request has created. */
     Optional<Duration> forget(String deployment) {
         removeResources(deployment);
         deleteIfOurs(ResourceKind.NAMESPACE, "", Manifests.namespaceOf(deployment));
-        deleteOrder(deployment);
+        deleteRequest(deployment);
         return Optional.empty();
     }
 
-    private void deleteOrder(String deployment) {
+    private void deleteRequest(String deployment) {
         deleteIfOurs(
                 ResourceKind.SECRET,
                 deployments.platformNamespace(),
-                Deployments.orderName(deployment));
+                Deployments.requestSecretName(deployment));
     }
 
     private void deleteIfOurs(ResourceKind kind, String namespace, String name) {
@@ -189,17 +175,17 @@ record Removals(
             ObjectNode unassigned = KubernetesJson.mapper().createObjectNode();
             unassigned
                     .withObject("/metadata/labels")
-                    .put(ApiGroups.ISOLATION_LABEL, GrantedTerms.UNASSIGNED);
+                    .put(ApiGroups.ISOLATION_LABEL, TenantPolicy.UNASSIGNED);
             quorum.merge(ResourceKind.NAMESPACE, "", namespace, unassigned);
         }
         kafka.remove(
                 KafkaPlan.prefix(deployment),
                 List.of(Topics.dedicatedInstances(deployment)),
                 Cause.DEPLOYMENT_REMOVED);
-        for (Party party : Party.values()) {
+        for (ClientRole party : ClientRole.values()) {
             deleteIfOurs(ResourceKind.SECRET, namespace, party.secret());
         }
-        Manifests.guards(deployment)
+        Manifests.namespaceResources(deployment)
                 .forEach(made -> deleteIfOurs(made.kind(), made.namespace(), made.name()));
     }
 
@@ -210,7 +196,8 @@ record Removals(
                     .toList();
         } catch (KubernetesFailure e) {
             boolean lacksRight =
-                    e.reason() == Reason.FORBIDDEN && UNKNOWN_TO_OLD_ROLES.contains(kind);
+                    e.reason() == Reason.FORBIDDEN
+                            && CustomKind.with(Trait.OPTIONAL).contains(kind);
             if (e.reason() == Reason.NOT_FOUND || lacksRight) {
                 // The kind is not installed, so it has no objects.
                 return List.of();

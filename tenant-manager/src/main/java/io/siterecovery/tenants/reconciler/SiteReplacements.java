@@ -10,16 +10,16 @@ import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.SecretText;
 import io.siterecovery.platform.KubernetesJson;
 import io.siterecovery.tenants.adapter.Quorum;
-import io.siterecovery.tenants.core.GrantedTerms;
 import io.siterecovery.tenants.core.InspectionResult;
 import io.siterecovery.tenants.core.InspectionResult.Agent;
-import io.siterecovery.tenants.core.InspectionResult.Answered;
+import io.siterecovery.tenants.core.InspectionResult.Reachable;
 import io.siterecovery.tenants.core.Manifests;
 import io.siterecovery.tenants.core.Preflight;
 import io.siterecovery.tenants.core.Preflight.Finding;
 import io.siterecovery.tenants.core.Role;
 import io.siterecovery.tenants.core.SiteReplacement;
 import io.siterecovery.tenants.core.SiteReplacement.Decision;
+import io.siterecovery.tenants.core.TenantPolicy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -29,9 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives the role of a lost site to a new cluster. One write decides it: the {@link ReplacedSites}
- * on the Namespace. Before it, the control plane rejects the new kubeconfig; after it, the
- * reconciler completes the rest. So an interruption at any point is harmless.
+ * Replaces a lost site with a new cluster. The commit point is a single write of {@link
+ * ReplacedSites} to the Namespace. Before it, the control plane rejects the new kubeconfig; after
+ * it, the reconciler finishes the job. An interruption at any point is therefore harmless.
  */
 public record SiteReplacements(Quorum quorum, ClusterChecks checks, Deployments deployments) {
 
@@ -50,7 +50,7 @@ public record SiteReplacements(Quorum quorum, ClusterChecks checks, Deployments 
             Set<String> abandoned,
             boolean dryRun) {}
 
-    /** Checks the request, and carries it out unless it is refused or a dry run. */
+    /** Validates the request and applies it, unless it is rejected or a dry run. */
     public Decision replace(Request request, JsonNode zone) {
         // Not from the watch, which may lag behind an earlier request.
         JsonNode namespace =
@@ -67,9 +67,9 @@ public record SiteReplacements(Quorum quorum, ClusterChecks checks, Deployments 
                 commit(namespace, next);
                 LOG.atInfo()
                         .addKeyValue("tenant", request.deployment())
-                        .addKeyValue("role", request.role().word())
+                        .addKeyValue("role", request.role().value())
                         .addKeyValue("retired", next.retired().getLast().clusterId())
-                        .addKeyValue("clusterId", next.clusterId(request.role().word()))
+                        .addKeyValue("clusterId", next.clusterId(request.role().value()))
                         .addKeyValue("abandoned", request.abandoned())
                         .log("site replaced");
                 complete(request, zone, next);
@@ -87,11 +87,11 @@ public record SiteReplacements(Quorum quorum, ClusterChecks checks, Deployments 
 
     private Decision decide(Request request, JsonNode zone, JsonNode namespace) {
         Role role = request.role();
-        GrantedTerms terms = DeploymentReconciler.termsOf(namespace);
-        String site = zone.path("spec").path(role.word()).path("name").asText();
+        TenantPolicy terms = DeploymentReconciler.policyOf(namespace);
+        String site = zone.path("spec").path(role.value()).path("name").asText();
         InspectionResult cluster = checks.of(site, request.kubeconfig(), terms);
         List<Finding> findings =
-                Preflight.judge(
+                Preflight.evaluate(
                                 cluster,
                                 null,
                                 zone.at("/spec/storageModel").asText("linstor"),
@@ -100,9 +100,9 @@ public record SiteReplacements(Quorum quorum, ClusterChecks checks, Deployments 
                         // The agents get their credential only after the replacement.
                         .filter(finding -> finding.check() != Preflight.Check.AGENTS)
                         .toList();
-        if (!(cluster instanceof Answered candidate) || !Preflight.passed(findings)) {
+        if (!(cluster instanceof Reachable candidate) || !Preflight.passed(findings)) {
             return new Decision.Unsuitable(
-                    "the new cluster failed the preflight: " + Preflight.summary(findings));
+                    "the new cluster failed preflight checks: " + Preflight.summary(findings));
         }
         ReplacedSites replaced = replacedIn(namespace);
         Decision decision =
@@ -120,11 +120,11 @@ public record SiteReplacements(Quorum quorum, ClusterChecks checks, Deployments 
             return decision;
         }
         ObjectNode next = zone.deepCopy();
-        next.withObject("/spec/" + role.word()).put("clusterId", candidate.uid());
+        next.withObject("/spec/" + role.value()).put("clusterId", candidate.uid());
         return deployments.refusal(next).<Decision>map(Decision.Unsuitable::new).orElse(decision);
     }
 
-    private Set<String> reachable(Request request, String site, GrantedTerms terms) {
+    private Set<String> reachable(Request request, String site, TenantPolicy terms) {
         return new Kubeconfigs(quorum)
                 .stored(request.deployment(), request.role()).stream()
                         .flatMap(kubeconfig -> checks.uid(site, kubeconfig, terms).stream())

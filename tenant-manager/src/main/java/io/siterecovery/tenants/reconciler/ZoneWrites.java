@@ -27,7 +27,7 @@ import java.util.function.BiFunction;
 /** Writes the progress and the finalizer of ProtectionZones. */
 record ZoneWrites(Quorum quorum, Clock clock) {
 
-    static boolean isHeld(JsonNode zone) {
+    static boolean hasFinalizer(JsonNode zone) {
         for (JsonNode finalizer : zone.path("metadata").path("finalizers")) {
             if (finalizer.asText().equals(ApiGroups.DEPLOYMENT_FINALIZER)) {
                 return true;
@@ -37,8 +37,8 @@ record ZoneWrites(Quorum quorum, Clock clock) {
     }
 
     /** Adds our finalizer, which keeps the zone until all resources of its deployment are gone. */
-    void hold(JsonNode zone) {
-        if (!isHeld(zone)) {
+    void addFinalizer(JsonNode zone) {
+        if (!hasFinalizer(zone)) {
             ObjectNode patch = KubernetesJson.mapper().createObjectNode();
             ArrayNode finalizers = patch.withObject("/metadata").putArray("finalizers");
             zone.path("metadata").path("finalizers").forEach(finalizers::add);
@@ -47,7 +47,7 @@ record ZoneWrites(Quorum quorum, Clock clock) {
         }
     }
 
-    void release(JsonNode zone) {
+    void removeFinalizer(JsonNode zone) {
         ObjectNode patch = KubernetesJson.mapper().createObjectNode();
         ArrayNode kept = patch.withObject("/metadata").putArray("finalizers");
         for (JsonNode finalizer : zone.path("metadata").path("finalizers")) {
@@ -59,17 +59,17 @@ record ZoneWrites(Quorum quorum, Clock clock) {
     }
 
     /**
-     * Stores the UIDs of the clusters in the zone. A kubeconfig that leads to another cluster is
-     * then refused.
+     * Records the cluster UIDs in the zone, so that a kubeconfig that points to a different cluster
+     * is rejected from then on.
      *
      * @param seen UIDs of kube-system
      */
-    void learnSites(JsonNode zone, Map<Role, String> seen) {
+    void recordSites(JsonNode zone, Map<Role, String> seen) {
         ObjectNode patch = KubernetesJson.mapper().createObjectNode();
         seen.forEach(
                 (role, uid) -> {
-                    if (zone.path("spec").path(role.word()).path("clusterId").isMissingNode()) {
-                        patch.withObject("/spec/" + role.word()).put("clusterId", uid);
+                    if (zone.path("spec").path(role.value()).path("clusterId").isMissingNode()) {
+                        patch.withObject("/spec/" + role.value()).put("clusterId", uid);
                     }
                 });
         if (!patch.isEmpty()) {
@@ -81,8 +81,8 @@ record ZoneWrites(Quorum quorum, Clock clock) {
     boolean pinSites(JsonNode zone, ReplacedSites replaced) {
         ObjectNode patch = KubernetesJson.mapper().createObjectNode();
         for (Role role : Role.values()) {
-            String site = "/spec/" + role.word();
-            replaced.override(role.word(), zone.at(site + "/clusterId").asText(""))
+            String site = "/spec/" + role.value();
+            replaced.override(role.value(), zone.at(site + "/clusterId").asText(""))
                     .ifPresent(id -> patch.withObject(site).put("clusterId", id));
         }
         if (!patch.isEmpty()) {

@@ -1,4 +1,4 @@
-/** Reconciles deployments with their orders: creates, checks and removes their resources. */
+/** Reconciles deployments: creates, checks and removes their resources. */
 @NullMarked
 package io.siterecovery.tenants.reconciler;
 

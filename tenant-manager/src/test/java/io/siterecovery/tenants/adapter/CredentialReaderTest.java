@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.model.SecretText;
 import io.siterecovery.platform.Kubeconfig.Credential;
-import io.siterecovery.tenants.core.CredentialLife;
+import io.siterecovery.tenants.core.CredentialLifetime;
 import io.siterecovery.tenants.core.Preflight.Finding;
 import io.siterecovery.tenants.core.Preflight.Outcome;
 import io.siterecovery.tenants.core.Role;
@@ -26,7 +26,7 @@ class CredentialReaderTest {
     }
 
     @Test
-    void people_are_warned_before_it_ends_and_told_what_to_do() {
+    void warns_before_expiry_and_says_what_to_do() {
         String issued = "issued on 2026-12-01, ";
         String todo = "; rotate the credential dr-kubeconfig with a new kubeconfig";
         assertThat(finding(Duration.ofDays(9)))
@@ -36,25 +36,26 @@ class CredentialReaderTest {
         assertThat(finding(Duration.ofHours(7)).message())
                 .isEqualTo(issued + "expires on 2026-12-22, in 7 h" + todo);
         assertThat(finding(Duration.ofHours(-20)).message())
-                .isEqualTo(issued + "has expired on 2026-12-21" + todo);
+                .isEqualTo(issued + "expired on 2026-12-21" + todo);
     }
 
     @Test
     void a_token_that_says_nothing_is_no_problem() {
         for (String token : new String[] {"opaque", "a.b.c", "a.%%.c", jwt("[]"), jwt("{}")}) {
-            CredentialLife life = CredentialReader.life(new Credential.Token(SecretText.of(token)));
-            assertThat(life).as(token).isEqualTo(CredentialLife.UNKNOWN);
-            assertThat(life.finding(Role.DR, NOW).message()).isEqualTo("no end known");
+            CredentialLifetime life =
+                    CredentialReader.lifetime(new Credential.Token(SecretText.of(token)));
+            assertThat(life).as(token).isEqualTo(CredentialLifetime.UNKNOWN);
+            assertThat(life.finding(Role.DR, NOW).message()).isEqualTo("no known expiry");
         }
         Credential broken = new Credential.ClientCertificate("no certificate", SecretText.of(""));
-        assertThat(CredentialReader.life(broken)).isEqualTo(CredentialLife.UNKNOWN);
+        assertThat(CredentialReader.lifetime(broken)).isEqualTo(CredentialLifetime.UNKNOWN);
     }
 
     private static Finding finding(Duration left) {
         long issued = Instant.parse("2026-12-01T00:00:00Z").getEpochSecond();
         long end = NOW.plus(left).getEpochSecond();
         String token = jwt("{\"iat\": " + issued + ", \"exp\": " + end + "}");
-        return CredentialReader.life(new Credential.Token(SecretText.of(token)))
+        return CredentialReader.lifetime(new Credential.Token(SecretText.of(token)))
                 .finding(Role.DR, NOW);
     }
 

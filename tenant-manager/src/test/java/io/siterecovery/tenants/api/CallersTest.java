@@ -31,7 +31,7 @@ class CallersTest {
         Callers callers = new Callers(this::answer, OURS, Clock.systemUTC(), unknownTokens);
         Callers.Caller caller = callers.caller("Bearer t", HERE);
         assertThat(asked.getFirst().at("/spec/audiences/0").asText()).isEqualTo(OURS);
-        assertThat(callers.may(caller, Access.VIEW, Optional.of("web"))).isTrue();
+        assertThat(callers.isAllowed(caller, Access.VIEW, Optional.of("web"))).isTrue();
         JsonNode subject = asked.getLast().path("spec");
         assertThat(subject.path("user").asText()).isEqualTo("jane");
         assertThat(subject.at("/extra/scopes").toString()).isEqualTo("[\"read\",\"write\"]");

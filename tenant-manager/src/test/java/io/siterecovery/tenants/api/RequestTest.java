@@ -31,20 +31,20 @@ class RequestTest {
                     changeDeployment  | {"namespaces": ["a", "b", "a"]}  | /namespaces/2 | namespaces[2] is "a"; it must not be listed twice
                     changeDeployment  | {"namespaces": []}               | /namespaces   | namespaces has 0 items; the minimum is 1
                     changeDeployment  | {"namespaces": "a"}              | /namespaces   | namespaces is "a"; it must be a list
-                    changeDeployment  | {"namespace": ["a"]}             | /namespace    | namespace is an unknown field; the fields here are failureResponse,
+                    changeDeployment  | {"namespace": ["a"]}             | /namespace    | namespace is an unknown field; valid fields are failureResponse,
                     changeDeployment  | {"failureResponse": "manual"}    | /failureResponse | failureResponse is "manual"; it must be one of Manual, Automatic
                     changeDeployment  | {"limits": {"groups": 10001}}    | /limits/groups | limits.groups is 10001; the maximum is 10000
-                    changeDeployment  | {"limits": {"groups": 1.5}}      | /limits/groups | limits.groups is 1.5; it must be a whole number
+                    changeDeployment  | {"limits": {"groups": 1.5}}      | /limits/groups | limits.groups is 1.5; it must be an integer
                     changeDeployment  | {"limits": {"groups": 4294967297}} | /limits/groups | limits.groups is 4294967297; the maximum is 10000
                     changeDeployment  | {"allowedCidrs": ["10.0.0.1"]}   | /allowedCidrs/0 | allowedCidrs[0] is "10.0.0.1"; it must be an address range
                     changeDeployment  | {}                               |               | the body must have at least 1 of the fields
                     changeDeployment  | []                               |               | the body is a list; it must be an object
                     changeDeployment  | ``                               |               | the body is empty
                     changeDeployment  | {} {}                            |               | the body has more than one JSON value (line 1,
-                    cordonDeployment  | {"cordoned": true, "cordoned": false} |          | the body has a field twice (line 1,
-                    createDeployment  | {"name": "a", "clusters": {"primary": {"name": "b"}}} | /clusters/primary/kubeconfig | clusters.primary.kubeconfig is missing
-                    rotateCredentials | {"kubeconfig": 31337}            | /kubeconfig   | kubeconfig is of another type; it must be a string
-                    rotateCredentials | {"kubeconfig": s31337}           |               | the body is not JSON (line 1,
+                    cordonDeployment  | {"cordoned": true, "cordoned": false} |          | the body has a duplicate field (line 1,
+                    createDeployment  | {"name": "a", "clusters": {"primary": {"name": "b"}}} | /clusters/primary/kubeconfig | clusters.primary.kubeconfig is required
+                    rotateCredentials | {"kubeconfig": 31337}            | /kubeconfig   | kubeconfig is of the wrong type; it must be a string
+                    rotateCredentials | {"kubeconfig": s31337}           |               | the body is not valid JSON (line 1,
                     """)
     void a_refusal_names_the_field_the_value_and_the_rule(
             String operation, String body, String pointer, String detail) {
@@ -86,7 +86,7 @@ class RequestTest {
         assertThatThrownBy(() -> limit.validateParameter("limit", "501"))
                 .hasMessage("the parameter limit is 501; the maximum is 500");
         assertThatThrownBy(() -> limit.validateParameter("limit", "ten"))
-                .hasMessage("the parameter limit is \"ten\"; it must be a whole number");
+                .hasMessage("the parameter limit is \"ten\"; it must be an integer");
     }
 
     @Test

@@ -23,11 +23,7 @@ class AgentActionCheckTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "DISABLED, n2 has them switched off",
-        "NO_ACCESS, n2 cannot read",
-        ", n2 is too old"
-    })
+    @CsvSource({"DISABLED, n2 has them disabled", "NO_ACCESS, n2 cannot read", ", n2 is too old"})
     void warns_with_the_cause(@Nullable ActionSupport support, String cause) {
         Finding finding = AgentActionCheck.of(List.of(ABLE, agent("n2", support))).orElseThrow();
         assertThat(finding.outcome()).isEqualTo(Preflight.Outcome.WARNING);
@@ -39,7 +35,10 @@ class AgentActionCheckTest {
         Agent open = new Agent("n2", Instant.EPOCH, "9.3.3", Optional.empty(), false);
         assertThat(StartupTaintCheck.of(List.of(agent("n1", null)))).isEmpty();
         assertThat(StartupTaintCheck.of(List.of(agent("n1", null), open)).orElseThrow().toString())
-                .contains("1 of 2 node agents set no start-up taint", "n2", "STARTUP_TAINT=on");
+                .contains(
+                        "1 of 2 node agents do not set the startup taint",
+                        "n2",
+                        "STARTUP_TAINT=on");
     }
 
     private static Agent agent(String node, @Nullable ActionSupport support) {

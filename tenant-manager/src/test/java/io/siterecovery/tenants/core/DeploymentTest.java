@@ -20,7 +20,7 @@ class DeploymentTest {
     private static final String MARKER = "marker-of-a-secret";
     private static final Instant NOW = Instant.parse("2026-01-01T12:00:00Z");
 
-    private final DeploymentOrder order =
+    private final DeploymentRequest order =
             ResourceJson.read(
                     "",
                     json(
@@ -31,17 +31,17 @@ class DeploymentTest {
                                           "dr": {"name": "west", "kubeconfig": "%1$s"}}}
                             """
                                     .formatted(MARKER)),
-                    DeploymentOrder.class);
+                    DeploymentRequest.class);
 
     @Test
-    void an_order_shows_no_credential_wherever_it_is_shown() {
+    void a_deployment_request_never_displays_its_credentials() {
         assertThat(order.toString()).doesNotContain(MARKER);
         assertThat(
                         DeploymentView.of(
                                         "prod",
                                         Optional.empty(),
                                         Optional.of(order),
-                                        GrantedTerms.of(order))
+                                        TenantPolicy.of(order))
                                 .toString())
                 .doesNotContain(MARKER)
                 .contains("Provisioning", "east", "west");
@@ -56,27 +56,27 @@ class DeploymentTest {
                         {"status": {"limits": [{"name": "groups", "used": 2, "limit": 3}]}}""");
         JsonNode view =
                 DeploymentView.of(
-                        "prod", Optional.of(zone), Optional.empty(), GrantedTerms.of(order));
+                        "prod", Optional.of(zone), Optional.empty(), TenantPolicy.of(order));
         assertThat(view.at("/limits/groups").asInt()).isEqualTo(3);
         assertThat(view.at("/use").toString()).isEqualTo("{\"groups\":2}");
     }
 
     @Test
-    void terms_are_read_from_the_namespace_as_they_were_granted() {
-        JsonNode namespace = Manifests.namespace("prod", GrantedTerms.of(order)).object();
-        GrantedTerms read =
-                GrantedTerms.read(
+    void the_tenant_policy_is_read_back_from_the_namespace() {
+        JsonNode namespace = Manifests.namespace("prod", TenantPolicy.of(order)).object();
+        TenantPolicy read =
+                TenantPolicy.read(
                         texts(namespace.at("/metadata/labels")),
                         texts(namespace.at("/metadata/annotations")));
-        assertThat(read).isEqualTo(GrantedTerms.of(order));
+        assertThat(read).isEqualTo(TenantPolicy.of(order));
         assertThat(read.limits().virtualMachines()).isEqualTo(Limits.VIRTUAL_MACHINES);
     }
 
     @Test
-    void missing_or_unreadable_terms_are_the_strictest() {
-        assertThat(GrantedTerms.read(null, null)).isEqualTo(GrantedTerms.STRICTEST);
-        assertThat(GrantedTerms.read(Map.of(), Map.of("siterecovery.trilio.io/limits", "{")))
-                .isEqualTo(GrantedTerms.STRICTEST);
+    void a_missing_or_invalid_policy_falls_back_to_the_defaults() {
+        assertThat(TenantPolicy.read(null, null)).isEqualTo(TenantPolicy.DEFAULT);
+        assertThat(TenantPolicy.read(Map.of(), Map.of("siterecovery.trilio.io/limits", "{")))
+                .isEqualTo(TenantPolicy.DEFAULT);
     }
 
     @Test
@@ -107,7 +107,7 @@ class DeploymentTest {
                                 "east"))
                 .containsExactly(
                         "group a/away is failed over to west",
-                        "group a/between is being moved",
+                        "group a/between is failing over",
                         "Failover f1 is running");
     }
 
@@ -153,7 +153,7 @@ class DeploymentTest {
     /** Past failovers must not prevent the next one. */
     @Test
     void no_quota_counts_failovers_and_the_control_planes_pod_is_let_out() {
-        List<Manifests.Manifest> guards = Manifests.guards("prod");
+        List<Manifests.Manifest> guards = Manifests.namespaceResources("prod");
         assertThat(guards)
                 .filteredOn(made -> made.kind().equals(Manifests.RESOURCE_QUOTA))
                 .singleElement()

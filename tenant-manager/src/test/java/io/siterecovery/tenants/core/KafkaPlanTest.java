@@ -2,10 +2,10 @@ package io.siterecovery.tenants.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.siterecovery.tenants.core.KafkaPlan.Party;
+import io.siterecovery.tenants.core.KafkaPlan.Acl;
+import io.siterecovery.tenants.core.KafkaPlan.ClientRole;
 import io.siterecovery.tenants.core.KafkaPlan.Pattern;
 import io.siterecovery.tenants.core.KafkaPlan.Quota;
-import io.siterecovery.tenants.core.KafkaPlan.Right;
 import io.siterecovery.tenants.core.KafkaPlan.Slot;
 import io.siterecovery.tenants.core.KafkaPlan.Verb;
 import java.util.List;
@@ -26,15 +26,15 @@ class KafkaPlanTest {
                 .extracting(KafkaPlan.Topic::name)
                 .isNotEmpty()
                 .noneMatch(t -> t.startsWith(prefix));
-        assertThat(longer.rights())
-                .extracting(Right::user)
+        assertThat(longer.acls())
+                .extracting(Acl::user)
                 .isNotEmpty()
                 .noneMatch(user -> user.startsWith(prefix));
     }
 
     @Test
     void readers_read_their_own_and_write_nothing() {
-        List<Right> readers = of(Party.READER);
+        List<Acl> readers = of(ClientRole.READER);
         assertThat(readers)
                 .isNotEmpty()
                 .allSatisfy(
@@ -47,26 +47,26 @@ class KafkaPlanTest {
 
     @Test
     void controllers_write_their_own_and_only_read_what_the_agents_of_their_sites_write() {
-        for (Right right : of(Party.CONTROLLER)) {
+        for (Acl right : of(ClientRole.CONTROLLER)) {
             boolean own = prefixOf(right.on()).equals("dr-prod.");
             assertThat(right.verbs().contains(Verb.WRITE)).as(right.toString()).isEqualTo(own);
         }
-        assertThat(of(Party.CONTROLLER))
-                .extracting(Right::on)
+        assertThat(of(ClientRole.CONTROLLER))
+                .extracting(Acl::on)
                 .contains(new Pattern.TopicNamed("site-" + SITE + ".drbd"));
     }
 
     @Test
     void agents_write_their_states_and_only_read_their_actions() {
         KafkaPlan site = KafkaPlan.ofSite(SITE);
-        assertThat(site.rights())
-                .extracting(Right::on)
+        assertThat(site.acls())
+                .extracting(Acl::on)
                 .containsOnly(
                         new Pattern.TopicNamed("site-" + SITE + ".drbd"),
                         new Pattern.TopicNamed("dr-_actions." + SITE));
-        assertThat(site.rights())
+        assertThat(site.acls())
                 .filteredOn(right -> right.verbs().contains(Verb.WRITE))
-                .extracting(Right::on)
+                .extracting(Acl::on)
                 .containsOnly(new Pattern.TopicNamed("site-" + SITE + ".drbd"));
         assertThat(site.quotas()).isNotEmpty().allMatch(quota -> quota.producedBytes() > 0);
     }
@@ -75,8 +75,8 @@ class KafkaPlanTest {
     void readers_have_a_quota_and_the_control_plane_has_none() {
         for (Slot slot : Slot.values()) {
             assertThat(PLAN.quotas())
-                    .contains(new Quota(Party.CONTROLLER.user("prod", slot), 0, 0, 0))
-                    .filteredOn(quota -> quota.user().equals(Party.READER.user("prod", slot)))
+                    .contains(new Quota(ClientRole.CONTROLLER.user("prod", slot), 0, 0, 0))
+                    .filteredOn(quota -> quota.user().equals(ClientRole.READER.user("prod", slot)))
                     .hasSize(1)
                     .allMatch(quota -> quota.consumedBytes() == Limits.EVENT_BYTES_PER_SECOND);
         }
@@ -84,8 +84,8 @@ class KafkaPlanTest {
 
     @Test
     void both_users_of_the_agents_may_do_the_same() {
-        assertThat(KafkaPlan.ofSite(SITE).rights())
-                .extracting(Right::user)
+        assertThat(KafkaPlan.ofSite(SITE).acls())
+                .extracting(Acl::user)
                 .containsExactly(
                         "site-" + SITE,
                         "site-" + SITE,
@@ -94,22 +94,22 @@ class KafkaPlanTest {
     }
 
     @Test
-    void both_slots_of_each_party_have_the_same_rights_and_quotas() {
-        for (Party party : Party.values()) {
+    void both_slots_of_each_client_have_the_same_acls_and_quotas() {
+        for (ClientRole party : ClientRole.values()) {
             assertThat(rights(party, Slot.A)).isEqualTo(rights(party, Slot.B)).isNotEmpty();
         }
-        assertThat(PLAN.quotas()).hasSize(Party.values().length * Slot.values().length);
+        assertThat(PLAN.quotas()).hasSize(ClientRole.values().length * Slot.values().length);
     }
 
-    private static List<?> rights(Party party, Slot slot) {
-        return PLAN.rights().stream()
+    private static List<?> rights(ClientRole party, Slot slot) {
+        return PLAN.acls().stream()
                 .filter(right -> right.user().equals(party.user("prod", slot)))
                 .map(right -> List.of(right.on(), right.verbs()))
                 .toList();
     }
 
-    private static List<Right> of(Party party) {
-        return PLAN.rights().stream()
+    private static List<Acl> of(ClientRole party) {
+        return PLAN.acls().stream()
                 .filter(
                         right ->
                                 right.user().equals(party.user("prod", Slot.A))
@@ -137,10 +137,10 @@ class KafkaPlanTest {
     }
 
     @Test
-    void a_user_that_was_brought_gets_the_rights_of_the_one_it_replaces() {
+    void an_external_user_gets_the_acls_of_the_one_it_replaces() {
         KafkaPlan plan = KafkaPlan.ofDeployment("prod", Limits.DEFAULTS, Set.of("s1"));
-        KafkaPlan brought = plan.rightsFor("dr-prod.reader-a", "team-reader");
+        KafkaPlan brought = plan.aclsFor("dr-prod.reader-a", "team-reader");
         assertThat(brought.topics()).isEmpty();
-        assertThat(brought.rights()).hasSize(2).allMatch(r -> r.user().equals("team-reader"));
+        assertThat(brought.acls()).hasSize(2).allMatch(r -> r.user().equals("team-reader"));
     }
 }

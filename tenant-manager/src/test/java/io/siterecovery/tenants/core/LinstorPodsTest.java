@@ -37,7 +37,7 @@ class LinstorPodsTest {
     }
 
     private static boolean tolerates(String more) throws Exception {
-        return LinstorPods.toleratesClosedNodes(pod("'tolerations': [" + USUAL + more + "]"));
+        return LinstorPods.toleratesStartupTaint(pod("'tolerations': [" + USUAL + more + "]"));
     }
 
     private static JsonNode pod(String spec) throws Exception {

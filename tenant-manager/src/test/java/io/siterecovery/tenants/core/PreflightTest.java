@@ -3,8 +3,8 @@ package io.siterecovery.tenants.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.tenants.core.InspectionResult.Agent;
-import io.siterecovery.tenants.core.InspectionResult.Answered;
 import io.siterecovery.tenants.core.InspectionResult.Linstor;
+import io.siterecovery.tenants.core.InspectionResult.Reachable;
 import io.siterecovery.tenants.core.Preflight.Check;
 import io.siterecovery.tenants.core.Preflight.Finding;
 import io.siterecovery.tenants.core.Preflight.Outcome;
@@ -26,8 +26,8 @@ class PreflightTest {
     private static final List<Agent> AGENTS =
             List.of(new Agent("n1", NOW.minusSeconds(1), "9.2.18"));
 
-    private static final Answered SOUND =
-            new Answered(
+    private static final Reachable SOUND =
+            new Reachable(
                     UID,
                     "v1.34.1",
                     GROUPS,
@@ -47,15 +47,18 @@ class PreflightTest {
 
     @Test
     void a_skipped_preflight_reports_only_its_reason() {
-        List<Finding> findings = judge(new InspectionResult.NotTried("exec is not accepted"));
+        List<Finding> findings = judge(new InspectionResult.Rejected("exec is not accepted"));
         assertThat(findings)
                 .containsExactly(
                         new Finding(Check.KUBECONFIG, Outcome.FAILED, "exec is not accepted"));
     }
 
     @Test
-    void a_silent_cluster_fails() {
-        assertThat(outcome(judge(new InspectionResult.Silent("does not answer")), Check.REACHABLE))
+    void an_unreachable_cluster_fails() {
+        assertThat(
+                        outcome(
+                                judge(new InspectionResult.Unreachable("does not answer")),
+                                Check.REACHABLE))
                 .isEqualTo(Outcome.FAILED);
     }
 
@@ -63,7 +66,7 @@ class PreflightTest {
     void another_cluster_than_the_zone_names_fails() {
         assertThat(
                         outcome(
-                                Preflight.judge(SOUND, "fedcba9876543210", "linstor", NOW),
+                                Preflight.evaluate(SOUND, "fedcba9876543210", "linstor", NOW),
                                 Check.CLUSTER))
                 .isEqualTo(Outcome.FAILED);
     }
@@ -80,8 +83,9 @@ class PreflightTest {
 
     @Test
     void rights_that_are_denied_are_named_and_secrets_alone_only_warn() {
-        NeededRight vms = new NeededRight("kubevirt.io", "virtualmachines", "patch", "");
-        NeededRight secrets = new NeededRight("", "secrets", "get", "");
+        RequiredPermission vms =
+                new RequiredPermission("kubevirt.io", "virtualmachines", "patch", "");
+        RequiredPermission secrets = new RequiredPermission("", "secrets", "get", "");
         Finding denied = finding(judge(denied(List.of(vms, secrets))), Check.RIGHTS);
         assertThat(denied.outcome()).isEqualTo(Outcome.FAILED);
         assertThat(denied.message()).contains("patch virtualmachines.kubevirt.io");
@@ -91,61 +95,66 @@ class PreflightTest {
 
     @Test
     void roles_of_earlier_releases_only_lack_test_failovers() {
-        NeededRight tests = new NeededRight("siterecovery.trilio.io", "testfailovers", "list", "");
-        NeededRight making = new NeededRight("", "namespaces", "create", "");
+        RequiredPermission tests =
+                new RequiredPermission("siterecovery.trilio.io", "testfailovers", "list", "");
+        RequiredPermission making = new RequiredPermission("", "namespaces", "create", "");
         assertThat(outcome(judge(denied(List.of(tests, making))), Check.RIGHTS))
                 .isEqualTo(Outcome.WARNING);
-        NeededRight identity = new NeededRight("", "namespaces", "get", "kube-system");
+        RequiredPermission identity =
+                new RequiredPermission("", "namespaces", "get", "kube-system");
         assertThat(outcome(judge(denied(List.of(tests, identity))), Check.RIGHTS))
                 .isEqualTo(Outcome.FAILED);
     }
 
     @Test
-    void without_the_rights_to_quiesce_guests_a_deployment_works() {
-        NeededRight freeze =
-                new NeededRight(
+    void a_deployment_works_without_permission_to_quiesce_guests() {
+        RequiredPermission freeze =
+                new RequiredPermission(
                         "subresources.kubevirt.io", "virtualmachineinstances/freeze", "update", "");
-        NeededRight end = new NeededRight("", "pods", "delete", "");
-        NeededRight tests = new NeededRight("siterecovery.trilio.io", "testfailovers", "list", "");
+        RequiredPermission end = new RequiredPermission("", "pods", "delete", "");
+        RequiredPermission tests =
+                new RequiredPermission("siterecovery.trilio.io", "testfailovers", "list", "");
         assertThat(outcome(judge(denied(List.of(freeze, end, tests))), Check.RIGHTS))
                 .isEqualTo(Outcome.WARNING);
-        NeededRight pods = new NeededRight("", "pods", "list", "");
+        RequiredPermission pods = new RequiredPermission("", "pods", "list", "");
         assertThat(outcome(judge(denied(List.of(end, pods))), Check.RIGHTS))
                 .isEqualTo(Outcome.FAILED);
     }
 
     @Test
-    void without_the_right_to_request_starts_a_deployment_works() {
-        NeededRight start =
-                new NeededRight("subresources.kubevirt.io", "virtualmachines/start", "update", "");
+    void a_deployment_works_without_permission_to_request_starts() {
+        RequiredPermission start =
+                new RequiredPermission(
+                        "subresources.kubevirt.io", "virtualmachines/start", "update", "");
         Finding rights = finding(judge(denied(List.of(start))), Check.RIGHTS);
         assertThat(rights.outcome()).isEqualTo(Outcome.WARNING);
         assertThat(rights.message()).contains("runStrategy: Manual");
     }
 
     @Test
-    void without_the_right_to_cancel_starts_a_deployment_works() {
-        NeededRight cancel = new NeededRight("kubevirt.io", "virtualmachines/status", "patch", "");
+    void a_deployment_works_without_permission_to_cancel_starts() {
+        RequiredPermission cancel =
+                new RequiredPermission("kubevirt.io", "virtualmachines/status", "patch", "");
         Finding rights = finding(judge(denied(List.of(cancel))), Check.RIGHTS);
         assertThat(rights.outcome()).isEqualTo(Outcome.WARNING);
         assertThat(rights.message()).contains("pending start requests");
     }
 
     @Test
-    void without_the_rights_to_read_quotas_a_deployment_works() {
-        NeededRight quotas = new NeededRight("", "resourcequotas", "list", "");
-        NeededRight secrets = new NeededRight("", "secrets", "get", "");
+    void a_deployment_works_without_permission_to_read_quotas() {
+        RequiredPermission quotas = new RequiredPermission("", "resourcequotas", "list", "");
+        RequiredPermission secrets = new RequiredPermission("", "secrets", "get", "");
         Finding limits = finding(judge(denied(List.of(quotas))), Check.RIGHTS);
         assertThat(limits.outcome()).isEqualTo(Outcome.WARNING);
-        assertThat(limits.message()).contains("whether VMs exceed the quotas");
+        assertThat(limits.message()).contains("against their namespace's quotas");
         assertThat(outcome(judge(denied(List.of(quotas, secrets))), Check.RIGHTS))
                 .isEqualTo(Outcome.WARNING);
     }
 
     @Test
     void openshift_virtualization_is_told_from_kubevirt() {
-        Answered openshift =
-                new Answered(
+        Reachable openshift =
+                new Reachable(
                         UID,
                         "v1.31",
                         Set.of("kubevirt.io", "hco.kubevirt.io", "config.openshift.io"),
@@ -163,7 +172,7 @@ class PreflightTest {
     @Test
     void a_storage_model_that_is_declared_and_not_found_fails_and_names_what_is_there() {
         Finding storage =
-                finding(Preflight.judge(SOUND, null, "drbd-operator", NOW), Check.STORAGE);
+                finding(Preflight.evaluate(SOUND, null, "drbd-operator", NOW), Check.STORAGE);
         assertThat(storage.outcome()).isEqualTo(Outcome.FAILED);
         assertThat(storage.message()).contains("found: linstor");
     }
@@ -174,7 +183,7 @@ class PreflightTest {
         Finding lost = finding(judge(with(new Linstor(List.of("a/b"), List.of()))), Check.LINSTOR);
         assertThat(lost.outcome()).isEqualTo(Outcome.WARNING);
         assertThat(lost.message())
-                .startsWith("run LINSTOR's controller outside both sites")
+                .endsWith("run the controller outside both sites")
                 .contains("(a/b)");
         Finding local = finding(judge(with(new Linstor(List.of(), List.of("x")))), Check.LINSTOR);
         assertThat(local.message()).contains("allowRemoteVolumeAccess", "storage class x");
@@ -186,8 +195,8 @@ class PreflightTest {
         assertThat(Preflight.passed(List.of(lost, local))).isTrue();
     }
 
-    private static Answered with(Linstor linstor) {
-        return new Answered(
+    private static Reachable with(Linstor linstor) {
+        return new Reachable(
                 UID,
                 "v1.34.1",
                 GROUPS,
@@ -201,8 +210,8 @@ class PreflightTest {
 
     @Test
     void a_bare_cluster_fails_each_missing_requirement() {
-        Answered bare =
-                new Answered(
+        Reachable bare =
+                new Reachable(
                         UID,
                         "v1.34.1",
                         Set.of(),
@@ -229,12 +238,13 @@ class PreflightTest {
         List<Finding> findings =
                 judge(denied(List.of()).with(List.of(AGENTS.getFirst(), blind, gone)));
         assertThat(outcome(findings, Check.AGENTS)).isEqualTo(Outcome.WARNING);
-        assertThat(finding(findings, Check.AGENTS).message()).contains("on n2,", "log of the");
+        assertThat(finding(findings, Check.AGENTS).message())
+                .contains("on n2,", "check the node agent's log");
     }
 
     private static Outcome version(String version) {
-        Answered answered =
-                new Answered(
+        Reachable answered =
+                new Reachable(
                         UID,
                         version,
                         GROUPS,
@@ -247,8 +257,8 @@ class PreflightTest {
         return outcome(judge(answered), Check.VERSION);
     }
 
-    private static Answered denied(List<NeededRight> denied) {
-        return new Answered(
+    private static Reachable denied(List<RequiredPermission> denied) {
+        return new Reachable(
                 UID,
                 "v1.34.1",
                 GROUPS,
@@ -261,7 +271,7 @@ class PreflightTest {
     }
 
     private static List<Finding> judge(InspectionResult seen) {
-        return Preflight.judge(seen, null, "linstor", NOW);
+        return Preflight.evaluate(seen, null, "linstor", NOW);
     }
 
     private static Outcome outcome(List<Finding> findings, Check check) {

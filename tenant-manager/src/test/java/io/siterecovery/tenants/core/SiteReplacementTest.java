@@ -97,7 +97,7 @@ class SiteReplacementTest {
                 .addObject()
                 .put("name", "east")
                 .put("verdict", "ApiOnlyDown");
-        assertThat(inUse()).startsWith("east is still reachable: DRBD is connected");
+        assertThat(inUse()).startsWith("east is still reachable: DRBD is still connected");
 
         reporting = List.of("node1");
         assertThat(inUse()).contains("node agents are reporting from node1");
@@ -132,11 +132,11 @@ class SiteReplacementTest {
     @Test
     void refuses_the_survivor_the_present_cluster_and_a_retired_one() {
         candidate = WEST;
-        assertThat(unsuitable()).contains("leads to west, the other site");
+        assertThat(unsuitable()).contains("points to west, the other site");
 
         candidate = OLD;
         reachable = Set.of(OLD);
-        assertThat(unsuitable()).contains("is east now");
+        assertThat(unsuitable()).contains("is already east");
 
         replaced = REPLACED;
         assertThat(unsuitable()).contains("has retired");

@@ -19,20 +19,20 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Loses a site, or one host of it, for good. Before that, it injects faults at the other site that
- * have no effect until then.
+ * Takes down a site, or one of its hosts, permanently. Beforehand it injects latent faults at the
+ * other site, which matter only after the loss.
  */
 final class Disaster extends ScheduledActions {
 
-    /** Seconds after which each group has been seen running at one site. */
+    /** Seconds until each group has been observed running at one site. */
     private static final int SOUND = 12;
 
-    private final Set<Trouble> wanted;
+    private final Set<FaultKind> wanted;
     private final Network network;
     private final String lost;
     private final String left;
 
-    /** Whether only one host is lost, and the site's API server continues. */
+    /** Whether only one host fails, while the site's API server stays up. */
     private final boolean oneHost;
 
     private final long at;
@@ -45,32 +45,32 @@ final class Disaster extends ScheduledActions {
      * @param edited called for each list of VMs that a user has edited at the remaining site
      */
     Disaster(
-            EventQueue agenda,
-            RandomSource dice,
-            RunTrace story,
+            EventQueue events,
+            RandomSource random,
+            RunTrace trace,
             World world,
             Network network,
-            Set<Trouble> wanted,
+            Set<FaultKind> wanted,
             long until,
             BiConsumer<Group, List<String>> edited) {
-        super(agenda, dice, story, world, until);
+        super(events, random, trace, world, until);
         this.wanted = wanted;
         this.network = network;
         this.edited = edited;
         this.lost = home();
         this.left = other(lost);
-        this.oneHost = wanted.contains(Trouble.HALF);
-        this.at = dice.between(SOUND * EventQueue.SECOND, until);
+        this.oneHost = wanted.contains(FaultKind.HALF);
+        this.at = random.between(SOUND * EventQueue.SECOND, until);
     }
 
     /** A layout with enough replicas, so that a lost host does not mean a lost disk. */
-    static Layout layout(Layout drawn, Set<Trouble> wanted) {
+    static Layout layout(Layout drawn, Set<FaultKind> wanted) {
         int hurt = 0;
-        for (Trouble trouble : List.of(Trouble.HOSTS, Trouble.MODULES, Trouble.CABLES)) {
-            hurt += wanted.contains(trouble) ? 1 : 0;
+        for (FaultKind fault : List.of(FaultKind.HOSTS, FaultKind.MODULES, FaultKind.CABLES)) {
+            hurt += wanted.contains(fault) ? 1 : 0;
         }
         Layout wide = hurt == 0 ? drawn : drawn.wide(other(home()), 1 + hurt);
-        return wanted.contains(Trouble.CABLES) ? wide.withMajority() : wide;
+        return wanted.contains(FaultKind.CABLES) ? wide.withMajority() : wide;
     }
 
     /** The site where groups run at the beginning. Most of them are still there. */
@@ -96,33 +96,33 @@ final class Disaster extends ScheduledActions {
      */
     void begin(Runnable struck) {
         world.nodesAreTainted();
-        if (wanted.contains(Trouble.CONSISTENT)) {
+        if (wanted.contains(FaultKind.CONSISTENT)) {
             world.add(Quirk.HESITATES);
         }
-        if (wanted.contains(Trouble.NAMES)) {
-            agenda.after(dice.between(0, at), this::misspell);
+        if (wanted.contains(FaultKind.NAMES)) {
+            events.after(random.between(0, at), this::misspell);
         }
         List<String> hosts = new ArrayList<>(world.layout().nodes(left));
-        if (wanted.contains(Trouble.HOSTS)) {
+        if (wanted.contains(FaultKind.HOSTS)) {
             wound(hosts, world.hosts()::lose);
         }
-        if (wanted.contains(Trouble.MODULES)) {
+        if (wanted.contains(FaultKind.MODULES)) {
             wound(hosts, host -> world.hosts().module(host, false));
         }
-        if (wanted.contains(Trouble.CABLES)) {
+        if (wanted.contains(FaultKind.CABLES)) {
             wound(hosts, this::cutOff);
         }
-        if (wanted.contains(Trouble.TIMEOUTS) && !oneHost) {
+        if (wanted.contains(FaultKind.TIMEOUTS) && !oneHost) {
             // The link fails before the power, and protocol A acknowledges writes that never
             // arrive.
-            agenda.after(
-                    at - dice.between(0, 3_000) * EventQueue.MILLI,
+            events.after(
+                    at - random.between(0, 3_000) * EventQueue.MILLI,
                     () -> world.replicationCut(true));
         }
-        if (wanted.contains(Trouble.NAMESPACES)) {
-            agenda.after(dice.between(SOUND * EventQueue.SECOND / 2, at), this::misplace);
+        if (wanted.contains(FaultKind.NAMESPACES)) {
+            events.after(random.between(SOUND * EventQueue.SECOND / 2, at), this::misplace);
         }
-        agenda.after(
+        events.after(
                 at,
                 () -> {
                     strike();
@@ -133,7 +133,7 @@ final class Disaster extends ScheduledActions {
     /** The lost site returns. */
     void end() {
         over = true;
-        story.tell("site", () -> "what was lost is back");
+        trace.log("site", () -> "the lost site or host is back");
         network.lost(lost, false);
         world.reached(lost, true);
         world.at(lost).off(false);
@@ -141,34 +141,34 @@ final class Disaster extends ScheduledActions {
     }
 
     private void wound(List<String> hosts, Consumer<String> how) {
-        String host = hosts.remove(dice.between(0, hosts.size() - 1));
+        String host = hosts.remove(random.between(0, hosts.size() - 1));
         wounded.add(host);
-        agenda.after(dice.between(SOUND * EventQueue.SECOND / 2, at), () -> how.accept(host));
+        events.after(random.between(SOUND * EventQueue.SECOND / 2, at), () -> how.accept(host));
     }
 
     /** If the connections break one after the other, the first peers know more. */
     private void cutOff(String host) {
-        boolean atOnce = dice.chance(0.5);
+        boolean atOnce = random.chance(0.5);
         world.hosts().cable(host, true, atOnce);
-        agenda.after(EventQueue.SECOND, () -> world.hosts().cable(host, !over, !over));
+        events.after(EventQueue.SECOND, () -> world.hosts().cable(host, !over, !over));
     }
 
     private void strike() {
         List<String> hosts = world.layout().nodes(lost);
         if (oneHost) {
-            hosts = List.of(dice.of(hosts));
+            hosts = List.of(random.of(hosts));
         } else {
-            story.tell("site", () -> lost + " is lost");
+            trace.log("site", () -> lost + " is down");
             network.lost(lost, true);
             world.reached(lost, false);
             world.at(lost).off(true);
         }
         hosts.forEach(world.hosts()::lose);
         wounded.addAll(hosts);
-        if (wanted.contains(Trouble.COPIES)) {
+        if (wanted.contains(FaultKind.COPIES)) {
             forget(anyMachine());
         }
-        if (wanted.contains(Trouble.EDITS) && !oneHost) {
+        if (wanted.contains(FaultKind.EDITS) && !oneHost) {
             later(30, this::editCopy);
         }
     }
@@ -177,10 +177,10 @@ final class Disaster extends ScheduledActions {
     private void editCopy() {
         Group group = anyGroup();
         List<String> names = new ArrayList<>(group.members());
-        if (names.size() > 1 && dice.chance(0.4)) {
+        if (names.size() > 1 && random.chance(0.4)) {
             names.removeLast();
         }
-        if (!group.atHub() && !over) {
+        if (!group.onQuorumCluster() && !over) {
             write(left, group.namespace(), group, names, edited);
         }
     }
@@ -189,10 +189,10 @@ final class Disaster extends ScheduledActions {
     private void misspell() {
         Group group = anyGroup();
         List<String> names = new ArrayList<>(group.members());
-        if (names.size() > 1 && dice.chance(0.5)) {
+        if (names.size() > 1 && random.chance(0.5)) {
             names.removeLast();
         }
-        names.add(dice.of(group.members()) + "x");
+        names.add(random.of(group.members()) + "x");
         write(written(group), namespace(group), group, names, (_, _) -> {});
     }
 
@@ -202,12 +202,12 @@ final class Disaster extends ScheduledActions {
         ObjectKey key =
                 new ObjectKey(ResourceKind.PROTECTION_GROUP, namespace(group), group.name());
         act(
-                "person",
+                "user",
                 () -> "lists a VM of another namespace in " + group,
                 () ->
                         edit(
                                 world.at(written(group)),
-                                PERSON,
+                                USER,
                                 key,
                                 t ->
                                         spec(t).withArray("virtualMachines")
@@ -217,11 +217,11 @@ final class Disaster extends ScheduledActions {
     }
 
     private static String written(Group group) {
-        return group.atHub() ? World.QUORUM : World.EAST;
+        return group.onQuorumCluster() ? World.QUORUM : World.EAST;
     }
 
     private static String namespace(Group group) {
-        return group.atHub() ? "dr-" + group.deployment() : group.namespace();
+        return group.onQuorumCluster() ? "dr-" + group.deployment() : group.namespace();
     }
 
     /**
@@ -235,10 +235,10 @@ final class Disaster extends ScheduledActions {
             BiConsumer<Group, List<String>> done) {
         ObjectKey key = new ObjectKey(ResourceKind.PROTECTION_GROUP, namespace, group.name());
         act(
-                "person",
-                () -> "writes on " + at + " that " + names + " are in " + group,
+                "user",
+                () -> "sets the VMs of " + group + " to " + names + " on " + at,
                 () -> {
-                    edit(world.at(at), PERSON, key, t -> list(t, group, namespace, names));
+                    edit(world.at(at), USER, key, t -> list(t, group, namespace, names));
                     done.accept(group, List.copyOf(names));
                 });
     }
@@ -252,11 +252,11 @@ final class Disaster extends ScheduledActions {
                                 .at("/spec/virtualMachines"));
     }
 
-    /** Prevents the copying of one of the VM's definitions. */
+    /** Prevents one of the VM's resources from being synced. */
     private void forget(Machine machine) {
-        String claim = dice.of(machine.claims());
+        String claim = random.of(machine.claims());
         ObjectKey key =
-                dice.of(
+                random.of(
                         List.of(
                                 new ObjectKey(
                                         ResourceKind.VIRTUAL_MACHINE,
@@ -267,8 +267,8 @@ final class Disaster extends ScheduledActions {
                                         machine.namespace(),
                                         claim)));
         act(
-                "person",
+                "user",
                 () -> "deletes " + key + " on " + left,
-                () -> world.at(left).delete(PERSON, key, null));
+                () -> world.at(left).delete(USER, key, null));
     }
 }

@@ -13,27 +13,27 @@ import io.siterecovery.simulator.world.World;
  */
 final class EarlyReturn {
 
-    /** Nodes open and VMs start within this time, if nothing prevents it. */
+    /** Nodes are untainted and VMs start within this time, unless something prevents it. */
     private static final long AFTERWARDS = 30 * EventQueue.SECOND;
 
-    private final EventQueue agenda;
+    private final EventQueue events;
     private final World world;
     private final ControlPlane control;
 
     private final long away;
 
-    EarlyReturn(EventQueue agenda, RandomSource dice, World world, ControlPlane control) {
-        this.agenda = agenda;
+    EarlyReturn(EventQueue events, RandomSource random, World world, ControlPlane control) {
+        this.events = events;
         this.world = world;
         this.control = control;
 
-        this.away = dice.between(1, 300) * EventQueue.SECOND;
+        this.away = random.between(1, 300) * EventQueue.SECOND;
     }
 
     void begin() {
         control.processes().forEach(Process::kill);
         world.delayFacts();
-        agenda.after(away, control::start);
+        events.after(away, control::start);
         world.add(Quirk.TWO_PRIMARIES);
     }
 

@@ -2,8 +2,8 @@ package io.siterecovery.simulator;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ResourceKind;
-import io.siterecovery.simulator.Interruption.How;
-import io.siterecovery.simulator.Interruption.Who;
+import io.siterecovery.simulator.Interruption.Mode;
+import io.siterecovery.simulator.Interruption.Successor;
 import io.siterecovery.simulator.control.Bugs;
 import io.siterecovery.simulator.control.ControlPlane;
 import io.siterecovery.simulator.control.Network;
@@ -27,18 +27,18 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** One operation in a world where nothing else happens, interrupted at one write, or at none. */
+/** Runs one operation with no other faults, interrupted at one write at most. */
 final class Episode {
 
-    private static final Author PERSON = Author.person("person");
+    private static final Author PERSON = Author.person("user");
     private static final long SECOND = EventQueue.SECOND;
     private static final long TIMEOUT = 900 * SECOND;
     private static final long QUIET = 15 * SECOND;
     private static final long SEED = 1;
 
     private final Operation operation;
-    private final EventQueue agenda = new EventQueue();
-    private final RunTrace story;
+    private final EventQueue events = new EventQueue();
+    private final RunTrace trace;
     private final Layout layout = Layout.plain();
     private final Group group = layout.groups().getFirst();
     private final World world;
@@ -49,21 +49,21 @@ final class Episode {
     private boolean whenGranted;
     private long steps;
 
-    Episode(Operation operation, int at, How how, Who who, boolean tell) {
+    Episode(Operation operation, int at, Mode how, Successor who, boolean tell) {
         this.operation = operation;
-        RandomSource dice = new RandomSource(SEED);
-        story = new RunTrace(agenda, tell);
-        world = new World(layout, agenda, dice.fork(), story);
-        oracle = new Oracle(world, agenda, story);
-        interruption = new Interruption(agenda, at, how, who);
+        RandomSource random = new RandomSource(SEED);
+        trace = new RunTrace(events, tell);
+        world = new World(layout, events, random.fork(), trace);
+        oracle = new Oracle(world, events, trace);
+        interruption = new Interruption(events, at, how, who);
         control =
                 new ControlPlane(
-                        agenda,
-                        dice.fork(),
-                        story,
+                        events,
+                        random.fork(),
+                        trace,
                         new ProcessEnvironment(
                                 world,
-                                new Network(dice.fork()),
+                                new Network(random.fork()),
                                 interruption,
                                 Bugs.NONE,
                                 () -> 0,
@@ -73,7 +73,7 @@ final class Episode {
         world.at(World.QUORUM).listen(this::ownershipChanged);
     }
 
-    /** Runs the operation. The outcome has its end as the only one, and its writes as the trace. */
+    /** Runs the operation. The outcome holds its result, and its writes as the trace. */
     Outcome run() {
         control.start();
         until(5 * SECOND);
@@ -104,7 +104,7 @@ final class Episode {
                 settle();
                 begin();
                 order(World.QUORUM, "second", World.WEST, false);
-                agenda.after(12 * SECOND, () -> power(true));
+                events.after(12 * SECOND, () -> power(true));
             }
             case DRY_RUN -> {
                 begin();
@@ -125,9 +125,9 @@ final class Episode {
                 interruption.writes().size(),
                 oracle.violation(),
                 steps,
-                agenda.micros() / 1e6,
+                events.micros() / 1e6,
                 Map.of(end().toString(), 1),
-                story.lines().isEmpty() ? List.copyOf(interruption.writes()) : story.lines());
+                trace.lines().isEmpty() ? List.copyOf(interruption.writes()) : trace.lines());
     }
 
     private void begin() {
@@ -135,18 +135,18 @@ final class Episode {
     }
 
     private void settle() {
-        long deadline = agenda.micros() + TIMEOUT;
+        long deadline = events.micros() + TIMEOUT;
         do {
-            until(agenda.micros() + SECOND);
-        } while (agenda.micros() < deadline
+            until(events.micros() + SECOND);
+        } while (events.micros() < deadline
                 && !(oracle.end().open().isEmpty()
                         && !oracle.end().anyLocked()
-                        && agenda.micros() - oracle.lastWrite() > QUIET));
+                        && events.micros() - oracle.lastWrite() > QUIET));
     }
 
     private void until(long micros) {
-        while (oracle.violation().isEmpty() && agenda.step(micros)) {
-            oracle.look();
+        while (oracle.violation().isEmpty() && events.step(micros)) {
+            oracle.checkStep();
             steps++;
         }
     }
@@ -161,11 +161,11 @@ final class Episode {
             whenClosed = false;
             world.replicationCut(true);
             boolean undone = operation == Operation.UNDONE;
-            agenda.after((undone ? 200 : 20) * SECOND, () -> world.replicationCut(false));
+            events.after((undone ? 200 : 20) * SECOND, () -> world.replicationCut(false));
             if (operation == Operation.CANCELLED) {
-                agenda.after(SECOND, () -> cancel("first"));
+                events.after(SECOND, () -> cancel("first"));
             } else if (operation == Operation.REQUEST_DELETED) {
-                agenda.after(SECOND, this::deleteRequest);
+                events.after(SECOND, this::deleteRequest);
             }
         }
         if (whenGranted && now.text("spec", "holder", "at").equals(World.WEST)) {

@@ -64,32 +64,38 @@ final class GuardSchedule extends ScheduledActions {
     private long requests;
 
     static Outcome run(long seed, Bugs bugs, boolean tell) {
-        EventQueue agenda = new EventQueue();
-        RandomSource dice = new RandomSource(seed);
-        RunTrace story = new RunTrace(agenda, tell);
+        EventQueue events = new EventQueue();
+        RandomSource random = new RandomSource(seed);
+        RunTrace trace = new RunTrace(events, tell);
         Layout layout =
                 Layout.of(1)
-                        .wide(World.EAST, dice.between(1, 2))
-                        .wide(World.WEST, dice.between(1, 2));
-        layout = dice.of(List.of(layout, layout.withMajority(), layout.withTieBreaker(World.WEST)));
-        story.tell("", layout::toString);
+                        .wide(World.EAST, random.between(1, 2))
+                        .wide(World.WEST, random.between(1, 2));
+        layout =
+                random.of(
+                        List.of(layout, layout.withMajority(), layout.withTieBreaker(World.WEST)));
+        trace.log("", layout::toString);
         return new GuardSchedule(
-                        seed, agenda, dice, story, new World(layout, agenda, dice.fork(), story))
+                        seed,
+                        events,
+                        random,
+                        trace,
+                        new World(layout, events, random.fork(), trace))
                 .play(bugs);
     }
 
     private GuardSchedule(
-            long seed, EventQueue agenda, RandomSource dice, RunTrace story, World world) {
-        super(agenda, dice, story, world, LENGTH);
+            long seed, EventQueue events, RandomSource random, RunTrace trace, World world) {
+        super(events, random, trace, world, LENGTH);
         this.seed = seed;
         this.group = world.layout().groups().getFirst();
         this.machine = group.machines().getFirst();
         this.disk = world.disk(machine, machine.claims().getFirst());
-        this.rules = new ActionRules(world, agenda, this::found);
+        this.rules = new ActionRules(world, events, this::found);
     }
 
     private Outcome play(Bugs bugs) {
-        Stream.of(Quirk.values()).filter(_ -> dice.chance(0.3)).forEach(world::add);
+        Stream.of(Quirk.values()).filter(_ -> random.chance(0.3)).forEach(world::add);
         for (Agent agent : world.agents().values()) {
             bugs.skippedCheck().ifPresent(agent.actions()::skip);
             agent.actions().inject(2);
@@ -103,41 +109,41 @@ final class GuardSchedule extends ScheduledActions {
                                 rules.check(action);
                             });
         }
-        every(6, () -> world.replicationCut(dice.chance(0.6)));
+        every(6, () -> world.replicationCut(random.chance(0.6)));
         every(3, this::startOrStopVm);
-        every(20, () -> dice.of(List.copyOf(world.agents().values())).start());
+        every(20, () -> random.of(List.copyOf(world.agents().values())).start());
         send();
         long steps = 0;
-        while (first == null && agenda.step(LENGTH)) {
+        while (first == null && events.step(LENGTH)) {
             steps++;
         }
         return new Outcome(
                 seed,
                 Optional.ofNullable(first),
                 steps,
-                agenda.micros() / 1e6,
+                events.micros() / 1e6,
                 accepted,
-                story.lines());
+                trace.lines());
     }
 
     private void found(String rule, String what) {
         if (first == null) {
             first = new Violation(rule, what);
-            story.tell("ORACLE", () -> rule + ": " + what);
+            trace.log("ORACLE", () -> rule + ": " + what);
         }
     }
 
     private void startOrStopVm() {
         world.at(anySite())
                 .update(
-                        PERSON,
+                        USER,
                         new ObjectKey(
                                 ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name()),
-                        vm -> spec(vm).put("running", dice.chance(0.6)));
+                        vm -> spec(vm).put("running", random.chance(0.6)));
     }
 
     private void send() {
-        Replica replica = dice.of(disk.replicas());
+        Replica replica = random.of(disk.replicas());
         Agent agent = agent(replica.node());
         agent.actions()
                 .state(disk.name())
@@ -146,26 +152,28 @@ final class GuardSchedule extends ScheduledActions {
                         request -> {
                             rules.approved(request.operation(), group);
                             long delay =
-                                    dice.chance(0.4)
-                                            ? dice.between(1, 30_000) * EventQueue.MILLI
+                                    random.chance(0.4)
+                                            ? random.between(1, 30_000) * EventQueue.MILLI
                                             : 0;
-                            agenda.after(delay, () -> agent.actions().receive(request));
-                            if (dice.chance(0.2)) {
-                                agenda.after(
+                            events.after(delay, () -> agent.actions().receive(request));
+                            if (random.chance(0.2)) {
+                                events.after(
                                         delay + EventQueue.SECOND,
                                         () -> agent.actions().receive(request));
                             }
                         });
-        agenda.after(BETWEEN_REQUESTS, this::send);
+        events.after(BETWEEN_REQUESTS, this::send);
     }
 
     private DrbdActionRequest request(Replica replica, DrbdResourceState state) {
-        Defect defect = dice.chance(0.1) ? dice.of(List.of(Defect.values())) : Defect.NONE;
-        Peer peer = dice.of(state.peers());
+        Defect defect = random.chance(0.1) ? random.of(List.of(Defect.values())) : Defect.NONE;
+        Peer peer = random.of(state.peers());
         String id = "request-" + ++requests;
         return new DrbdActionRequest(
                 id,
-                defect == Defect.ACTION ? UNKNOWN : Word.of(dice.of(List.of(DrbdAction.values()))),
+                defect == Defect.ACTION
+                        ? UNKNOWN
+                        : Word.of(random.of(List.of(DrbdAction.values()))),
                 defect == Defect.NODE ? peer.name() : replica.node(),
                 defect == Defect.RESOURCE ? disk.name() + "-deleted" : disk.name(),
                 defect == Defect.PEER ? new PeerRef("removed-node", 31) : PeerRef.of(peer),
@@ -174,15 +182,15 @@ final class GuardSchedule extends ScheduledActions {
                 group.namespace(),
                 group.name(),
                 id,
-                agenda.micros() / (30 * EventQueue.SECOND),
+                events.micros() / (30 * EventQueue.SECOND),
                 expected(replica, state, peer),
-                agenda.now(),
-                agenda.now().plus(VALID_FOR),
+                events.now(),
+                events.now().plus(VALID_FOR),
                 null);
     }
 
     private Expected expected(Replica replica, DrbdResourceState state, Peer peer) {
-        boolean namesSources = dice.chance(0.5);
+        boolean namesSources = random.chance(0.5);
         List<PeerRef> sources =
                 state.peers().stream()
                         .filter(
@@ -200,7 +208,7 @@ final class GuardSchedule extends ScheduledActions {
                         .findFirst()
                         .map(GuardSchedule::generation)
                         .orElse(null);
-        return new Expected(sources, dice.chance(0.2), generation(peer), peers);
+        return new Expected(sources, random.chance(0.2), generation(peer), peers);
     }
 
     private static @Nullable Generation generation(Peer peer) {

@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
 final class Interruption implements WriteInterceptor {
 
     /** The effect on the sender of the write. */
-    enum How {
+    enum Mode {
         ENDS_BEFORE,
         ENDS_AFTER,
         HEARS_NOTHING
     }
 
     /** The instance that continues. */
-    enum Who {
+    enum Successor {
         SAME,
         ANOTHER
     }
@@ -32,19 +32,19 @@ final class Interruption implements WriteInterceptor {
     private static final long HAS_LANDED = 50 * EventQueue.MILLI;
     private static final long ASLEEP = 20 * EventQueue.SECOND;
 
-    private final EventQueue agenda;
+    private final EventQueue events;
     private final int at;
-    private final How how;
-    private final Who who;
+    private final Mode how;
+    private final Successor who;
     private final List<String> writes = new ArrayList<>();
     private @Nullable ControlPlane control;
     private boolean counting;
 
     /**
-     * @param at which write, from 1 on; 0: none
+     * @param at the write to interrupt, counting from 1; 0 for none
      */
-    Interruption(EventQueue agenda, int at, How how, Who who) {
-        this.agenda = agenda;
+    Interruption(EventQueue events, int at, Mode how, Successor who) {
+        this.events = events;
         this.at = at;
         this.how = how;
         this.who = who;
@@ -62,35 +62,35 @@ final class Interruption implements WriteInterceptor {
     }
 
     @Override
-    public Order beforeWrite(Process process, String cluster, Write write) {
+    public Action beforeWrite(Process process, String cluster, Write write) {
         if (!counting || control == null) {
-            return Order.GO_ON;
+            return Action.GO_ON;
         }
         writes.add(process.name() + " " + cluster + ": " + write.shown());
         if (writes.size() != at) {
-            return Order.GO_ON;
+            return Action.GO_ON;
         }
         goesOn(process, control);
         return switch (how) {
-            case ENDS_BEFORE -> Order.END_BEFORE;
-            case ENDS_AFTER -> Order.END_AFTER;
-            case HEARS_NOTHING -> Order.LOSE_THE_ANSWER;
+            case ENDS_BEFORE -> Action.END_BEFORE;
+            case ENDS_AFTER -> Action.END_AFTER;
+            case HEARS_NOTHING -> Action.LOSE_THE_ANSWER;
         };
     }
 
     private void goesOn(Process process, ControlPlane processes) {
-        boolean ends = how != How.HEARS_NOTHING;
+        boolean ends = how != Mode.HEARS_NOTHING;
         switch (who) {
             case SAME -> {
                 if (ends) {
-                    agenda.after(STARTS_AGAIN, () -> processes.restart(process));
+                    events.after(STARTS_AGAIN, () -> processes.restart(process));
                 }
             }
             case ANOTHER -> {
                 if (!ends) {
-                    agenda.after(HAS_LANDED, () -> process.pause(ASLEEP));
+                    events.after(HAS_LANDED, () -> process.pause(ASLEEP));
                 }
-                agenda.after(HAS_LANDED, () -> processes.takeOverFrom(process));
+                events.after(HAS_LANDED, () -> processes.takeOverFrom(process));
             }
         }
     }

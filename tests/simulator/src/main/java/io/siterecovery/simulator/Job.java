@@ -1,7 +1,7 @@
 package io.siterecovery.simulator;
 
-import io.siterecovery.simulator.Interruption.How;
-import io.siterecovery.simulator.Interruption.Who;
+import io.siterecovery.simulator.Interruption.Mode;
+import io.siterecovery.simulator.Interruption.Successor;
 import io.siterecovery.simulator.mutant.Mutants;
 import io.siterecovery.simulator.oracle.Violation;
 import io.siterecovery.simulator.world.Linstor;
@@ -24,15 +24,15 @@ sealed interface Job {
             case "seed" ->
                     new Seeded(
                             Long.parseLong(parts[1]),
-                            Trouble.parse(parts[2]),
+                            FaultKind.parse(parts[2]),
                             parts[3],
                             Boolean.parseBoolean(parts[4]));
             case "tested" ->
                     new Tested(
                             Integer.parseInt(parts[1]),
                             Integer.parseInt(parts[2]),
-                            How.valueOf(parts[3]),
-                            Who.valueOf(parts[4]),
+                            Mode.valueOf(parts[3]),
+                            Successor.valueOf(parts[4]),
                             Linstor.Fault.valueOf(parts[5]),
                             parts[6],
                             Boolean.parseBoolean(parts[7]));
@@ -45,8 +45,8 @@ sealed interface Job {
                     new Interrupted(
                             Operation.valueOf(parts[1]),
                             Integer.parseInt(parts[2]),
-                            How.valueOf(parts[3]),
-                            Who.valueOf(parts[4]),
+                            Mode.valueOf(parts[3]),
+                            Successor.valueOf(parts[4]),
                             Boolean.parseBoolean(parts[5]));
         };
     }
@@ -54,11 +54,11 @@ sealed interface Job {
     /**
      * One schedule.
      *
-     * @param faults of which the seed draws some
-     * @param mutant the planted bug; empty: the product as it is
-     * @param told whether to print the trace even without a failure
+     * @param faults the faults from which the seed picks
+     * @param mutant the planted bug; empty for none
+     * @param traced whether to record the trace even without a violation
      */
-    record Seeded(long seed, Set<Trouble> faults, String mutant, boolean told) implements Job {
+    record Seeded(long seed, Set<FaultKind> faults, String mutant, boolean traced) implements Job {
 
         public Seeded {
             faults = Set.copyOf(faults);
@@ -66,14 +66,14 @@ sealed interface Job {
 
         @Override
         public String written() {
-            return "seed %d %s %s %s".formatted(seed, Trouble.write(faults), mutant, told);
+            return "seed %d %s %s %s".formatted(seed, FaultKind.write(faults), mutant, traced);
         }
 
         /** A failed job is run again with its trace. The same seed must fail in the same way. */
         @Override
         public Outcome run() {
-            Outcome outcome = run(told);
-            if (told || outcome.violation().isEmpty()) {
+            Outcome outcome = run(traced);
+            if (traced || outcome.violation().isEmpty()) {
                 return outcome;
             }
             Outcome again = run(true);
@@ -82,12 +82,12 @@ sealed interface Job {
                     : again.with(
                             new Violation(
                                     "Bug",
-                                    "the same seed went two ways: %s, then %s"
+                                    "the same seed gave two different results: %s, then %s"
                                             .formatted(outcome.violation(), again.violation())));
         }
 
         private Outcome run(boolean tell) {
-            return faults.contains(Trouble.REQUESTS)
+            return faults.contains(FaultKind.REQUESTS)
                     ? GuardSchedule.run(seed, Mutants.bugs(mutant), tell)
                     : new Schedule(seed, faults, Mutants.bugs(mutant), tell).run();
         }
@@ -96,19 +96,20 @@ sealed interface Job {
     /**
      * One operation, interrupted once.
      *
-     * @param at which of its writes; 0: none
+     * @param at the write to interrupt; 0 for none
      */
-    record Interrupted(Operation operation, int at, How how, Who who, boolean told) implements Job {
+    record Interrupted(Operation operation, int at, Mode how, Successor who, boolean traced)
+            implements Job {
 
         @Override
         public String written() {
-            return "interrupted %s %d %s %s %s".formatted(operation, at, how, who, told);
+            return "interrupted %s %d %s %s %s".formatted(operation, at, how, who, traced);
         }
 
         @Override
         public Outcome run() {
             try {
-                return new Episode(operation, at, how, who, told).run();
+                return new Episode(operation, at, how, who, traced).run();
             } catch (RuntimeException e) {
                 return thrown(e);
             }
@@ -118,24 +119,32 @@ sealed interface Job {
     /**
      * Test failovers, interrupted once.
      *
-     * @param groups that are tested at once
-     * @param at which call is interrupted; 0: none
-     * @param mutant the planted bug; empty: the product as it is
+     * @param groups how many groups are tested concurrently
+     * @param at the call to interrupt; 0 for none
+     * @param mutant the planted bug; empty for none
      */
     record Tested(
-            int groups, int at, How how, Who who, Linstor.Fault fault, String mutant, boolean told)
+            int groups,
+            int at,
+            Mode how,
+            Successor who,
+            Linstor.Fault fault,
+            String mutant,
+            boolean traced)
             implements Job {
 
         @Override
         public String written() {
             return "tested %d %d %s %s %s %s %s"
-                    .formatted(groups, at, how, who, fault, mutant, told);
+                    .formatted(groups, at, how, who, fault, mutant, traced);
         }
 
         @Override
         public Outcome run() {
             try {
-                return new Rehearsal(groups, at, how, who, fault, Mutants.bugs(mutant), told).run();
+                return new TestFailoverSchedule(
+                                groups, at, how, who, fault, Mutants.bugs(mutant), traced)
+                        .run();
             } catch (RuntimeException e) {
                 return thrown(e);
             }
@@ -145,7 +154,7 @@ sealed interface Job {
     /**
      * Groups that are created at once.
      *
-     * @param taskMillis processor time of each task of the control plane
+     * @param taskMillis CPU time of each control plane task
      */
     record Fresh(int groups, int vms, int taskMillis) implements Job {
 

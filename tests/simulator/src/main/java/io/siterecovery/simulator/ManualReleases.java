@@ -15,9 +15,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Plays the administrator who follows a node agent's warning: the disks of a VM that is in no group
- * are released by hand, once that VM is halted at the node's site. So are those of a group without
- * an active site, if the VM is off at the other one.
+ * Simulates an administrator who acts on a node agent's warning. The disks of an unprotected VM are
+ * released manually once the VM is halted at the node's site. So are the disks of a group with no
+ * active site, if the VM is off at the other site.
  */
 record ManualReleases(World world, RunTrace story, Author person) {
 
@@ -25,7 +25,7 @@ record ManualReleases(World world, RunTrace story, Author person) {
         releaseDisks(false);
     }
 
-    /** The same, by an administrator who has made sure that the other site is off. */
+    /** Releases disks as an administrator who has confirmed that the other site is off. */
     void releaseAfterSiteLoss() {
         releaseDisks(true);
     }
@@ -57,7 +57,7 @@ record ManualReleases(World world, RunTrace story, Author person) {
                         .filter(awaited::contains)
                         .toList();
         if (!server.isOff() && released.addAll(disks)) {
-            story.tell("person", () -> "releases " + disks + " on " + node.key().name());
+            story.log("user", () -> "releases " + disks + " on " + node.key().name());
             server.update(
                     person,
                     node.key(),
@@ -86,7 +86,9 @@ record ManualReleases(World world, RunTrace story, Author person) {
                                 && world.kubeVirt(other).guest(vm).isEmpty()));
     }
 
-    /** Whether no node of the site can use the VM's disks. Its API server may still answer. */
+    /**
+     * Whether no node of the site can use the VM's disks. Its API server may still be reachable.
+     */
     private boolean isDown(String site, Machine vm) {
         return vm.claims().stream()
                 .flatMap(pvc -> world.disk(vm, pvc).replicas().stream())

@@ -2,7 +2,7 @@ package io.siterecovery.simulator;
 
 import io.siterecovery.failover.core.Decisions;
 import io.siterecovery.failover.core.group.GroupDecision;
-import io.siterecovery.failover.core.group.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.runtime.TenantExecutor;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.control.Bugs;
@@ -38,13 +38,13 @@ final class NewGroups implements WriteInterceptor {
     private static final long SECOND = EventQueue.SECOND;
     private static final long QUIET = 9 * SECOND;
 
-    /** A control plane that writes for ever is a fault, and ends the run. */
-    private static final long LONGEST = 600 * SECOND;
+    /** Time limit, so that a control plane that never stops writing fails the run. */
+    private static final long MAX = 600 * SECOND;
 
     private static final long SEED = 1;
 
-    private final EventQueue agenda = new EventQueue();
-    private final RunTrace story = new RunTrace(agenda, false);
+    private final EventQueue events = new EventQueue();
+    private final RunTrace trace = new RunTrace(events, false);
     private final Map<String, Integer> counts = new TreeMap<>();
     private final Layout layout;
     private final World world;
@@ -52,20 +52,20 @@ final class NewGroups implements WriteInterceptor {
     private long lastWrite;
 
     /**
-     * @param task processor time of each task of the control plane
+     * @param task CPU time of each control plane task
      */
     NewGroups(int groups, int vms, Duration task) {
-        RandomSource dice = new RandomSource(SEED);
+        RandomSource random = new RandomSource(SEED);
         layout = Layout.unprotected(groups, vms);
-        world = new World(layout, agenda, dice.fork(), story);
+        world = new World(layout, events, random.fork(), trace);
         control =
                 new ControlPlane(
-                        agenda,
-                        dice.fork(),
-                        story,
+                        events,
+                        random.fork(),
+                        trace,
                         new ProcessEnvironment(
                                 world,
-                                new Network(dice.fork()),
+                                new Network(random.fork()),
                                 this,
                                 new Counting(task),
                                 () -> 0,
@@ -74,7 +74,7 @@ final class NewGroups implements WriteInterceptor {
                                 (_, _, _) -> {}));
     }
 
-    /** The ends of the outcome are the counts. */
+    /** Returns the counts as the results of the outcome. */
     Outcome run() {
         for (Group group : layout.groups()) {
             ObjectKey key =
@@ -84,35 +84,37 @@ final class NewGroups implements WriteInterceptor {
         control.start();
         until(20 * SECOND);
         counts.clear();
-        lastWrite = agenda.micros();
+        lastWrite = events.micros();
         layout.groups().forEach(group -> world.writeGroup(group, group.members()));
-        long latest = agenda.micros() + LONGEST;
-        while (isBusy() && agenda.micros() < latest) {
-            until(agenda.micros() + SECOND);
+        long latest = events.micros() + MAX;
+        while (isBusy() && events.micros() < latest) {
+            until(events.micros() + SECOND);
         }
         Optional<Violation> endless =
                 isBusy()
-                        ? Optional.of(new Violation("Idle", "it still writes: " + counts))
+                        ? Optional.of(
+                                new Violation(
+                                        "Idle", "the control plane is still writing: " + counts))
                         : Optional.empty();
         return new Outcome(SEED, endless, 0, lastWrite / 1e6, counts, List.of());
     }
 
     private boolean isBusy() {
-        return agenda.micros() - lastWrite < QUIET;
+        return events.micros() - lastWrite < QUIET;
     }
 
     private void until(long micros) {
         boolean more = true;
         while (more) {
-            more = agenda.step(micros);
+            more = events.step(micros);
         }
     }
 
     @Override
-    public Order beforeWrite(Process process, String cluster, Write write) {
-        lastWrite = agenda.micros();
+    public Action beforeWrite(Process process, String cluster, Write write) {
+        lastWrite = events.micros();
         count(cluster + " " + write.verb() + " " + write.key().kind().kind());
-        return Order.GO_ON;
+        return Action.GO_ON;
     }
 
     private void count(String what) {
@@ -136,9 +138,9 @@ final class NewGroups implements WriteInterceptor {
         public Decisions decisions(Decisions sound) {
             return new AlteredDecisions(sound) {
                 @Override
-                public GroupDecision group(GroupObservation seen) {
+                public GroupDecision group(GroupObservation observed) {
                     count(DECISIONS);
-                    return super.group(seen);
+                    return super.group(observed);
                 }
             };
         }

@@ -2,20 +2,20 @@ package io.siterecovery.simulator;
 
 /** Operations that are interrupted at each of their writes. */
 enum Operation {
-    /** To the other cluster, ordered in {@code dr-<d>}. */
+    /** A planned failover, requested in {@code dr-<d>}. */
     PLANNED("first=Completed Completed"),
-    /** There and back; the way back counts. */
+    /** A failover and a failback, of which the failback is interrupted. */
     FAILBACK("second=Completed Completed"),
-    /** Cancelled after Close, while the target lacks data. */
+    /** Cancelled after fencing has begun, while the target is behind. */
     CANCELLED("first=Failed Cancelled"),
-    /** Ends by itself since the target lacks data for too long. */
+    /** Rolled back automatically because the target stays behind for too long. */
     UNDONE("first=Failed DataNotProven"),
-    /** To a cluster that holds the group and could not start it; the second order counts. */
+    /** A retry at a site that owns the group but failed to start it. The retry is interrupted. */
     RETRIED("second=Completed Completed"),
     DRY_RUN("first=Completed DryRun"),
-    /** Ordered on a workload cluster. */
+    /** Requested on a workload cluster. */
     REQUESTED("shop/first=Completed Completed"),
-    /** Ordered on a workload cluster and deleted there after Close. */
+    /** Requested on a workload cluster, and deleted there after fencing has begun. */
     REQUEST_DELETED("first=Failed Cancelled");
 
     private final String end;
@@ -24,7 +24,7 @@ enum Operation {
         this.end = end;
     }
 
-    /** The end of the operation without an interruption. */
+    /** The result of the operation when it is not interrupted. */
     String end() {
         return end;
     }

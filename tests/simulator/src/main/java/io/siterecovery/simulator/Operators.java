@@ -21,13 +21,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Users who order failovers, cancel them, and repair the consequences of an emergency. */
+/** Simulates users who request and cancel failovers, and repair replication after an emergency. */
 final class Operators extends ScheduledActions {
 
-    /** Long enough to confirm that a site is silent. */
+    /** Long enough to confirm that a site is unreachable. */
     private static final long BETWEEN_DOUBTS = 9 * EventQueue.SECOND;
 
-    private static final int MOST_DOUBTS = 2;
+    private static final int MAX_DOUBTS = 2;
 
     /** A user gives up after this many attempts for one group. */
     private static final int MAX_REPROTECTIONS = 30;
@@ -35,41 +35,41 @@ final class Operators extends ScheduledActions {
     private final Map<Group, Integer> reprotections = new HashMap<>();
     private int orders;
 
-    Operators(EventQueue agenda, RandomSource dice, RunTrace story, World world, long until) {
-        super(agenda, dice, story, world, until);
+    Operators(EventQueue events, RandomSource random, RunTrace trace, World world, long until) {
+        super(events, random, trace, world, until);
     }
 
-    /** The first order of the schedule. */
-    void firstOrder() {
+    /** Requests the first failover of the schedule. */
+    void firstRequest() {
         order(anyGroup(), World.WEST);
     }
 
-    void moreOrders() {
+    void moreRequests() {
         every(
                 15,
                 () -> {
-                    switch (dice.between(0, 11)) {
+                    switch (random.between(0, 11)) {
                         case 0, 1, 2, 3, 4 -> order(anyGroup(), anySite());
                         case 5, 6 -> cancelOne();
-                        case 7 -> deleteOrder(false);
-                        case 8 -> deleteOrder(true);
-                        default -> orderAgain();
+                        case 7 -> deleteFailover(false);
+                        case 8 -> deleteFailover(true);
+                        default -> recreateRequest();
                     }
                 });
     }
 
     private void order(Group group, String target) {
         String name = "move-" + ++orders;
-        boolean asRequest = !group.atHub() && dice.chance(0.4);
+        boolean asRequest = !group.onQuorumCluster() && random.chance(0.4);
         String cluster = asRequest ? anySite() : World.QUORUM;
         String namespace = asRequest ? group.namespace() : "dr-" + group.deployment();
-        boolean dryRun = dice.chance(0.1);
+        boolean dryRun = random.chance(0.1);
         act(
-                "person",
+                "user",
                 () ->
-                        "orders "
+                        "requests "
                                 + name
-                                + " of "
+                                + " for "
                                 + group
                                 + " to "
                                 + target
@@ -79,55 +79,56 @@ final class Operators extends ScheduledActions {
                 () ->
                         world.at(cluster)
                                 .create(
-                                        PERSON,
+                                        USER,
                                         ResourceKind.FAILOVER,
                                         Objects.failover(namespace, name, group, target, dryRun)));
     }
 
     /**
-     * A user orders an emergency failover, sometimes with force although the state is not known.
+     * A user requests an emergency failover, sometimes forcing it without knowing the source's
+     * state.
      */
     void emergency(String lost) {
         String target = lost.equals(World.EAST) ? World.WEST : World.EAST;
-        boolean sure = dice.chance(0.4);
+        boolean sure = random.chance(0.4);
         later(
                 20,
                 () ->
                         world.layout().groups().stream()
-                                .filter(group -> !holder(group).equals(target))
-                                .forEach(group -> orderEmergency(group, target, sure)));
+                                .filter(group -> !activeSite(group).equals(target))
+                                .forEach(group -> requestEmergency(group, target, sure)));
         again(10, 8, this::repair, () -> true);
-        doubt(lost, target, MOST_DOUBTS);
+        retryUntilForced(lost, target, MAX_DOUBTS);
     }
 
     /**
-     * Orders as a user who knows only the status: the first order is refused, and finally the user
-     * types the command in the refusal.
+     * Acts as a user who can see only the status: the first request is rejected, and the user
+     * eventually runs the command that the rejection suggests.
      */
-    private void doubt(String lost, String target, int times) {
-        agenda.after(
+    private void retryUntilForced(String lost, String target, int times) {
+        events.after(
                 BETWEEN_DOUBTS,
                 () -> {
-                    if (agenda.micros() >= until || world.hears(lost)) {
+                    if (events.micros() >= until || world.hears(lost)) {
                         return;
                     }
                     world.layout().groups().stream()
-                            .filter(group -> holder(group).equals(lost))
+                            .filter(group -> activeSite(group).equals(lost))
                             .forEach(group -> makeEmergency(group, target, times == 0));
                     if (times > 0) {
-                        doubt(lost, target, times - 1);
+                        retryUntilForced(lost, target, times - 1);
                     }
                 });
     }
 
-    /** A user orders an emergency although no site is lost. */
-    void panic() {
-        every(40, () -> orderEmergency(anyGroup(), anySite(), dice.chance(0.4)));
+    /** A user requests an emergency failover although no site is down. */
+    void needlessEmergency() {
+        every(40, () -> requestEmergency(anyGroup(), anySite(), random.chance(0.4)));
     }
 
     /** After the last fault, a user repairs until nothing is left to do. */
     void repairUntilQuiet() {
-        ManualReleases releases = new ManualReleases(world, story, PERSON);
+        ManualReleases releases = new ManualReleases(world, trace, USER);
         again(
                 10,
                 200,
@@ -138,8 +139,8 @@ final class Operators extends ScheduledActions {
                 () -> true);
     }
 
-    private void orderEmergency(Group group, String target, boolean force) {
-        if (agenda.micros() >= until) {
+    private void requestEmergency(Group group, String target, boolean force) {
+        if (events.micros() >= until) {
             return;
         }
         // An earlier operation still has the lock.
@@ -150,19 +151,19 @@ final class Operators extends ScheduledActions {
     private void makeEmergency(Group group, String target, boolean force) {
         String name = "emergency-" + ++orders;
         act(
-                "person",
+                "user",
                 () ->
-                        "orders "
+                        "requests "
                                 + name
-                                + " of "
+                                + " for "
                                 + group
                                 + " to "
                                 + target
-                                + (force ? ", and is sure" : ""),
+                                + (force ? ", with force" : ""),
                 () ->
                         world.at(World.QUORUM)
                                 .create(
-                                        PERSON,
+                                        USER,
                                         ResourceKind.FAILOVER,
                                         Objects.emergency(
                                                 "dr-" + group.deployment(),
@@ -173,27 +174,27 @@ final class Operators extends ScheduledActions {
     }
 
     /**
-     * Types the printed commands: cancels operations that wait for a user, and connects replicas
-     * again.
+     * Runs the commands in the status: cancels operations that need manual action, and reconnects
+     * replicas.
      */
     void repair() {
-        allOrders()
+        allRequests()
                 .filter(o -> o.object().text("status", "step").equals("AwaitingOperator"))
                 .filter(o -> !o.object().at("status", "operation", "commands").isEmpty())
                 .toList()
                 .forEach(
                         o ->
                                 act(
-                                        "person",
+                                        "user",
                                         () -> "cancels " + o.object().key(),
                                         () ->
                                                 edit(
                                                         o.server(),
-                                                        PERSON,
+                                                        USER,
                                                         o.object().key(),
                                                         t -> spec(t).put("cancel", true))));
         for (Group group : world.layout().groups()) {
-            String active = holder(group);
+            String active = activeSite(group);
             List<DrbdResource> disks =
                     group.machines().stream()
                             .flatMap(m -> m.claims().stream().map(pvc -> world.disk(m, pvc)))
@@ -237,9 +238,9 @@ final class Operators extends ScheduledActions {
         ArrayNode ids = spec(failover).putObject("reprotect").putArray("discard");
         status.path("virtualMachines").forEach(vm -> vm.at("/divergence/ids").forEach(ids::add));
         act(
-                "person",
+                "user",
                 () -> "requests " + name + " of " + group + ", discarding " + ids,
-                () -> world.at(World.QUORUM).create(PERSON, ResourceKind.FAILOVER, failover));
+                () -> world.at(World.QUORUM).create(USER, ResourceKind.FAILOVER, failover));
     }
 
     private static boolean asksForReprotect(JsonNode status) {
@@ -249,20 +250,20 @@ final class Operators extends ScheduledActions {
     private void repair(DrbdResource resource, String active) {
         for (Replica replica : resource.primaries().filter(Replica::isFrozen).toList()) {
             if (!replica.site().equals(active)) {
-                story.tell("person", () -> "releases " + replica);
+                trace.log("user", () -> "releases " + replica);
                 resource.commands().forceSecondary(replica);
             }
         }
         resource.stuck()
                 .ifPresent(
                         why -> {
-                            story.tell("person", () -> "repairs " + resource.name() + ": " + why);
+                            trace.log("user", () -> "repairs " + resource.name() + ": " + why);
                             resource.commands().repair(active);
                         });
     }
 
-    /** The site that holds the group; empty if none does. */
-    private String holder(Group group) {
+    /** The group's active site; empty if it has none. */
+    private String activeSite(Group group) {
         return world.at(World.QUORUM)
                 .get(
                         ResourceKind.GROUP_OWNERSHIP,
@@ -272,7 +273,7 @@ final class Operators extends ScheduledActions {
                 .orElse("");
     }
 
-    private Stream<ApiServerObject> allOrders() {
+    private Stream<ApiServerObject> allRequests() {
         return world.servers()
                 .flatMap(
                         s ->
@@ -280,19 +281,19 @@ final class Operators extends ScheduledActions {
                                         .map(o -> new ApiServerObject(s, o)));
     }
 
-    private Optional<ApiServerObject> someOrder() {
-        List<ApiServerObject> all = allOrders().toList();
-        return all.isEmpty() ? Optional.empty() : Optional.of(dice.of(all));
+    private Optional<ApiServerObject> randomRequest() {
+        List<ApiServerObject> all = allRequests().toList();
+        return all.isEmpty() ? Optional.empty() : Optional.of(random.of(all));
     }
 
     private record ApiServerObject(ApiServer server, Stored object) {}
 
     private void cancelOne() {
-        someOrder()
+        randomRequest()
                 .ifPresent(
                         o ->
                                 act(
-                                        "person",
+                                        "user",
                                         () ->
                                                 "cancels "
                                                         + o.object().key()
@@ -301,17 +302,17 @@ final class Operators extends ScheduledActions {
                                         () ->
                                                 edit(
                                                         o.server(),
-                                                        PERSON,
+                                                        USER,
                                                         o.object().key(),
                                                         t -> spec(t).put("cancel", true))));
     }
 
-    private void deleteOrder(boolean finalizersOff) {
-        someOrder()
+    private void deleteFailover(boolean finalizersOff) {
+        randomRequest()
                 .ifPresent(
                         o ->
                                 act(
-                                        "person",
+                                        "user",
                                         () ->
                                                 "deletes "
                                                         + o.object().key()
@@ -319,30 +320,30 @@ final class Operators extends ScheduledActions {
                                                         + o.server().name()
                                                         + (finalizersOff ? " by force" : ""),
                                         () -> {
-                                            o.server().delete(PERSON, o.object().key(), null);
+                                            o.server().delete(USER, o.object().key(), null);
                                             if (finalizersOff) {
                                                 edit(
                                                         o.server(),
-                                                        PERSON,
+                                                        USER,
                                                         o.object().key(),
                                                         t -> meta(t).remove("finalizers"));
                                             }
                                         }));
     }
 
-    /** Creates the old order again, as a Git tool or a restore does. */
-    private void orderAgain() {
+    /** Recreates an old Failover, as a GitOps tool or a restore would. */
+    private void recreateRequest() {
         List<ApiServerObject> done =
-                allOrders().filter(o -> !o.object().text("status", "state").isEmpty()).toList();
-        (done.isEmpty() ? someOrder() : Optional.of(dice.of(done)))
+                allRequests().filter(o -> !o.object().text("status", "state").isEmpty()).toList();
+        (done.isEmpty() ? randomRequest() : Optional.of(random.of(done)))
                 .ifPresent(
                         o ->
                                 act(
                                         "git",
                                         () ->
-                                                "makes "
+                                                "recreates "
                                                         + o.object().key()
-                                                        + " again on "
+                                                        + " on "
                                                         + o.server().name(),
                                         () -> {
                                             ObjectNode again = o.object().tree().deepCopy();

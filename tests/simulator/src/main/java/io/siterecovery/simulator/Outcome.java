@@ -15,28 +15,28 @@ import java.util.TreeMap;
 /**
  * The result of one schedule.
  *
- * @param seconds of virtual time
- * @param ends of its Failovers, by reason
+ * @param seconds the simulated duration
+ * @param results the number of Failovers with each result
  */
 public record Outcome(
         long seed,
         Optional<Violation> violation,
         long steps,
         double seconds,
-        Map<String, Integer> ends,
+        Map<String, Integer> results,
         List<String> story) {
 
     Outcome with(Violation other) {
-        return new Outcome(seed, Optional.of(other), steps, seconds, ends, story);
+        return new Outcome(seed, Optional.of(other), steps, seconds, results, story);
     }
 
-    /** As one line, without a line break. */
+    /** Serializes this outcome as a single line. */
     String written() {
         ObjectNode node = ResourceJson.mapper().createObjectNode();
         node.put("seed", seed).put("steps", steps).put("seconds", seconds);
         violation.ifPresent(v -> node.put("rule", v.rule()).put("what", v.what()));
         ObjectNode counted = node.putObject("ends");
-        ends.forEach(counted::put);
+        results.forEach(counted::put);
         var lines = node.putArray("story");
         story.forEach(lines::add);
         return node.toString();
@@ -51,8 +51,8 @@ public record Outcome(
         }
         Map<String, Integer> ends = new TreeMap<>();
         node.path("ends").properties().forEach(e -> ends.put(e.getKey(), e.getValue().asInt()));
-        List<String> story = new ArrayList<>();
-        node.path("story").forEach(l -> story.add(l.asText()));
+        List<String> trace = new ArrayList<>();
+        node.path("story").forEach(l -> trace.add(l.asText()));
         return new Outcome(
                 node.path("seed").asLong(),
                 node.has("rule")
@@ -63,6 +63,6 @@ public record Outcome(
                 node.path("steps").asLong(),
                 node.path("seconds").asDouble(),
                 ends,
-                story);
+                trace);
     }
 }

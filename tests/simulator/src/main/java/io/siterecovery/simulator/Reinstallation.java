@@ -12,42 +12,40 @@ import io.siterecovery.simulator.world.Objects;
 import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
 
-/**
- * A user creates a VM and its disks again under the same names, at the site where it runs at the
- * beginning.
- */
+/** A user recreates a VM and its disks under the same names, at the VM's initial site. */
 final class Reinstallation extends ScheduledActions {
 
-    private static final long BETWEEN_LOOKS = 300 * EventQueue.MILLI;
+    private static final long POLL_INTERVAL = 300 * EventQueue.MILLI;
 
-    Reinstallation(EventQueue agenda, RandomSource dice, RunTrace story, World world, long until) {
-        super(agenda, dice, story, world, until);
+    Reinstallation(
+            EventQueue events, RandomSource random, RunTrace trace, World world, long until) {
+        super(events, random, trace, world, until);
     }
 
     void begin() {
         Group group = anyGroup();
-        Machine machine = dice.of(group.machines());
+        Machine machine = random.of(group.machines());
         if (isHome(group, machine)) {
-            act("person", () -> "deletes " + machine + " to make it again", () -> delete(machine));
-            agenda.after(BETWEEN_LOOKS, () -> goOn(group, machine));
+            act("user", () -> "deletes " + machine + " to recreate it", () -> delete(machine));
+            events.after(POLL_INTERVAL, () -> goOn(group, machine));
         }
     }
 
     private boolean isHome(Group group, Machine machine) {
-        return world.isHeldAt(group, World.EAST)
+        return world.isActiveAt(group, World.EAST)
                 && world.kubeVirt(World.EAST).guest(machine).filter(Guest::isRunning).isPresent();
     }
 
     private void delete(Machine machine) {
-        world.at(World.EAST).delete(PERSON, vm(machine), null);
+        world.at(World.EAST).delete(USER, vm(machine), null);
     }
 
     private static ObjectKey vm(Machine machine) {
         return new ObjectKey(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name());
     }
 
-    /** Whether a claim is being deleted that the VM still uses. */
-    private boolean isGoing(Machine machine, String claim) {
+    /** Whether a PVC that the VM still uses is terminating. */
+    private boolean isTerminating(Machine machine, String claim) {
         return world.at(World.EAST)
                 .get(
                         new ObjectKey(
@@ -58,28 +56,29 @@ final class Reinstallation extends ScheduledActions {
 
     /** The disks can be deleted only when nothing uses them. */
     private void goOn(Group group, Machine machine) {
-        if (agenda.micros() >= until || world.at(World.EAST).isOff()) {
+        if (events.micros() >= until || world.at(World.EAST).isOff()) {
             return;
         }
         boolean gone =
                 world.at(World.EAST).get(vm(machine)).isEmpty()
                         && world.kubeVirt(World.EAST).guest(machine).isEmpty()
-                        && machine.claims().stream().noneMatch(claim -> isGoing(machine, claim));
+                        && machine.claims().stream()
+                                .noneMatch(claim -> isTerminating(machine, claim));
         if (!gone) {
-            agenda.after(BETWEEN_LOOKS, () -> goOn(group, machine));
+            events.after(POLL_INTERVAL, () -> goOn(group, machine));
             return;
         }
-        if (world.isHeldAt(group, World.EAST)) {
-            story.tell("person", () -> "makes the disks of " + machine + " again");
-            machine.claims().forEach(claim -> world.remake(machine, claim, dice.fork()));
+        if (world.isActiveAt(group, World.EAST)) {
+            trace.log("user", () -> "recreates the disks of " + machine);
+            machine.claims().forEach(claim -> world.recreateDisk(machine, claim, random.fork()));
         }
         act(
-                "person",
-                () -> "makes " + machine + " again",
+                "user",
+                () -> "recreates " + machine,
                 () ->
                         world.at(World.EAST)
                                 .create(
-                                        PERSON,
+                                        USER,
                                         ResourceKind.VIRTUAL_MACHINE,
                                         Objects.virtualMachine(machine, true)));
     }

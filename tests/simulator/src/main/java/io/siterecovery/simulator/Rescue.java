@@ -12,38 +12,38 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
 /**
- * The time between the loss of a site and its return. First other faults may occur, too. Then they
- * end, and all VMs must run that can.
+ * The period between the loss of a site and its return. Other faults may overlap at first. Once
+ * they end, every recoverable VM must run.
  */
 final class Rescue {
 
-    /** VMs that can run do so for this time before the other site is back. */
+    /** How long recovered VMs run before the other site returns. */
     private static final long SETTLES = 10 * EventQueue.SECOND;
 
-    private final EventQueue agenda;
+    private final EventQueue events;
     private final Disaster disaster;
     private final Rescuer rescuer;
     private final RescueRules rules;
     private final boolean calm;
 
     Rescue(
-            EventQueue agenda,
-            RandomSource dice,
-            RunTrace story,
+            EventQueue events,
+            RandomSource random,
+            RunTrace trace,
             World world,
             Network network,
             RescueRules rules,
-            Set<Trouble> wanted,
+            Set<FaultKind> wanted,
             long until) {
-        this.agenda = agenda;
+        this.events = events;
         this.rules = rules;
         this.calm =
                 !world.layout().unclear()
-                        && Collections.disjoint(wanted, Trouble.aroundPlannedOnes());
+                        && Collections.disjoint(wanted, FaultKind.aroundPlannedOnes());
         this.disaster =
                 new Disaster(
-                        agenda, dice.fork(), story, world, network, wanted, until, rules::edited);
-        this.rescuer = new Rescuer(agenda, dice.fork(), story, world, disaster.left());
+                        events, random.fork(), trace, world, network, wanted, until, rules::edited);
+        this.rescuer = new Rescuer(events, random.fork(), trace, world, disaster.left());
     }
 
     void begin() {
@@ -56,17 +56,18 @@ final class Rescue {
     }
 
     /**
-     * Waits until all VMs run that can. The oracle reports it if that takes too long.
+     * Waits until every recoverable VM is running. The oracle reports a violation if that takes too
+     * long.
      *
      * @param returns called just before the site returns
      */
     void run(LongConsumer until, BooleanSupplier failed, Runnable returns) {
         rules.begin(disaster.left(), disaster.at(), calm);
-        long settled = agenda.micros() + SETTLES;
-        while (agenda.micros() < settled && !failed.getAsBoolean()) {
-            until.accept(agenda.micros() + EventQueue.SECOND);
-            if (!rules.look()) {
-                settled = agenda.micros() + SETTLES;
+        long settled = events.micros() + SETTLES;
+        while (events.micros() < settled && !failed.getAsBoolean()) {
+            until.accept(events.micros() + EventQueue.SECOND);
+            if (!rules.checkStep()) {
+                settled = events.micros() + SETTLES;
             }
         }
         rules.end();

@@ -23,15 +23,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * An operator who has made sure that a site is off. The operator orders each group to the other
- * site by force, types the commands that the status shows, and orders again until all VMs run. With
- * {@code drbdActions: Agent} the operator runs no command on a node.
+ * Simulates an operator who has confirmed that a site is off. The operator forces a failover of
+ * each group, runs the commands in the status, and retries until all VMs are running. With {@code
+ * drbdActions: Agent} the operator runs no commands on nodes.
  */
 final class Rescuer extends ScheduledActions {
 
     private static final long BETWEEN_LOOKS = 2 * EventQueue.SECOND;
 
-    /** Time that an operator needs to read a refusal and to order again. */
+    /** Time that an operator needs to read a rejection and retry. */
     private static final long TO_READ = 8 * EventQueue.SECOND;
 
     private static final Pattern COMMAND =
@@ -51,20 +51,20 @@ final class Rescuer extends ScheduledActions {
     private int orders;
     private boolean over;
 
-    Rescuer(EventQueue agenda, RandomSource dice, RunTrace story, World world, String target) {
-        super(agenda, dice, story, world, Long.MAX_VALUE);
+    Rescuer(EventQueue events, RandomSource random, RunTrace trace, World world, String target) {
+        super(events, random, trace, world, Long.MAX_VALUE);
         this.target = target;
     }
 
-    /** The operator hears of the loss first. */
+    /** Starts once the operator learns of the loss. */
     void begin() {
-        agenda.after(dice.between(2000, 15_000) * EventQueue.MILLI, this::look);
+        events.after(random.between(2000, 15_000) * EventQueue.MILLI, this::look);
     }
 
     private void look() {
         if (!over) {
             world.layout().groups().forEach(this::rescue);
-            agenda.after(BETWEEN_LOOKS, this::look);
+            events.after(BETWEEN_LOOKS, this::look);
         }
     }
 
@@ -80,11 +80,11 @@ final class Rescuer extends ScheduledActions {
                 .forEach(
                         f -> {
                             if (!world.agentsAct(group)) {
-                                type(f);
+                                runPrintedCommands(f);
                             }
-                            placeAgain(f);
+                            rescheduleVm(f);
                             if (f.text("status", "message").contains("kubectl describe node ")) {
-                                new ManualReleases(world, story, PERSON).releaseAfterSiteLoss();
+                                new ManualReleases(world, trace, USER).releaseAfterSiteLoss();
                             }
                         });
         Optional<Stored> order = Optional.ofNullable(last.get(group)).flatMap(key -> find(key));
@@ -93,11 +93,11 @@ final class Rescuer extends ScheduledActions {
             return;
         }
         boolean rehearsed = order.filter(o -> o.at("spec", "dryRun").asBoolean()).isPresent();
-        long since = endSeen.computeIfAbsent(group, _ -> agenda.micros());
-        boolean readIt = order.isEmpty() || rehearsed || agenda.micros() - since >= TO_READ;
+        long since = endSeen.computeIfAbsent(group, _ -> events.micros());
+        boolean readIt = order.isEmpty() || rehearsed || events.micros() - since >= TO_READ;
         if (readIt && !allRun(group)) {
             order.filter(_ -> !world.agentsAct(group)).ifPresent(this::reconnect);
-            order(group, !rehearsed && dice.chance(0.3));
+            order(group, !rehearsed && random.chance(0.3));
         }
     }
 
@@ -119,13 +119,13 @@ final class Rescuer extends ScheduledActions {
         ObjectNode order = Objects.emergency(namespace, name, group, target, true);
         spec(order).put("dryRun", dryRun);
         act(
-                "person",
-                () -> "orders " + name + " of " + group + " to " + target + ", by force",
-                () -> world.at(World.QUORUM).create(PERSON, ResourceKind.FAILOVER, order));
+                "user",
+                () -> "requests " + name + " for " + group + " to " + target + ", with force",
+                () -> world.at(World.QUORUM).create(USER, ResourceKind.FAILOVER, order));
     }
 
-    /** Types the printed command, and repeats it while it is printed. */
-    private void type(Stored order) {
+    /** Runs the command in the status, and repeats it for as long as it is shown. */
+    private void runPrintedCommands(Stored order) {
         Matcher commands = COMMAND.matcher(order.text("status", "message"));
         while (commands.find()) {
             String node = commands.group(1);
@@ -133,19 +133,19 @@ final class Rescuer extends ScheduledActions {
             String resource = commands.group(3);
             String command = order.key() + commands.group();
             if (isDue(command)) {
-                story.tell("person", () -> "on " + node + ": drbdadm " + verb + " " + resource);
+                trace.log("user", () -> "on " + node + ": drbdadm " + verb + " " + resource);
                 Optional.ofNullable(world.resources().get(resource))
                         .ifPresent(r -> run(r.commands(), verb, r.on(node)));
             }
         }
     }
 
-    /** Clears stale out-of-sync counts, as a refusal says. */
+    /** Clears stale out-of-sync counts, as the rejection advises. */
     private void reconnect(Stored refused) {
         Matcher commands = RECONNECT.matcher(refused.text("status", "message"));
         while (commands.find()) {
             String command = commands.group();
-            story.tell("person", () -> command + " && drbdadm connect");
+            trace.log("user", () -> command + " && drbdadm connect");
             DrbdResource disk = requireNonNull(world.resources().get(commands.group(2)));
             Replica replica = disk.on(commands.group(1));
             Replica peer = disk.on(commands.group(3));
@@ -164,8 +164,8 @@ final class Rescuer extends ScheduledActions {
         } else if (verb.equals("secondary")) {
             drbd.secondary(replica);
         } else if (drbd.forcePrimary(replica)) {
-            agenda.after(
-                    dice.between(100, 1_500) * EventQueue.MILLI, () -> drbd.secondary(replica));
+            events.after(
+                    random.between(100, 1_500) * EventQueue.MILLI, () -> drbd.secondary(replica));
         }
     }
 
@@ -173,7 +173,7 @@ final class Rescuer extends ScheduledActions {
      * Deletes a VMI on a node that cannot open its disks, as the status says. The model's scheduler
      * needs no cordon.
      */
-    private void placeAgain(Stored order) {
+    private void rescheduleVm(Stored order) {
         Matcher commands = DELETE_VMI.matcher(order.text("status", "message"));
         while (commands.find()) {
             ObjectKey vmi =
@@ -182,18 +182,15 @@ final class Rescuer extends ScheduledActions {
                             commands.group(2),
                             commands.group(1));
             if (isDue(vmi.toString())) {
-                act(
-                        "person",
-                        () -> "deletes " + vmi,
-                        () -> world.at(target).delete(PERSON, vmi, null));
+                act("user", () -> "deletes " + vmi, () -> world.at(target).delete(USER, vmi, null));
             }
         }
     }
 
     private boolean isDue(String command) {
-        boolean due = agenda.micros() - typed.getOrDefault(command, Long.MIN_VALUE / 2) > TO_READ;
+        boolean due = events.micros() - typed.getOrDefault(command, Long.MIN_VALUE / 2) > TO_READ;
         if (due) {
-            typed.put(command, agenda.micros());
+            typed.put(command, events.micros());
         }
         return due;
     }

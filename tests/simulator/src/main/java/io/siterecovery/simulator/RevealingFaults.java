@@ -10,48 +10,48 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The faults that reveal each planted bug. With others it may never be found. */
+/** The faults that expose each planted bug. Other faults may never trigger it. */
 final class RevealingFaults {
 
-    /** These come on top of a site that is lost for good. */
-    private static final Map<String, Set<Trouble>> OF_RESCUES =
+    /** Faults that are added to a permanent site loss. */
+    private static final Map<String, Set<FaultKind>> OF_RESCUES =
             Map.ofEntries(
-                    entry("last-words-count", EnumSet.of(Trouble.HOSTS)),
-                    entry("words-without-module", EnumSet.of(Trouble.MODULES)),
-                    entry("consistent-is-outdated", EnumSet.of(Trouble.CONSISTENT)),
-                    entry("dead-host-is-waited-for", EnumSet.of(Trouble.HALF)),
-                    entry("all-or-none", EnumSet.of(Trouble.NAMES, Trouble.COPIES)),
-                    entry("one-stray-ends-all", EnumSet.of(Trouble.NAMESPACES)),
-                    entry("dry-run-asks-less", EnumSet.of(Trouble.COPIES)),
-                    entry("edits-stay-there", EnumSet.of(Trouble.EDITS)),
-                    entry("joiners-stay-behind", EnumSet.of(Trouble.EDITS, Trouble.NAMES)),
-                    entry("replicas-have-no-age", EnumSet.of(Trouble.CABLES)),
-                    entry("disk-by-name", EnumSet.of(Trouble.DISKS)),
-                    entry("deletion-is-missed", EnumSet.of(Trouble.CLAIMS)),
-                    entry("first-volume-is-believed", EnumSet.of(Trouble.DISKS)),
-                    entry("open-after-30-s", EnumSet.of(Trouble.RETURNS)));
+                    entry("last-words-count", EnumSet.of(FaultKind.HOSTS)),
+                    entry("words-without-module", EnumSet.of(FaultKind.MODULES)),
+                    entry("consistent-is-outdated", EnumSet.of(FaultKind.CONSISTENT)),
+                    entry("dead-host-is-waited-for", EnumSet.of(FaultKind.HALF)),
+                    entry("all-or-none", EnumSet.of(FaultKind.NAMES, FaultKind.COPIES)),
+                    entry("one-stray-ends-all", EnumSet.of(FaultKind.NAMESPACES)),
+                    entry("dry-run-asks-less", EnumSet.of(FaultKind.COPIES)),
+                    entry("edits-stay-there", EnumSet.of(FaultKind.EDITS)),
+                    entry("joiners-stay-behind", EnumSet.of(FaultKind.EDITS, FaultKind.NAMES)),
+                    entry("replicas-have-no-age", EnumSet.of(FaultKind.CABLES)),
+                    entry("disk-by-name", EnumSet.of(FaultKind.DISKS)),
+                    entry("deletion-is-missed", EnumSet.of(FaultKind.CLAIMS)),
+                    entry("first-volume-is-believed", EnumSet.of(FaultKind.DISKS)),
+                    entry("open-after-30-s", EnumSet.of(FaultKind.RETURNS)));
 
-    static Set<Trouble> of(String mutant) {
+    static Set<FaultKind> of(String mutant) {
         if (OF_RESCUES.containsKey(mutant)) {
-            Set<Trouble> faults = EnumSet.copyOf(OF_RESCUES.get(mutant));
-            faults.add(Trouble.RESCUES);
+            Set<FaultKind> faults = EnumSet.copyOf(OF_RESCUES.get(mutant));
+            faults.add(FaultKind.RESCUES);
             return faults;
         }
         if (isIn(Mutants.OF_GUARDS, mutant)) {
-            return EnumSet.of(Trouble.REQUESTS);
+            return EnumSet.of(FaultKind.REQUESTS);
         }
         if (isIn(Mutants.OF_USER_CHANGES, mutant)) {
-            return EnumSet.of(Trouble.CHANGES, Trouble.ORDERS);
+            return EnumSet.of(FaultKind.CHANGES, FaultKind.ORDERS);
         }
         if (isIn(Mutants.OF_LOSSES, mutant)) {
-            return EnumSet.of(Trouble.RESCUES, Trouble.TIMEOUTS, Trouble.REPLICATION);
+            return EnumSet.of(FaultKind.RESCUES, FaultKind.TIMEOUTS, FaultKind.REPLICATION);
         }
         if (isIn(TaintMutants.all(), mutant)) {
-            return EnumSet.of(Trouble.TAINTS);
+            return EnumSet.of(FaultKind.TAINTS);
         }
         return isIn(Mutants.OF_PLANNED_ONES, mutant)
-                ? Trouble.aroundPlannedOnes()
-                : Trouble.usual();
+                ? FaultKind.aroundPlannedOnes()
+                : FaultKind.usual();
     }
 
     private static boolean isIn(List<Mutant> mutants, String name) {

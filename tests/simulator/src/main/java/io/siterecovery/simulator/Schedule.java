@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Runs one seed from the first event to the verdict. */
+/** Runs one seed from the first event to the final checks. */
 public final class Schedule {
 
     private static final long SECOND = EventQueue.SECOND;
@@ -39,27 +39,27 @@ public final class Schedule {
 
     private static final long IDLE = 3_600 * SECOND;
 
-    /** In seconds. After a minute of silence groups leave a lost site automatically. */
+    /** In seconds. Automatic failover starts after a site has been unreachable for a minute. */
     private static final long TIME_TO_RESPOND = 150;
 
-    private static final long MOST_STEPS = 500_000;
+    private static final long MAX_STEPS = 500_000;
 
     private final long seed;
-    private final EventQueue agenda = new EventQueue();
-    private final RunTrace story;
+    private final EventQueue events = new EventQueue();
+    private final RunTrace trace;
     private final World world;
     private final ControlPlane control;
-    private final Troubles troubles;
+    private final FaultInjector faults;
     private final VmOwners people;
     private final UserChanges changes;
     private final Operators operators;
     private final Oracle oracle;
-    private final Optional<NodeClosures> closures;
+    private final Optional<TaintedNodeFailovers> closures;
     private final Optional<Rescue> rescue;
     private final Optional<EarlyReturn> earlyReturn;
     private final long chaosEnds;
 
-    /** Whether there are no faults, so that all orders must be carried out. */
+    /** Whether there are no faults, in which case every failover must succeed. */
     private final boolean calm;
 
     /**
@@ -70,71 +70,71 @@ public final class Schedule {
     private long steps;
 
     /**
-     * @param allowed the faults of which each seed draws some
-     * @param tell whether to write the trace
+     * @param allowed the faults from which each seed picks
+     * @param log whether to record the trace
      */
-    public Schedule(long seed, Set<Trouble> allowed, Bugs bugs, boolean tell) {
+    public Schedule(long seed, Set<FaultKind> allowed, Bugs bugs, boolean tell) {
         this.seed = seed;
-        RandomSource dice = new RandomSource(seed);
-        story = new RunTrace(agenda, tell);
-        Set<Trouble> wanted = draw(allowed, dice.fork());
-        Layout drawn = Layout.any(dice.fork());
+        RandomSource random = new RandomSource(seed);
+        trace = new RunTrace(events, tell);
+        Set<FaultKind> wanted = draw(allowed, random.fork());
+        Layout drawn = Layout.any(random.fork());
         // A separate source of random numbers, so that later draws do not depend on it.
         Layout layout = layout(drawn, wanted, new RandomSource(~seed));
-        calm = Trouble.harmless().containsAll(wanted) && !layout.unclear();
+        calm = FaultKind.harmless().containsAll(wanted) && !layout.unclear();
         undisturbed = allowed.isEmpty();
-        boolean lost = wanted.contains(Trouble.SITES) || wanted.contains(Trouble.HUB);
-        long chaos = dice.between(20, wanted.contains(Trouble.RESCUES) ? 40 : 90);
+        boolean lost = wanted.contains(FaultKind.SITES) || wanted.contains(FaultKind.HUB);
+        long chaos = random.between(20, wanted.contains(FaultKind.RESCUES) ? 40 : 90);
         chaosEnds = (chaos + (layout.automatic() && lost ? TIME_TO_RESPOND : 0)) * SECOND;
-        story.tell(
-                "", () -> "seed " + seed + ": " + wanted + " until " + chaosEnds / SECOND + " s");
-        story.tell("", () -> layout.toString());
-        world = new World(layout, agenda, dice.fork(), story);
+        trace.log("", () -> "seed " + seed + ": " + wanted + " until " + chaosEnds / SECOND + " s");
+        trace.log("", () -> layout.toString());
+        world = new World(layout, events, random.fork(), trace);
         world.hosts().openAfter(bugs.longestWait());
         world.agents()
                 .values()
                 .forEach(agent -> bugs.skippedCheck().ifPresent(agent.actions()::skip));
         RandomSource setting = new RandomSource(-seed);
         for (String deployment : layout.deployments()) {
-            if (setting.chance(0.5) || wanted.contains(Trouble.ACTIONS)) {
-                story.tell("", () -> deployment + " has drbdActions: Agent");
+            if (setting.chance(0.5) || wanted.contains(FaultKind.ACTIONS)) {
+                trace.log("", () -> deployment + " has drbdActions: Agent");
                 world.letAgentsAct(deployment);
             }
         }
-        oracle = new Oracle(world, agenda, story);
-        Network network = new Network(dice.fork());
-        troubles = new Troubles(agenda, dice.fork(), story, world, network, wanted, chaosEnds);
+        oracle = new Oracle(world, events, trace);
+        Network network = new Network(random.fork());
+        faults = new FaultInjector(events, random.fork(), trace, world, network, wanted, chaosEnds);
         control =
                 new ControlPlane(
-                        agenda,
-                        dice.fork(),
-                        story,
+                        events,
+                        random.fork(),
+                        trace,
                         new ProcessEnvironment(
                                 world,
                                 network,
-                                troubles,
+                                faults,
                                 bugs,
-                                troubles::watchTrouble,
-                                troubles::topicTrouble,
+                                faults::watchTrouble,
+                                faults::topicTrouble,
                                 oracle::called,
                                 oracle.isolation()::published));
-        RandomSource human = dice.fork();
-        people = new VmOwners(agenda, human, story, world, chaosEnds);
-        changes = new UserChanges(agenda, human, story, world, chaosEnds);
-        operators = new Operators(agenda, human, story, world, chaosEnds);
-        RandomSource when = dice.fork();
+        RandomSource human = random.fork();
+        people = new VmOwners(events, human, trace, world, chaosEnds);
+        changes = new UserChanges(events, human, trace, world, chaosEnds);
+        operators = new Operators(events, human, trace, world, chaosEnds);
+        RandomSource when = random.fork();
         closures =
-                wanted.contains(Trouble.TAINTS)
+                wanted.contains(FaultKind.TAINTS)
                         ? Optional.of(
-                                new NodeClosures(agenda, dice.fork(), story, world, chaosEnds))
+                                new TaintedNodeFailovers(
+                                        events, random.fork(), trace, world, chaosEnds))
                         : Optional.empty();
         rescue =
-                wanted.contains(Trouble.RESCUES)
+                wanted.contains(FaultKind.RESCUES)
                         ? Optional.of(
                                 new Rescue(
-                                        agenda,
-                                        dice.fork(),
-                                        story,
+                                        events,
+                                        random.fork(),
+                                        trace,
                                         world,
                                         network,
                                         oracle.rescue(),
@@ -142,61 +142,62 @@ public final class Schedule {
                                         chaosEnds))
                         : Optional.empty();
         earlyReturn =
-                rescue.isPresent() && allowed.contains(Trouble.RETURNS)
+                rescue.isPresent() && allowed.contains(FaultKind.RETURNS)
                         ? Optional.of(
-                                new EarlyReturn(agenda, new RandomSource(~seed), world, control))
+                                new EarlyReturn(events, new RandomSource(~seed), world, control))
                         : Optional.empty();
-        if (wanted.contains(Trouble.DISKS)) {
+        if (wanted.contains(FaultKind.DISKS)) {
             long latest = rescue.map(Rescue::at).orElse(15 * SECOND) - 10 * SECOND;
-            Reinstallation again = new Reinstallation(agenda, dice.fork(), story, world, chaosEnds);
-            agenda.after(when.between(4 * SECOND, latest), again::begin);
+            Reinstallation again =
+                    new Reinstallation(events, random.fork(), trace, world, chaosEnds);
+            events.after(when.between(4 * SECOND, latest), again::begin);
         }
-        if (wanted.contains(Trouble.CLAIMS)) {
+        if (wanted.contains(FaultKind.CLAIMS)) {
             // Faults of calls, watches and instances may delay the status for any time.
-            ClaimDeletion.Expectation told =
-                    Collections.disjoint(wanted, EnumSet.range(Trouble.CALLS, Trouble.STUBBORN))
+            PvcDeletion.Expectation told =
+                    Collections.disjoint(wanted, EnumSet.range(FaultKind.CALLS, FaultKind.STUBBORN))
                             ? oracle.rescue()::deleted
                             : (_, _, _) -> {};
-            ClaimDeletion deletion =
-                    new ClaimDeletion(agenda, dice.fork(), story, world, chaosEnds, told);
-            agenda.after(when.between(5 * SECOND, 7 * SECOND), deletion::begin);
+            PvcDeletion deletion =
+                    new PvcDeletion(events, random.fork(), trace, world, chaosEnds, told);
+            events.after(when.between(5 * SECOND, 7 * SECOND), deletion::begin);
         }
-        if (rescue.isEmpty() || wanted.contains(Trouble.ORDERS)) {
-            agenda.after(when.between(2000, 15_000) * EventQueue.MILLI, operators::firstOrder);
+        if (rescue.isEmpty() || wanted.contains(FaultKind.ORDERS)) {
+            events.after(when.between(2000, 15_000) * EventQueue.MILLI, operators::firstRequest);
         }
     }
 
-    private static Layout layout(Layout drawn, Set<Trouble> wanted, RandomSource dice) {
-        Layout layout = wanted.contains(Trouble.TAINTS) ? drawn.crowded() : drawn;
-        if (wanted.contains(Trouble.RESCUES)) {
+    private static Layout layout(Layout drawn, Set<FaultKind> wanted, RandomSource random) {
+        Layout layout = wanted.contains(FaultKind.TAINTS) ? drawn.crowded() : drawn;
+        if (wanted.contains(FaultKind.RESCUES)) {
             layout = Disaster.layout(layout, wanted);
         }
-        if (wanted.contains(Trouble.DISKS)) {
+        if (wanted.contains(FaultKind.DISKS)) {
             layout = layout.emptied();
         }
-        if (wanted.contains(Trouble.UNREACHABLE)) {
+        if (wanted.contains(FaultKind.UNREACHABLE)) {
             return layout.withTieBreaker(Layout.NOWHERE);
         }
-        return wanted.contains(Trouble.TIEBREAKERS)
-                ? layout.withTieBreaker(dice.of(List.of(World.EAST, World.WEST)))
+        return wanted.contains(FaultKind.TIEBREAKERS)
+                ? layout.withTieBreaker(random.of(List.of(World.EAST, World.WEST)))
                 : layout;
     }
 
     /** Draws the faults of a seed: none, some or all. */
-    private static Set<Trouble> draw(Set<Trouble> allowed, RandomSource dice) {
-        double share = dice.of(List.of(0.0, 0.15, 0.3, 0.6));
-        Set<Trouble> wanted = EnumSet.noneOf(Trouble.class);
-        // One more draw would change what each seed means.
-        for (Trouble trouble : EnumSet.range(Trouble.CALLS, Trouble.REQUESTS)) {
-            if (dice.chance(share) && allowed.contains(trouble)) {
-                wanted.add(trouble);
+    private static Set<FaultKind> draw(Set<FaultKind> allowed, RandomSource random) {
+        double share = random.of(List.of(0.0, 0.15, 0.3, 0.6));
+        Set<FaultKind> wanted = EnumSet.noneOf(FaultKind.class);
+        // An extra draw would change the schedule of every seed.
+        for (FaultKind fault : EnumSet.range(FaultKind.CALLS, FaultKind.REQUESTS)) {
+            if (random.chance(share) && allowed.contains(fault)) {
+                wanted.add(fault);
             }
         }
-        if (allowed.contains(Trouble.RESCUES)) {
-            wanted.add(Trouble.RESCUES);
+        if (allowed.contains(FaultKind.RESCUES)) {
+            wanted.add(FaultKind.RESCUES);
         }
-        if (allowed.contains(Trouble.CHANGES)) {
-            wanted.add(Trouble.CHANGES);
+        if (allowed.contains(FaultKind.CHANGES)) {
+            wanted.add(FaultKind.CHANGES);
         }
         return wanted;
     }
@@ -208,62 +209,64 @@ public final class Schedule {
             oracle.found("Bug", stack(e));
         }
         return new Outcome(
-                seed, oracle.violation(), steps, agenda.micros() / 1e6, ends(), story.lines());
+                seed, oracle.violation(), steps, events.micros() / 1e6, ends(), trace.lines());
     }
 
     private void play() {
-        troubles.begin(control);
-        if (troubles.has(Trouble.GIT)) {
+        faults.begin(control);
+        if (faults.has(FaultKind.GIT)) {
             people.gitTool();
         }
-        if (troubles.has(Trouble.PEOPLE)) {
+        if (faults.has(FaultKind.PEOPLE)) {
             people.meddle();
         }
-        if (troubles.has(Trouble.RECORDS)) {
+        if (faults.has(FaultKind.RECORDS)) {
             people.dropRecords();
         }
-        if (troubles.has(Trouble.MEMBERS)) {
+        if (faults.has(FaultKind.MEMBERS)) {
             people.changeMembers();
         }
-        if (troubles.has(Trouble.CHANGES)) {
+        if (faults.has(FaultKind.CHANGES)) {
             changes.start();
         }
-        if (troubles.has(Trouble.ORDERS)) {
-            operators.moreOrders();
+        if (faults.has(FaultKind.ORDERS)) {
+            operators.moreRequests();
         }
-        if (troubles.has(Trouble.EMERGENCIES)) {
-            troubles.whenSiteIsLost(operators::emergency);
-            operators.panic();
+        if (faults.has(FaultKind.EMERGENCIES)) {
+            faults.whenSiteIsLost(operators::emergency);
+            operators.needlessEmergency();
         }
-        closures.ifPresent(NodeClosures::begin);
+        closures.ifPresent(TaintedNodeFailovers::begin);
         rescue.ifPresent(Rescue::begin);
         control.start();
         until(chaosEnds);
         if (failed()) {
             return;
         }
-        troubles.end();
-        closures.ifPresent(NodeClosures::end);
+        faults.end();
+        closures.ifPresent(TaintedNodeFailovers::end);
         rescue.ifPresent(
                 r ->
                         r.run(
                                 this::until,
                                 this::failed,
                                 () -> earlyReturn.ifPresent(EarlyReturn::begin)));
-        earlyReturn.ifPresent(early -> until(agenda.micros() + early.length()));
+        earlyReturn.ifPresent(early -> until(events.micros() + early.length()));
         operators.repairUntilQuiet();
-        long deadline = agenda.micros() + TIMEOUT;
-        while (!settled() && agenda.micros() < deadline && !failed()) {
-            until(agenda.micros() + 5 * SECOND);
+        long deadline = events.micros() + TIMEOUT;
+        while (!settled() && events.micros() < deadline && !failed()) {
+            until(events.micros() + 5 * SECOND);
         }
         // The last edits of users and slow guests still have consequences.
-        until(agenda.micros() + 30 * SECOND);
-        while (!isQuiet() && agenda.micros() < deadline + 3 * QUIET && !failed()) {
+        until(events.micros() + 30 * SECOND);
+        while (!isQuiet() && events.micros() < deadline + 3 * QUIET && !failed()) {
             until(oracle.lastWrite() + quiet());
         }
         if (!failed()) {
             if (!isQuiet()) {
-                oracle.found("I9", "still writing long after everything has settled");
+                oracle.found(
+                        "I9",
+                        "the control plane is still writing long after everything has settled");
             }
             oracle.end().check();
             oracle.rescue().check();
@@ -278,14 +281,14 @@ public final class Schedule {
 
     private void idle() {
         long before = oracle.lastWrite();
-        until(agenda.micros() + IDLE);
+        until(events.micros() + IDLE);
         if (oracle.lastWrite() != before) {
-            oracle.found("I9", "writing in an hour in which nothing happens");
+            oracle.found("I9", "the control plane wrote during an idle hour");
         }
     }
 
     private boolean isQuiet() {
-        return agenda.micros() - oracle.lastWrite() >= quiet();
+        return events.micros() - oracle.lastWrite() >= quiet();
     }
 
     private long quiet() {
@@ -305,10 +308,10 @@ public final class Schedule {
     }
 
     private void until(long micros) {
-        while (!failed() && agenda.step(micros)) {
-            oracle.look();
-            if (++steps > MOST_STEPS) {
-                oracle.found("I9", "no end after " + steps + " steps");
+        while (!failed() && events.step(micros)) {
+            oracle.checkStep();
+            if (++steps > MAX_STEPS) {
+                oracle.found("I9", "the schedule did not finish within " + steps + " steps");
             }
         }
     }

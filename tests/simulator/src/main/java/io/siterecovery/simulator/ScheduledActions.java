@@ -17,37 +17,37 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Actions of users: once, later, or repeated. Some of them are refused. */
+/** User actions that run once, later or repeatedly. The API server may reject them. */
 abstract class ScheduledActions {
 
-    static final Author PERSON = Author.person("person");
+    static final Author USER = Author.person("user");
     static final Author GIT = Author.person("git");
 
-    final EventQueue agenda;
-    final RandomSource dice;
-    final RunTrace story;
+    final EventQueue events;
+    final RandomSource random;
+    final RunTrace trace;
     final World world;
     final long until;
 
     ScheduledActions(
-            EventQueue agenda, RandomSource dice, RunTrace story, World world, long until) {
-        this.agenda = agenda;
-        this.dice = dice;
-        this.story = story;
+            EventQueue events, RandomSource random, RunTrace trace, World world, long until) {
+        this.events = events;
+        this.random = random;
+        this.trace = trace;
         this.world = world;
         this.until = until;
     }
 
     Group anyGroup() {
-        return dice.of(world.layout().groups());
+        return random.of(world.layout().groups());
     }
 
     Machine anyMachine() {
-        return dice.of(anyGroup().machines());
+        return random.of(anyGroup().machines());
     }
 
     String anySite() {
-        return dice.of(List.of(World.EAST, World.WEST));
+        return random.of(List.of(World.EAST, World.WEST));
     }
 
     void edit(ApiServer server, Author author, ObjectKey key, Consumer<ObjectNode> change) {
@@ -73,16 +73,16 @@ abstract class ScheduledActions {
     void act(String who, Supplier<String> what, Runnable deed) {
         try {
             deed.run();
-            story.tell(who, what);
+            trace.log(who, what);
         } catch (KubernetesFailure refused) {
-            story.tell(who, () -> what.get() + " — refused: " + refused.message());
+            trace.log(who, () -> what.get() + " — rejected: " + refused.message());
         }
     }
 
     void every(int meanSeconds, Runnable what) {
-        long next = dice.between(100, 2 * meanSeconds * 1000) * EventQueue.MILLI;
-        if (agenda.micros() + next < until) {
-            agenda.after(
+        long next = random.between(100, 2 * meanSeconds * 1000) * EventQueue.MILLI;
+        if (events.micros() + next < until) {
+            events.after(
                     next,
                     () -> {
                         what.run();
@@ -92,10 +92,10 @@ abstract class ScheduledActions {
     }
 
     void later(int withinSeconds, Runnable what) {
-        agenda.after(dice.between(100, withinSeconds * 1000) * EventQueue.MILLI, what);
+        events.after(random.between(100, withinSeconds * 1000) * EventQueue.MILLI, what);
     }
 
-    /** Repeats an action until it is not needed any more, but not forever. */
+    /** Repeats an action while it is needed, up to a limit. */
     void again(int seconds, int times, Runnable what, BooleanSupplier needed) {
         later(
                 seconds,

@@ -1,6 +1,6 @@
 package io.siterecovery.simulator;
 
-import io.siterecovery.simulator.MutantHunt.Catch;
+import io.siterecovery.simulator.MutantSearch.Result;
 import io.siterecovery.simulator.mutant.Mutant;
 import io.siterecovery.simulator.mutant.Mutants;
 import io.siterecovery.simulator.oracle.Violation;
@@ -19,13 +19,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code bin/simulate}: the control plane in a model world that fails in many ways. */
+/** {@code bin/simulate}: runs the control plane in a simulation with fault injection. */
 @Command(
         name = "bin/simulate",
         description = {
-            "Runs the control plane in a model world and injects faults.",
-            "Each seed is one schedule of faults, the same on any machine.",
-            "The exit code is 1 if a rule was broken, or if a planted bug was not" + " found."
+            "Run the control plane against simulated clusters and inject faults.",
+            "Each seed determines one schedule of faults, which is the same on any machine.",
+            "Exits with 1 if an invariant is violated or a planted bug is not detected."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -41,64 +41,58 @@ public final class Simulate implements Callable<Integer> {
             names = "--seeds",
             paramLabel = "N",
             description =
-                    "How many schedules; default "
+                    "Number of seeds to run. Default: "
                             + SCHEDULES
-                            + ", for a planted bug at most "
+                            + ", or up to "
                             + SCHEDULES_FOR_A_MUTANT
-                            + ".")
+                            + " per planted bug.")
     private @Nullable Long seeds;
 
     @Option(
             names = "--seed",
             paramLabel = "S",
-            description = "The first seed. Without --seeds: only this one, with its log.")
+            description =
+                    "First seed to run. Without --seeds, run only this seed and print its trace.")
     private @Nullable Long seed;
 
     @Option(
             names = "--faults",
             paramLabel = "LIST",
-            description =
-                    "The faults, separated by commas, or none; default: those up to taints, and those of DRBD."
-                            + " Each seed draws some of them. There are: calls, outages, watches,"
-                            + " topics, broker, crashes, pauses, clocks, replication, nodes, agents,"
-                            + " stubborn, git, people, orders, sites, emergencies, hub, taints,"
-                            + " records, members. rescues: a site is lost for good, in every seed;"
-                            + " with it: hosts, modules, consistent, names, copies, disks, edits,"
-                            + " half, returns, namespaces, claims, cables. These must change nothing:"
-                            + " tiebreakers, verify. Faults of DRBD: timeouts, freezes, bitmaps,"
-                            + " standalone, unreachable, actions. requests: only node agents, with"
-                            + " arbitrary requests. mixed: those up to stubborn, and those from"
-                            + " rescues on. changes: users edit and clone objects."
-                            + " all: every fault except requests and changes.")
+            description = {
+                "Comma-separated faults to enable. Each seed picks a subset of them. Default: the infrastructure, operation and DRBD faults.",
+                "Infrastructure: calls, outages, watches, topics, broker, crashes, pauses, clocks, replication, nodes, agents, stubborn.",
+                "Operations: git, people, orders, sites, emergencies, hub, taints.",
+                "DRBD: timeouts, freezes, bitmaps, standalone, unreachable, actions.",
+                "Ownership and membership: records, members.",
+                "Permanent site loss in every seed: rescues. Combine it with hosts, modules, consistent, names, copies, disks, edits, half, returns, namespaces, claims, cables.",
+                "Must not affect the outcome: tiebreakers, verify.",
+                "Users edit and clone objects: changes.",
+                "Node agents alone, with arbitrary requests: requests.",
+                "Presets: none; mixed (infrastructure, DRBD, permanent site loss, tiebreakers and verify); all (everything except requests and changes)."
+            })
     private @Nullable String faults;
 
     @Option(
             names = "--mutant",
             paramLabel = "NAME",
             description =
-                    "Plants a bug in the product and ends when it is found; all: plants each"
-                            + " bug in turn and prints a table. Without --faults: with those that"
-                            + " reveal the bug.")
+                    "Plant this bug in the product and stop when it is detected. Use 'all' to"
+                            + " try each bug in turn and print a table. Without --faults, the"
+                            + " faults that expose the bug are enabled.")
     private String mutant = "";
 
-    @Option(
-            names = "--at-rest",
-            description =
-                    "Compresses the state of a deployment after each event, not only while"
-                            + " it is idle. No result may change.")
+    @SuppressWarnings("UnusedVariable") // Released flags stay accepted.
+    @Option(names = "--at-rest", description = "Deprecated; has no effect.")
     private boolean atRest;
 
-    @Option(
-            names = "--crowded",
-            description = "Does the same, and delays work for all deployments by 20 s.")
+    @SuppressWarnings("UnusedVariable")
+    @Option(names = "--crowded", description = "Deprecated; has no effect.")
     private boolean crowded;
 
     @Option(
             names = "--at-a-time",
             paramLabel = "N",
-            description =
-                    "Number of schedules that run at the same time; default: the number of"
-                            + " processors.")
+            description = "Number of seeds to run in parallel. Default: the number of CPUs.")
     private int atATime = Runtime.getRuntime().availableProcessors();
 
     @Spec private @Nullable CommandSpec spec;
@@ -113,37 +107,35 @@ public final class Simulate implements Callable<Integer> {
     public Integer call() {
         CommandLine line = commandLine();
         PrintWriter out = line.getOut();
-        Set<Trouble> allowed = allowed(mutant);
+        Set<FaultKind> allowed = allowed(mutant);
         if (seeds != null && seeds < 1) {
-            throw new ParameterException(line, "--seeds: at least 1, not " + seeds);
+            throw new ParameterException(line, "--seeds must be at least 1, got " + seeds);
         }
         if (atATime < 1) {
-            throw new ParameterException(line, "--at-a-time: at least 1, not " + atATime);
+            throw new ParameterException(line, "--at-a-time must be at least 1, got " + atATime);
         }
         List<Mutant> mutants = mutants();
         boolean one = seed != null && seeds == null && mutants.size() < 2;
         try (WorkerPool workers = new WorkerPool(one ? 1 : atATime)) {
             if (one) {
-                return tell(workers, new Job.Seeded(first(), allowed, planted(), true), out);
+                return printTrace(workers, new Job.Seeded(first(), allowed, mutant, true), out);
             }
-            return mutants.isEmpty() ? many(workers, allowed, out) : hunt(workers, mutants, out);
+            return mutants.isEmpty()
+                    ? runSeeds(workers, allowed, out)
+                    : searchMutants(workers, mutants, out);
         }
-    }
-
-    private String planted() {
-        return crowded ? Mutants.CROWDED : atRest ? Mutants.AT_REST : mutant;
     }
 
     private CommandLine commandLine() {
         if (spec == null) {
-            throw new IllegalStateException("not called by its command line");
+            throw new IllegalStateException("Simulate must be run through CommandLine");
         }
         return spec.commandLine();
     }
 
-    private Set<Trouble> allowed(String planted) {
+    private Set<FaultKind> allowed(String planted) {
         try {
-            return faults == null ? RevealingFaults.of(planted) : Trouble.parse(faults);
+            return faults == null ? RevealingFaults.of(planted) : FaultKind.parse(faults);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(commandLine(), "--faults: " + e.getMessage(), e);
         }
@@ -162,7 +154,7 @@ public final class Simulate implements Callable<Integer> {
                                 () ->
                                         new ParameterException(
                                                 commandLine(),
-                                                "--mutant: there is no '%s'; there are: %s, %s"
+                                                "--mutant: unknown bug '%s'. Valid values: %s, %s"
                                                         .formatted(mutant, names(), ALL))));
     }
 
@@ -174,27 +166,27 @@ public final class Simulate implements Callable<Integer> {
         return seed == null ? 1 : seed;
     }
 
-    private int tell(WorkerPool workers, Job job, PrintWriter out) {
+    private int printTrace(WorkerPool workers, Job job, PrintWriter out) {
         Tally tally = new Tally();
         workers.run(
                 List.of(job).iterator(),
                 (_, outcome) -> {
                     tally.add(outcome);
                     outcome.story().forEach(out::println);
-                    out.println(outcome.ends() + ", " + outcome.steps() + " steps");
+                    out.println(outcome.results() + ", " + outcome.steps() + " steps");
                     out.println(
                             outcome.violation()
-                                    .map(v -> "BROKEN " + v)
+                                    .map(v -> "invariant violated: " + v)
                                     .orElse("all invariants hold"));
                 });
         return tally.violations() > 0 ? 1 : 0;
     }
 
-    private int many(WorkerPool workers, Set<Trouble> allowed, PrintWriter out) {
+    private int runSeeds(WorkerPool workers, Set<FaultKind> allowed, PrintWriter out) {
         long count = seeds == null ? SCHEDULES : seeds;
         Iterator<Job> jobs =
                 LongStream.range(first(), first() + count)
-                        .mapToObj(s -> (Job) new Job.Seeded(s, allowed, planted(), false))
+                        .mapToObj(s -> (Job) new Job.Seeded(s, allowed, mutant, false))
                         .iterator();
         Tally tally = new Tally();
         Progress progress = new Progress(count, tally, out);
@@ -204,26 +196,27 @@ public final class Simulate implements Callable<Integer> {
                         jobs,
                         (_, outcome) -> {
                             tally.add(outcome);
-                            outcome.violation().ifPresent(v -> broken(outcome, v, "", out));
-                            progress.told();
+                            outcome.violation().ifPresent(v -> printViolation(outcome, v, "", out));
+                            progress.update();
                         });
-        if (!done || !over(interrupted)) {
+        if (!done || !finishedNormally(interrupted)) {
             return stopped();
         }
         tally.print(out, progress.seconds());
         return tally.violations() == 0 ? 0 : 1;
     }
 
-    private void broken(Outcome outcome, Violation violation, String with, PrintWriter out) {
-        List<String> story = outcome.story();
-        int left = Math.max(0, story.size() - LINES);
-        out.println("seed " + outcome.seed() + " BROKE " + violation);
-        story.stream().limit(Math.min(2, left)).forEach(l -> out.println("  " + l));
+    private void printViolation(
+            Outcome outcome, Violation violation, String with, PrintWriter out) {
+        List<String> trace = outcome.story();
+        int left = Math.max(0, trace.size() - LINES);
+        out.println("seed " + outcome.seed() + " violated " + violation);
+        trace.stream().limit(Math.min(2, left)).forEach(l -> out.println("  " + l));
         if (left > 2) {
-            out.println("  … " + (left - 2) + " lines …");
+            out.println("  … " + (left - 2) + " lines omitted …");
         }
-        story.stream().skip(left).forEach(l -> out.println("  " + l));
-        out.println("again, with all of its story:");
+        trace.stream().skip(left).forEach(l -> out.println("  " + l));
+        out.println("To see the full trace, run:");
         out.println("  " + command(outcome.seed(), with));
         out.flush();
     }
@@ -232,38 +225,39 @@ public final class Simulate implements Callable<Integer> {
         return "bin/simulate --seed "
                 + which
                 + (faults == null ? "" : " --faults " + faults)
-                + (atRest ? " --at-rest" : "")
-                + (crowded ? " --crowded" : "")
                 + (with.isEmpty() ? "" : " --mutant " + with);
     }
 
-    private int hunt(WorkerPool workers, List<Mutant> mutants, PrintWriter out) {
+    private int searchMutants(WorkerPool workers, List<Mutant> mutants, PrintWriter out) {
         long most = seeds == null ? SCHEDULES_FOR_A_MUTANT : seeds;
         Thread interrupted = onInterrupt(workers, () -> out.println("stopped"));
         int missed = 0;
         out.printf("%-28s %9s %8s  %-9s %s%n", "mutant", "schedules", "seconds", "found by", "");
         for (Mutant each : mutants) {
-            Catch result = new MutantHunt(workers, allowed(each.name()), first(), most).hunt(each);
+            Result result =
+                    new MutantSearch(workers, allowed(each.name()), first(), most).search(each);
             if (result.stopped()) {
                 return stopped();
             }
-            missed += result.caught() ? 0 : 1;
+            missed += result.detected() ? 0 : 1;
             out.printf(
                     "%-28s %,9d %8.1f  %-9s %s%n",
                     each.name(),
                     result.schedules(),
                     result.seconds(),
-                    result.caught() ? result.rule() : "NEVER",
+                    result.detected() ? result.rule() : "NOT FOUND",
                     each.what());
-            result.soundToo().ifPresent(v -> out.println("  without it, too: " + v));
+            result.baselineViolation()
+                    .ifPresent(v -> out.println("  also violated without this bug: " + v));
             if (mutants.size() == 1) {
                 result.first()
                         .flatMap(o -> o.violation().map(v -> new Found(o, v)))
-                        .ifPresent(f -> broken(f.outcome(), f.violation(), each.name(), out));
+                        .ifPresent(
+                                f -> printViolation(f.outcome(), f.violation(), each.name(), out));
             }
             out.flush();
         }
-        if (!over(interrupted)) {
+        if (!finishedNormally(interrupted)) {
             return stopped();
         }
         out.printf("%d of %d planted bugs found%n", mutants.size() - missed, mutants.size());
@@ -286,11 +280,11 @@ public final class Simulate implements Callable<Integer> {
     }
 
     /** Whether all schedules ended, and no stop was requested. */
-    private boolean over(Thread hook) {
+    private boolean finishedNormally(Thread hook) {
         try {
             return !stopping && Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {
-            // The JVM is already ending.
+            // The JVM is already shutting down.
             return false;
         }
     }
@@ -317,7 +311,7 @@ public final class Simulate implements Callable<Integer> {
             return (System.nanoTime() - began) / 1e9;
         }
 
-        void told() {
+        void update() {
             long now = System.nanoTime();
             if (now - last < BETWEEN_LINES) {
                 return;
@@ -325,7 +319,7 @@ public final class Simulate implements Callable<Integer> {
             last = now;
             double each = seconds() / tally.schedules();
             out.printf(
-                    "%,d of %,d schedules, %,d broke an invariant, %,.0f s to go%n",
+                    "%,d of %,d schedules, %,d violated an invariant, %,.0f s remaining%n",
                     tally.schedules(),
                     count,
                     tally.violations(),

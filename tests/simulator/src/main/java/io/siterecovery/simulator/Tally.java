@@ -18,7 +18,7 @@ public final class Tally {
         schedules++;
         steps += outcome.steps();
         virtualSeconds += outcome.seconds();
-        outcome.ends().forEach((end, n) -> ends.merge(end, n, Integer::sum));
+        outcome.results().forEach((end, n) -> ends.merge(end, n, Integer::sum));
         outcome.violation()
                 .ifPresent(
                         v -> {
@@ -35,7 +35,7 @@ public final class Tally {
         return violations;
     }
 
-    /** The number of Failovers with this end. */
+    /** The number of Failovers with this result. */
     public synchronized int ended(String how) {
         return ends.getOrDefault(how, 0);
     }
@@ -45,14 +45,14 @@ public final class Tally {
      */
     public synchronized void print(PrintWriter out, double seconds) {
         out.printf(
-                "%,d schedules, %,d steps, %,.0f h of virtual time in %,.1f s (%,.1f a second)%n",
+                "%,d schedules, %,d steps, %,.0f h simulated in %,.1f s (%,.1f schedules/s)%n",
                 schedules, steps, virtualSeconds / 3600, seconds, schedules / seconds);
         out.println("results:");
         ends.forEach((end, n) -> out.printf("%,10d %s%n", n, end));
         if (violations == 0) {
             out.println("all invariants hold");
         } else {
-            out.printf("%,d schedules broke an invariant: %s%n", violations, broken);
+            out.printf("%,d schedules violated an invariant: %s%n", violations, broken);
         }
         out.flush();
     }

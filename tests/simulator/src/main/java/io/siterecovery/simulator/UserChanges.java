@@ -11,20 +11,20 @@ import io.siterecovery.simulator.world.ObjectKey;
 import io.siterecovery.simulator.world.World;
 import java.util.function.Consumer;
 
-/** Everyday work of users at both sites, none of which the control plane may undo. */
+/** Routine user changes at both sites, none of which the control plane may revert. */
 final class UserChanges extends ScheduledActions {
 
     private int changes;
 
-    UserChanges(EventQueue agenda, RandomSource dice, RunTrace story, World world, long until) {
-        super(agenda, dice, story, world, until);
+    UserChanges(EventQueue events, RandomSource random, RunTrace trace, World world, long until) {
+        super(events, random, trace, world, until);
     }
 
     void start() {
         every(
                 5,
                 () -> {
-                    switch (dice.between(0, 9)) {
+                    switch (random.between(0, 9)) {
                         case 0 -> cloneVm(anySite(), anyMachine());
                         case 1 -> cloneGroup(anySite(), anyGroup());
                         case 2 -> cleanUp(anyGroup());
@@ -33,16 +33,16 @@ final class UserChanges extends ScheduledActions {
                 });
     }
 
-    /** Each edit has a value of its own, by which the oracle follows it. */
+    /** Each edit uses a unique value, so that the oracle can track it. */
     private void editVm(String site, Machine machine) {
         String value = "edit-" + ++changes;
         act(
-                "person",
+                "user",
                 () -> "sets the hostname of " + machine + " on " + site + " to " + value,
                 () ->
                         edit(
                                 world.at(site),
-                                PERSON,
+                                USER,
                                 key(machine),
                                 vm -> guest(vm).put("hostname", value)));
     }
@@ -77,9 +77,9 @@ final class UserChanges extends ScheduledActions {
                                     .put("name", "clone-" + ++changes);
                             change.accept(clone);
                             act(
-                                    "person",
+                                    "user",
                                     () -> "clones " + key + " on " + site,
-                                    () -> world.at(site).create(PERSON, key.kind(), clone));
+                                    () -> world.at(site).create(USER, key.kind(), clone));
                         });
     }
 
@@ -95,9 +95,9 @@ final class UserChanges extends ScheduledActions {
                         .isPresent();
         if (moved) {
             act(
-                    "person",
+                    "user",
                     () -> "deletes group " + group + " on " + World.EAST,
-                    () -> world.at(World.EAST).delete(PERSON, key(group), null));
+                    () -> world.at(World.EAST).delete(USER, key(group), null));
         }
     }
 

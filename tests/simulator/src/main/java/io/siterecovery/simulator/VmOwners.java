@@ -18,18 +18,18 @@ import java.util.function.Supplier;
 /** Owners of VMs and their tools. */
 final class VmOwners extends ScheduledActions {
 
-    VmOwners(EventQueue agenda, RandomSource dice, RunTrace story, World world, long until) {
-        super(agenda, dice, story, world, until);
+    VmOwners(EventQueue events, RandomSource random, RunTrace trace, World world, long until) {
+        super(events, random, trace, world, until);
     }
 
     /**
-     * A Git tool that restores the VMs and groups of one group as in its repository: all running.
+     * Simulates a GitOps tool that resets one group and its VMs to the repository's state: running.
      */
     void gitTool() {
         Group group = anyGroup();
         String site = anySite();
-        boolean wishes = dice.chance(0.5);
-        int period = dice.between(1, 8);
+        boolean wishes = random.chance(0.5);
+        int period = random.between(1, 8);
         every(
                 period,
                 () -> {
@@ -37,47 +37,47 @@ final class VmOwners extends ScheduledActions {
                         act(
                                 "git",
                                 () -> "sets desiredState of " + group + " on " + site,
-                                () -> wish(site, group, "running"));
+                                () -> setDesiredState(site, group, "running"));
                     } else {
                         group.machines().forEach(m -> power(GIT, site, m, true));
                     }
                 });
     }
 
-    /** VMs leave their groups, and come back. */
+    /** Removes VMs from their groups and adds them again. */
     void changeMembers() {
         every(
                 20,
                 () -> {
                     Group group = anyGroup();
-                    Machine machine = dice.of(group.machines());
+                    Machine machine = random.of(group.machines());
                     List<String> others =
                             group.members().stream()
                                     .filter(name -> !name.equals(machine.name()))
                                     .toList();
                     if (!others.isEmpty()) {
-                        list(group, others, () -> "takes " + machine + " out of " + group);
+                        list(group, others, () -> "removes " + machine + " from " + group);
                         later(
                                 40,
                                 () ->
                                         list(
                                                 group,
                                                 group.members(),
-                                                () -> "has all VMs in " + group + " again"));
+                                                () -> "restores all members of " + group));
                     }
                 });
     }
 
     private void list(Group group, List<String> members, Supplier<String> what) {
-        String at = group.atHub() ? World.QUORUM : World.EAST;
+        String at = group.onQuorumCluster() ? World.QUORUM : World.EAST;
         ObjectKey key = groupKey(at, group);
         act(
-                "person",
+                "user",
                 what,
                 () ->
                         edit(
                                 world.at(at),
-                                PERSON,
+                                USER,
                                 key,
                                 t ->
                                         spec(t).set(
@@ -98,13 +98,13 @@ final class VmOwners extends ScheduledActions {
         String site = anySite();
         Machine machine = anyMachine();
         Group group = anyGroup();
-        switch (dice.between(0, 13)) {
-            case 0, 1, 2 -> power(PERSON, site, machine, true);
-            case 3 -> power(PERSON, site, machine, false);
-            case 4 -> wishSomething(group, "stopped");
-            case 5, 6 -> wishSomething(group, "running");
-            case 7 -> makeMachineAgain(site, machine);
-            case 8 -> stripMarks(site, machine);
+        switch (random.between(0, 13)) {
+            case 0, 1, 2 -> power(USER, site, machine, true);
+            case 3 -> power(USER, site, machine, false);
+            case 4 -> changeDesiredState(group, "stopped");
+            case 5, 6 -> changeDesiredState(group, "running");
+            case 7 -> recreateVm(site, machine);
+            case 8 -> removeAnnotations(site, machine);
             case 9 -> dropLease(group);
             case 10 -> dropFence(site, group);
             case 11 -> dropGroup(group);
@@ -113,50 +113,50 @@ final class VmOwners extends ScheduledActions {
         }
     }
 
-    private void wishSomething(Group group, String state) {
-        String at = group.atHub() && dice.chance(0.5) ? World.QUORUM : anySite();
+    private void changeDesiredState(Group group, String state) {
+        String at = group.onQuorumCluster() && random.chance(0.5) ? World.QUORUM : anySite();
         act(
-                "person",
-                () -> "wishes " + group + " " + state + " on " + at,
-                () -> wish(at, group, state));
+                "user",
+                () -> "sets desiredState of " + group + " to " + state + " on " + at,
+                () -> setDesiredState(at, group, state));
         later(
                 20,
                 () ->
                         act(
-                                "person",
-                                () -> "wishes " + group + " running on " + at,
-                                () -> wish(at, group, "running")));
+                                "user",
+                                () -> "sets desiredState of " + group + " to running on " + at,
+                                () -> setDesiredState(at, group, "running")));
     }
 
-    private void wish(String cluster, Group group, String state) {
+    private void setDesiredState(String cluster, Group group, String state) {
         edit(
                 world.at(cluster),
-                PERSON,
+                USER,
                 groupKey(cluster, group),
                 t -> spec(t).put("desiredState", state));
     }
 
     private void pauseGroup(Group group) {
-        String at = group.atHub() ? World.QUORUM : World.EAST;
+        String at = group.onQuorumCluster() ? World.QUORUM : World.EAST;
         act(
-                "person",
+                "user",
                 () -> "pauses " + group,
                 () ->
                         edit(
                                 world.at(at),
-                                PERSON,
+                                USER,
                                 groupKey(at, group),
                                 t -> spec(t).put("paused", true)));
         later(
                 15,
                 () ->
                         act(
-                                "person",
+                                "user",
                                 () -> "unpauses " + group,
                                 () ->
                                         edit(
                                                 world.at(at),
-                                                PERSON,
+                                                USER,
                                                 groupKey(at, group),
                                                 t -> spec(t).put("paused", false))));
     }
@@ -201,53 +201,48 @@ final class VmOwners extends ScheduledActions {
         return new ObjectKey(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name());
     }
 
-    private void makeMachineAgain(String site, Machine machine) {
+    private void recreateVm(String site, Machine machine) {
         act(
-                "person",
+                "user",
                 () -> "deletes " + machine + " on " + site,
-                () -> world.at(site).delete(PERSON, key(machine), null));
-        boolean running = dice.chance(0.7);
+                () -> world.at(site).delete(USER, key(machine), null));
+        boolean running = random.chance(0.7);
         again(
                 3,
                 5,
                 () ->
                         act(
-                                "person",
+                                "user",
                                 () ->
-                                        "makes "
+                                        "recreates "
                                                 + machine
-                                                + " again on "
+                                                + " on "
                                                 + site
                                                 + (running ? ", running" : ""),
                                 () ->
                                         world.at(site)
                                                 .create(
-                                                        PERSON,
+                                                        USER,
                                                         ResourceKind.VIRTUAL_MACHINE,
                                                         Objects.virtualMachine(machine, running))),
                 () -> world.at(site).get(key(machine)).isEmpty());
     }
 
-    private void stripMarks(String site, Machine machine) {
+    private void removeAnnotations(String site, Machine machine) {
         act(
-                "person",
+                "user",
                 () -> "removes the annotations of " + machine + " on " + site,
-                () ->
-                        edit(
-                                world.at(site),
-                                PERSON,
-                                key(machine),
-                                t -> meta(t).remove("annotations")));
+                () -> edit(world.at(site), USER, key(machine), t -> meta(t).remove("annotations")));
     }
 
     private void dropLease(Group group) {
         act(
-                "person",
+                "user",
                 () -> "deletes the lease of " + group,
                 () ->
                         world.at(World.QUORUM)
                                 .delete(
-                                        PERSON,
+                                        USER,
                                         new ObjectKey(
                                                 ResourceKind.LEASE,
                                                 "dr-" + group.deployment(),
@@ -261,12 +256,12 @@ final class VmOwners extends ScheduledActions {
 
     private void dropRecord(Group group) {
         act(
-                "person",
-                () -> "deletes the ownership of " + group,
+                "user",
+                () -> "deletes the GroupOwnership of " + group,
                 () ->
                         world.at(World.QUORUM)
                                 .delete(
-                                        PERSON,
+                                        USER,
                                         new ObjectKey(
                                                 ResourceKind.GROUP_OWNERSHIP,
                                                 "dr-" + group.deployment(),
@@ -276,12 +271,12 @@ final class VmOwners extends ScheduledActions {
 
     private void dropFence(String site, Group group) {
         act(
-                "person",
+                "user",
                 () -> "deletes the fence on " + site,
                 () ->
                         world.at(site)
                                 .delete(
-                                        PERSON,
+                                        USER,
                                         new ObjectKey(
                                                 ResourceKind.CONFIG_MAP,
                                                 group.namespace(),
@@ -290,31 +285,31 @@ final class VmOwners extends ScheduledActions {
     }
 
     private void dropGroup(Group group) {
-        String at = group.atHub() ? World.QUORUM : anySite();
+        String at = group.onQuorumCluster() ? World.QUORUM : anySite();
         act(
-                "person",
+                "user",
                 () -> "deletes group " + group + " on " + at,
-                () -> world.at(at).delete(PERSON, groupKey(at, group), null));
-        String home = group.atHub() ? World.QUORUM : World.EAST;
+                () -> world.at(at).delete(USER, groupKey(at, group), null));
+        String home = group.onQuorumCluster() ? World.QUORUM : World.EAST;
         again(
                 2,
                 5,
                 () ->
                         act(
-                                "person",
-                                () -> "makes group " + group + " again",
+                                "user",
+                                () -> "recreates group " + group,
                                 () -> world.writeGroup(group, group.members())),
                 () -> world.at(home).get(groupKey(home, group)).isEmpty());
     }
 
     private void killInstance(String site, Machine machine) {
         act(
-                "person",
+                "user",
                 () -> "deletes VMI " + machine + " on " + site,
                 () ->
                         world.at(site)
                                 .delete(
-                                        PERSON,
+                                        USER,
                                         new ObjectKey(
                                                 ResourceKind.VIRTUAL_MACHINE_INSTANCE,
                                                 machine.namespace(),

@@ -9,10 +9,9 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
- * A process that runs one schedule after the other. Jobs are read and outcomes written, one per
- * line. A JVM runs only one schedule at a time, because two would share its locks, and no seed
- * determines the order of waiting threads. The process ends with its input, also in the middle of a
- * schedule.
+ * A process that runs schedules sequentially, reading one job and writing one outcome per line. Two
+ * schedules in one JVM would share its locks, and the seed does not determine the order of waiting
+ * threads. The process exits when its input closes, even in the middle of a schedule.
  */
 final class Worker {
 

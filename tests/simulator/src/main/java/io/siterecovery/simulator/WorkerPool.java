@@ -30,14 +30,14 @@ public final class WorkerPool implements AutoCloseable {
                     "-XX:+UseSerialGC",
                     "-XX:+UseCompactObjectHeaders",
                     "-XX:CICompilerCount=2",
-                    // The profile is flat: with the default inlining, the second compiler takes
-                    // half of a worker's processor time for minutes.
+                    // The profile is flat: with default inlining, the C2 compiler uses
+                    // half of a worker's CPU time for minutes.
                     "-XX:MaxInlineLevel=5",
                     "-XX:FreqInlineSize=80",
                     "-XX:InlineSmallCode=700",
                     "-XX:LoopOptsCount=5",
-                    // Saves a twentieth in virtual machines. Only Linux knows the option, and its
-                    // refusal must not be printed between the outcomes.
+                    // Saves about 5% in virtual machines. The option is Linux-only, and a
+                    // warning about it must not be printed between the outcomes.
                     "-XX:+IgnoreUnrecognizedVMOptions",
                     "-XX:+UseTransparentHugePages",
                     "-Xlog:pagesize=off",
@@ -55,7 +55,7 @@ public final class WorkerPool implements AutoCloseable {
     private record WorkerProcess(Process process, Writer jobs, BufferedReader outcomes) {}
 
     /**
-     * @param prefix of the command that starts a worker, such as {@code nice}
+     * @param prefix a command that wraps each worker, such as {@code nice}
      */
     public WorkerPool(int size, String... prefix) {
         for (int i = 0; i < size; i++) {
@@ -172,7 +172,7 @@ public final class WorkerPool implements AutoCloseable {
             } catch (IOException e) {
                 line = null;
             }
-            // A JVM that ends because of a lack of memory prints that between the outcomes.
+            // A JVM that runs out of memory prints a message between the outcomes.
             if (line != null && line.startsWith("{")) {
                 return Optional.of(Outcome.read(line));
             }
@@ -188,7 +188,10 @@ public final class WorkerPool implements AutoCloseable {
             if (!closed && !STOPPED.contains(status)) {
                 fail(
                         new IllegalStateException(
-                                "a worker ended with " + status + " at " + job.written()));
+                                "a worker exited with code "
+                                        + status
+                                        + " while running "
+                                        + job.written()));
             }
         }
     }

@@ -26,7 +26,7 @@ class HelpPageTest {
             Files.writeString(PAGE, said);
         }
         assertThat(Files.readString(PAGE))
-                .as("bin/help is out of date; write it anew with: %s", WRITE)
+                .as("bin/help is out of date; regenerate it with: %s", WRITE)
                 .isEqualTo(said);
     }
 

@@ -2,8 +2,8 @@ package io.siterecovery.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.siterecovery.simulator.Interruption.How;
-import io.siterecovery.simulator.Interruption.Who;
+import io.siterecovery.simulator.Interruption.Mode;
+import io.siterecovery.simulator.Interruption.Successor;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -38,16 +38,16 @@ class InterruptionTest {
     private static void interrupt(Operation operation, int oneOf) {
         List<Outcome> calm = new ArrayList<>();
         Workers.ALL.run(
-                List.<Job>of(job(operation, 0, How.ENDS_BEFORE, Who.SAME)).iterator(),
+                List.<Job>of(job(operation, 0, Mode.ENDS_BEFORE, Successor.SAME)).iterator(),
                 (_, outcome) -> calm.add(outcome));
         Outcome undisturbed = calm.getFirst();
         assertThat(undisturbed.violation()).isEmpty();
-        assertThat(undisturbed.ends().toString()).contains(operation.end());
+        assertThat(undisturbed.results().toString()).contains(operation.end());
         List<Job> jobs = new ArrayList<>();
         int number = 0;
         for (int at = 1; at <= undisturbed.story().size(); at++) {
-            for (How how : How.values()) {
-                for (Who who : Who.values()) {
+            for (Mode how : Mode.values()) {
+                for (Successor who : Successor.values()) {
                     if ((number++ + at) % oneOf == 0) {
                         jobs.add(job(operation, at, how, who));
                     }
@@ -60,19 +60,19 @@ class InterruptionTest {
                 jobs.iterator(),
                 (job, outcome) -> {
                     all.add(outcome);
-                    boolean same = outcome.ends().equals(undisturbed.ends());
+                    boolean same = outcome.results().equals(undisturbed.results());
                     if (!same || outcome.violation().isPresent()) {
-                        others.add(job.written() + ": " + outcome.violation() + outcome.ends());
+                        others.add(job.written() + ": " + outcome.violation() + outcome.results());
                     }
                 });
         System.out.printf(
                 "%s: %d writes, %d interruptions%n",
                 operation, undisturbed.story().size(), all.size());
-        assertThat(others).as("without: " + undisturbed.ends()).isEmpty();
+        assertThat(others).as("without: " + undisturbed.results()).isEmpty();
         assertThat(all).hasSameSizeAs(jobs).isNotEmpty();
     }
 
-    private static Job job(Operation operation, int at, How how, Who who) {
+    private static Job job(Operation operation, int at, Mode how, Successor who) {
         return new Job.Interrupted(operation, at, how, who, false);
     }
 }

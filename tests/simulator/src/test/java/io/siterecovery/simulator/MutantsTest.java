@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("thorough")
 class MutantsTest {
 
-    private static final int MOST = 10_000;
+    private static final int MAX = 10_000;
     private static final int QUICK = 200;
 
     /** Bugs that few schedules find. */
@@ -58,7 +58,7 @@ class MutantsTest {
     @MethodSource("others")
     @Tag("full")
     void is_found(String mutant) {
-        found(mutant, MOST);
+        found(mutant, MAX);
     }
 
     static Stream<String> ofEmergencies() {
@@ -69,7 +69,7 @@ class MutantsTest {
     @MethodSource("ofEmergencies")
     @Tag("full")
     void is_found_when_sites_are_lost(String mutant) {
-        found(mutant, MOST);
+        found(mutant, MAX);
     }
 
     static Stream<String> ofRescues() {
@@ -94,9 +94,9 @@ class MutantsTest {
     }
 
     private static void found(String name, int within) {
-        MutantHunt hunt = new MutantHunt(Workers.ALL, RevealingFaults.of(name), 1, within);
-        MutantHunt.Catch result = hunt.hunt(Mutants.named(name).orElseThrow());
-        assertThat(result.soundToo()).as("without it").isEmpty();
-        assertThat(result.caught()).as("found within " + within + " schedules").isTrue();
+        MutantSearch hunt = new MutantSearch(Workers.ALL, RevealingFaults.of(name), 1, within);
+        MutantSearch.Result result = hunt.search(Mutants.named(name).orElseThrow());
+        assertThat(result.baselineViolation()).as("without it").isEmpty();
+        assertThat(result.detected()).as("found within " + within + " schedules").isTrue();
     }
 }

@@ -9,7 +9,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Each write costs processor time on both sides, so new groups need no more than these. */
+/** Limits the writes for new groups, because each write costs CPU time on both sides. */
 @Tag("thorough")
 class NewGroupsTest {
 
@@ -59,6 +59,6 @@ class NewGroupsTest {
                 (_, outcome) -> outcomes.add(outcome));
         Outcome outcome = outcomes.getFirst();
         assertThat(outcome.violation()).isEmpty();
-        return outcome.ends();
+        return outcome.results();
     }
 }

@@ -8,13 +8,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Schedules that lose a site or one host for good, with other faults. All VMs that can run at the
- * other site must run there. No VM may run twice or with old data.
+ * Schedules that permanently lose a site or one host, combined with other faults. Every recoverable
+ * VM must run at the other site, and no VM may run twice or on stale data.
  */
 @Tag("thorough")
 class RescuesTest {
 
-    private static final Set<Trouble> FAULTS = Trouble.ofRescues();
+    private static final Set<FaultKind> FAULTS = FaultKind.ofRescues();
 
     @Test
     void all_runs_that_can_in_1000_schedules() {
@@ -23,18 +23,18 @@ class RescuesTest {
 
     @Test
     void all_faults_of_rescues_and_of_the_control_plane_in_300_schedules() {
-        run(300, Trouble.mixed());
+        run(300, FaultKind.mixed());
     }
 
     @Test
     void every_fault_in_100_schedules() {
-        run(100, Trouble.all());
+        run(100, FaultKind.all());
     }
 
     @Test
     @Tag("full")
     void every_fault_in_2000_schedules() {
-        run(2_000, Trouble.all());
+        run(2_000, FaultKind.all());
     }
 
     @Test
@@ -46,34 +46,34 @@ class RescuesTest {
     @Test
     @Tag("full")
     void all_faults_of_rescues_and_of_the_control_plane_in_5000_schedules() {
-        run(5_000, Trouble.mixed());
+        run(5_000, FaultKind.mixed());
     }
 
     @Test
     void a_site_that_returns_before_the_control_plane_starts_nothing() {
-        run(60, EnumSet.of(Trouble.RESCUES, Trouble.RETURNS));
+        run(60, EnumSet.of(FaultKind.RESCUES, FaultKind.RETURNS));
     }
 
     @Test
     void a_member_of_another_namespace_keeps_no_group_down() {
-        run(60, EnumSet.of(Trouble.RESCUES, Trouble.NAMESPACES));
+        run(60, EnumSet.of(FaultKind.RESCUES, FaultKind.NAMESPACES));
     }
 
     @Test
     void a_group_tells_that_a_claim_of_it_is_being_deleted() {
-        run(60, EnumSet.of(Trouble.RESCUES, Trouble.CLAIMS));
+        run(60, EnumSet.of(FaultKind.RESCUES, FaultKind.CLAIMS));
     }
 
     @Test
     void a_host_that_was_cut_off_before_neither_starts_old_data_nor_blocks_the_others() {
-        run(60, EnumSet.of(Trouble.RESCUES, Trouble.CABLES, Trouble.HOSTS));
+        run(60, EnumSet.of(FaultKind.RESCUES, FaultKind.CABLES, FaultKind.HOSTS));
     }
 
     private static void run(int schedules) {
         run(schedules, FAULTS);
     }
 
-    private static void run(int schedules, Set<Trouble> faults) {
+    private static void run(int schedules, Set<FaultKind> faults) {
         Tally tally = Workers.check(schedules, faults, "");
         // A schedule without any rescue would break no rule either.
         assertThat(tally.ended("Completed Completed")).isGreaterThan(schedules / 3);

@@ -13,11 +13,11 @@ class SampleTest {
         Workers.check(
                 SCHEDULES,
                 Set.of(
-                        Trouble.CALLS,
-                        Trouble.CRASHES,
-                        Trouble.PAUSES,
-                        Trouble.ORDERS,
-                        Trouble.PEOPLE),
+                        FaultKind.CALLS,
+                        FaultKind.CRASHES,
+                        FaultKind.PAUSES,
+                        FaultKind.ORDERS,
+                        FaultKind.PEOPLE),
                 "");
     }
 }

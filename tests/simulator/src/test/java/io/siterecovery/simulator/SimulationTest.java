@@ -3,7 +3,6 @@ package io.siterecovery.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.events.drbd.DrbdAction;
-import io.siterecovery.simulator.mutant.Mutants;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -16,7 +15,7 @@ import org.junit.jupiter.api.Test;
 @Tag("thorough")
 class SimulationTest {
 
-    private static final Set<Trouble> ALL = Trouble.usual();
+    private static final Set<FaultKind> ALL = FaultKind.usual();
 
     @Test
     void no_invariant_breaks_in_300_schedules() {
@@ -42,7 +41,7 @@ class SimulationTest {
 
     @Test
     void node_agents_run_no_harmful_request_in_100_schedules() {
-        Tally tally = Workers.check(100, EnumSet.of(Trouble.REQUESTS), "");
+        Tally tally = Workers.check(100, EnumSet.of(FaultKind.REQUESTS), "");
         // An agent that refuses everything would break no rule either.
         assertThat(DrbdAction.values())
                 .allMatch(action -> tally.ended("DRBD action " + action.word()) > 0);
@@ -50,7 +49,7 @@ class SimulationTest {
 
     @Test
     void nothing_is_written_in_an_hour_in_which_nothing_happens() {
-        Workers.check(10, EnumSet.noneOf(Trouble.class), "");
+        Workers.check(10, EnumSet.noneOf(FaultKind.class), "");
     }
 
     @Test
@@ -60,19 +59,8 @@ class SimulationTest {
         }
     }
 
-    @Test
-    void it_is_the_same_story_when_what_is_known_is_packed_after_each_event() {
-        assertThat(stories(Workers.ALL, Mutants.AT_REST)).isEqualTo(stories(Workers.ALL, ""));
-    }
-
-    @Test
-    void none_breaks_while_there_is_no_room_to_look_at_everything() {
-        Tally tally = Workers.check(50, ALL, Mutants.CROWDED);
-        assertThat(tally.ended("Completed Completed")).isGreaterThan(10);
-    }
-
     private static void aroundPlannedOnes(int schedules) {
-        Tally tally = Workers.check(schedules, Trouble.aroundPlannedOnes(), "");
+        Tally tally = Workers.check(schedules, FaultKind.aroundPlannedOnes(), "");
         // A control plane that does nothing would break no rule either.
         assertThat(tally.ended("Completed Completed")).isGreaterThan(schedules / 2);
         assertThat(tally.ended("Completed DryRun")).isGreaterThan(schedules / 50);
@@ -100,7 +88,7 @@ class SimulationTest {
     }
 
     /** Removes the random names of Kubernetes Events. */
-    private static List<String> withoutUuids(List<String> story) {
-        return story.stream().map(l -> l.replaceAll("[0-9a-f]{8}-[0-9a-f]{4}", "#")).toList();
+    private static List<String> withoutUuids(List<String> trace) {
+        return trace.stream().map(l -> l.replaceAll("[0-9a-f]{8}-[0-9a-f]{4}", "#")).toList();
     }
 }

@@ -13,8 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Schedules in which DRBD taints nodes. No node may be opened to new pods while another group needs
- * the taint.
+ * Schedules in which DRBD taints nodes. A taint must not be removed while another group needs it.
  */
 @Tag("thorough")
 class TaintSchedulesTest {
@@ -24,8 +23,8 @@ class TaintSchedulesTest {
 
     @Test
     void no_invariant_breaks_where_nodes_are_closed() {
-        Set<Trouble> faults = EnumSet.copyOf(Trouble.aroundPlannedOnes());
-        faults.add(Trouble.TAINTS);
+        Set<FaultKind> faults = EnumSet.copyOf(FaultKind.aroundPlannedOnes());
+        faults.add(FaultKind.TAINTS);
         Tally tally = Workers.check(SCHEDULES, faults, "");
         assertThat(tally.ended("Failed UnsafeToRemoveTaints")).isPositive();
     }
@@ -37,14 +36,14 @@ class TaintSchedulesTest {
     @ParameterizedTest
     @MethodSource("planted")
     void a_planted_bug_is_found(String name) {
-        MutantHunt hunt = new MutantHunt(Workers.ALL, EnumSet.of(Trouble.TAINTS), 1, QUICK);
+        MutantSearch hunt = new MutantSearch(Workers.ALL, EnumSet.of(FaultKind.TAINTS), 1, QUICK);
         Mutant mutant =
                 TaintMutants.all().stream()
                         .filter(m -> m.name().equals(name))
                         .findFirst()
                         .orElseThrow();
-        MutantHunt.Catch result = hunt.hunt(mutant);
-        assertThat(result.soundToo()).as("without it").isEmpty();
+        MutantSearch.Result result = hunt.search(mutant);
+        assertThat(result.baselineViolation()).as("without it").isEmpty();
         assertThat(result.rule()).isEqualTo("I5");
     }
 }

@@ -2,8 +2,8 @@ package io.siterecovery.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.siterecovery.simulator.Interruption.How;
-import io.siterecovery.simulator.Interruption.Who;
+import io.siterecovery.simulator.Interruption.Mode;
+import io.siterecovery.simulator.Interruption.Successor;
 import io.siterecovery.simulator.mutant.Mutant;
 import io.siterecovery.simulator.mutant.Mutants;
 import io.siterecovery.simulator.world.Linstor.Fault;
@@ -45,7 +45,7 @@ class TestFailoverRulesTest {
     void twenty_groups_are_tested_one_snapshot_after_the_other() {
         Outcome outcome = run(List.of(job(20, 0, Fault.NONE, ""))).getFirst();
         assertThat(outcome.violation()).isEmpty();
-        assertThat(outcome.ends()).isEqualTo(Map.of("Succeeded", 20));
+        assertThat(outcome.results()).isEqualTo(Map.of("Succeeded", 20));
     }
 
     static Stream<String> mutants() {
@@ -57,7 +57,9 @@ class TestFailoverRulesTest {
     void a_planted_bug_is_found(String mutant) {
         List<Job> jobs = new ArrayList<>();
         for (int at = 3; at <= 8; at++) {
-            jobs.add(new Job.Tested(1, at, How.ENDS_AFTER, Who.SAME, Fault.DIES, mutant, false));
+            jobs.add(
+                    new Job.Tested(
+                            1, at, Mode.ENDS_AFTER, Successor.SAME, Fault.DIES, mutant, false));
         }
         jobs.add(job(1, 0, Fault.NONE, mutant));
         assertThat(jobs).anyMatch(job -> run(List.of(job)).getFirst().violation().isPresent());
@@ -66,13 +68,13 @@ class TestFailoverRulesTest {
     private static void interrupt(Fault fault, int oneOf) {
         Outcome undisturbed = run(List.of(job(1, 0, fault, ""))).getFirst();
         assertThat(undisturbed.violation()).isEmpty();
-        assertThat(undisturbed.ends())
+        assertThat(undisturbed.results())
                 .containsOnlyKeys(fault == Fault.NONE ? "Succeeded" : "Failed");
         List<Job> jobs = new ArrayList<>();
         int number = 0;
         for (int at = 1; at <= undisturbed.story().size(); at++) {
-            for (How how : How.values()) {
-                for (Who who : Who.values()) {
+            for (Mode how : Mode.values()) {
+                for (Successor who : Successor.values()) {
                     if ((number++ + at) % oneOf == 0) {
                         jobs.add(new Job.Tested(1, at, how, who, fault, "", false));
                     }
@@ -86,7 +88,7 @@ class TestFailoverRulesTest {
     }
 
     private static Job job(int groups, int at, Fault fault, String mutant) {
-        return new Job.Tested(groups, at, How.ENDS_BEFORE, Who.SAME, fault, mutant, false);
+        return new Job.Tested(groups, at, Mode.ENDS_BEFORE, Successor.SAME, fault, mutant, false);
     }
 
     private static List<Outcome> run(List<Job> jobs) {

@@ -23,12 +23,12 @@ class UserChangesTest {
         Workers.check(
                 SCHEDULES,
                 EnumSet.of(
-                        Trouble.CHANGES,
-                        Trouble.ORDERS,
-                        Trouble.SITES,
-                        Trouble.EMERGENCIES,
-                        Trouble.CRASHES,
-                        Trouble.CALLS),
+                        FaultKind.CHANGES,
+                        FaultKind.ORDERS,
+                        FaultKind.SITES,
+                        FaultKind.EMERGENCIES,
+                        FaultKind.CRASHES,
+                        FaultKind.CALLS),
                 "");
     }
 
@@ -39,11 +39,11 @@ class UserChangesTest {
     @ParameterizedTest
     @MethodSource("bugs")
     void a_planted_bug_is_found(String name) {
-        MutantHunt.Catch result =
-                new MutantHunt(Workers.ALL, RevealingFaults.of(name), 1, MAX_SCHEDULES_FOR_A_BUG)
-                        .hunt(Mutants.named(name).orElseThrow());
+        MutantSearch.Result result =
+                new MutantSearch(Workers.ALL, RevealingFaults.of(name), 1, MAX_SCHEDULES_FOR_A_BUG)
+                        .search(Mutants.named(name).orElseThrow());
 
-        assertThat(result.soundToo()).as("without it").isEmpty();
-        assertThat(result.caught()).isTrue();
+        assertThat(result.baselineViolation()).as("without it").isEmpty();
+        assertThat(result.detected()).isTrue();
     }
 }

@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.stream.LongStream;
 
 /**
- * The worker processes of all tests of this JVM. They are shared because a JVM needs half a minute
- * of processor time until it runs schedules at full speed. They run at low priority: end-to-end
- * tests of the same build have deadlines in real time, and schedules have none.
+ * The worker processes that all tests in this JVM share, because a JVM needs 30 s of CPU time to
+ * warm up. They run at low priority: the end-to-end tests of the same build have real-time
+ * deadlines, and schedules do not.
  */
 final class Workers {
 
@@ -20,9 +20,9 @@ final class Workers {
     /**
      * Runs the first schedules with these faults. None may break an invariant.
      *
-     * @param mutant empty: the product as it is
+     * @param mutant empty for no planted bug
      */
-    static Tally check(int schedules, Set<Trouble> faults, String mutant) {
+    static Tally check(int schedules, Set<FaultKind> faults, String mutant) {
         Tally tally = new Tally();
         List<String> broken = new ArrayList<>();
         ALL.run(
@@ -38,7 +38,7 @@ final class Workers {
                                                     "bin/simulate --seed %d --faults %s: %s"
                                                             .formatted(
                                                                     outcome.seed(),
-                                                                    Trouble.write(faults),
+                                                                    FaultKind.write(faults),
                                                                     violation)));
                 });
         assertThat(broken).isEmpty();

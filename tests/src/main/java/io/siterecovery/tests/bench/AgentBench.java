@@ -25,10 +25,9 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Measures bin/drbd-agent as a process, with a broker and a stand-in for"
-                    + " drbdsetup, and its parser alone.",
-            "ratio: lines per second of a program that only splits lines at blanks,"
-                    + " to those of the agent's parser; the aim is 4."
+            "Measure bin/drbd-agent with a Kafka broker and a fake drbdsetup, and its parser in isolation.",
+            "Ratio: throughput of a program that only splits lines at spaces, divided by that"
+                    + " of the agent's parser. Target: 4."
         })
 final class AgentBench implements Callable<Integer> {
 
@@ -43,28 +42,28 @@ final class AgentBench implements Callable<Integer> {
             names = "--resources",
             paramLabel = "N",
             defaultValue = "200",
-            description = "each with two peers (default: ${DEFAULT-VALUE})")
+            description = "DRBD resources, each with two peers (default: ${DEFAULT-VALUE})")
     private int resources;
 
     @Option(
             names = "--idle",
             paramLabel = "SECONDS",
             defaultValue = "30",
-            description = "over which the idle agent's CPU is taken (default: ${DEFAULT-VALUE})")
+            description = "how long to measure idle CPU usage (default: ${DEFAULT-VALUE})")
     private int idleSeconds;
 
     @Option(
             names = "--changes",
             paramLabel = "N",
             defaultValue = "1000",
-            description = "single changes whose delay is taken (default: ${DEFAULT-VALUE})")
+            description = "number of latency samples (default: ${DEFAULT-VALUE})")
     private int changes;
 
     @Option(
             names = "--burst",
             paramLabel = "SECONDS",
             defaultValue = "60",
-            description = "of 5,000 lines a second (default: ${DEFAULT-VALUE})")
+            description = "how long to send 5,000 lines per second (default: ${DEFAULT-VALUE})")
     private int burstSeconds;
 
     /** The last score of each resource, and the time of each score. */
@@ -79,7 +78,8 @@ final class AgentBench implements Callable<Integer> {
     public Integer call() throws Exception {
         Path home = Path.of(System.getProperty("site-recovery.home", "."));
         AgentProcess.prepare(home);
-        ParseRace.Result race = ParseRace.over(home.resolve("drbd-agent/src/test/resources"));
+        ParserBenchmark.Result race =
+                ParserBenchmark.over(home.resolve("drbd-agent/src/test/resources"));
         Path dir = Files.createTempDirectory("agent-bench");
         String topic = Topics.siteDrbd(SITE);
         try (EmbeddedKafka kafka = EmbeddedKafka.start(dir.resolve("kafka"), 0)) {
@@ -106,7 +106,7 @@ final class AgentBench implements Callable<Integer> {
             String bootstrap,
             StateWatch watch,
             GeneratedDrbdsetup drbd,
-            ParseRace.Result race)
+            ParserBenchmark.Result race)
             throws Exception {
         long started = System.nanoTime();
         try (AgentProcess agent =
@@ -137,19 +137,19 @@ final class AgentBench implements Callable<Integer> {
             row("parser, lines/s", race.parsed());
             row("parsed and merged, lines/s", race.merged());
             row("read and split, lines/s", race.split());
-            row("resident, MiB (aim 85)", resident);
+            row("resident, MiB (target 85)", resident);
             row("resident after the burst, MiB", agent.residentMebibytes());
-            row("CPU idle, % of a core (aim 0.5)", idlePercent);
+            row("CPU idle, % of a core (target 0.5)", idlePercent);
             row("CPU per line of the burst, us", cpuPerLine);
-            row("start to first record, ms (aim 2000)", first);
+            row("start to first record, ms (target 2000)", first);
             row("start to all " + resources + " resources, ms", all);
             row("line to view p50, ms", single.p50());
-            row("line to view p99, ms (aim 20)", single.p99());
+            row("line to view p99, ms (target 20)", single.p99());
             row("burst lines", lines);
-            row("burst: resources not as last said", watch.wrong(last));
-            row("burst: lines not understood", watch.unparsed());
+            row("burst: resources with stale state", watch.wrong(last));
+            row("burst: unparsed lines", watch.unparsed());
             row("burst: lag p99, ms", burst.p99());
-            row("burst: longest lag, ms (aim 1000)", burst.longest());
+            row("burst: max lag, ms (target 1000)", burst.longest());
             System.out.println(
                     new Figures()
                             .with("ratio", race.ratio())
@@ -185,7 +185,7 @@ final class AgentBench implements Callable<Integer> {
         return environment;
     }
 
-    /** Makes single changes, each after a quiet moment. */
+    /** Makes single changes, each after a pause. */
     private void singles(GeneratedDrbdsetup drbd) throws Exception {
         for (int i = 0; i < changes; i++) {
             say(drbd, List.of(i % resources));
@@ -217,7 +217,7 @@ final class AgentBench implements Callable<Integer> {
             said.put(score, now);
             last.put(drbd.names().get(resource), score);
         }
-        drbd.say(some, scores);
+        drbd.emit(some, scores);
     }
 
     /** In milliseconds. States that a newer one has replaced are not measured. */

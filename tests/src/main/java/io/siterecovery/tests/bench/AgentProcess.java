@@ -8,8 +8,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs {@code bin/drbd-agent run}, and reads its memory and processor time from the kernel. Linux
- * only.
+ * Runs {@code bin/drbd-agent run} and reads its memory and CPU time from the kernel. Linux only.
  */
 final class AgentProcess implements AutoCloseable {
 
@@ -32,7 +31,7 @@ final class AgentProcess implements AutoCloseable {
                         .redirectError(ProcessBuilder.Redirect.INHERIT)
                         .start();
         if (nothing.waitFor() != 0) {
-            throw new IOException("bin/drbd-agent cannot be run");
+            throw new IOException("failed to run bin/drbd-agent");
         }
     }
 
@@ -52,11 +51,11 @@ final class AgentProcess implements AutoCloseable {
                         .filter(line -> line.startsWith("VmRSS:"))
                         .mapToLong(line -> Long.parseLong(line.replaceAll("[^0-9]", "")))
                         .findFirst()
-                        .orElseThrow(() -> new IOException("the agent is gone"))
+                        .orElseThrow(() -> new IOException("the agent has exited"))
                 / 1024.0;
     }
 
-    /** User and system, of all its threads; not of its children. */
+    /** User and system time of all its threads, excluding child processes. */
     double cpuSeconds() throws IOException {
         String stat = Files.readString(proc("stat"));
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);

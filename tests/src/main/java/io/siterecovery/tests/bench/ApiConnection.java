@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
-/** A minimal client between a benchmark and an API server, with connections that stay open. */
+/** A minimal API server client for benchmarks, with persistent connections. */
 final class ApiConnection implements AutoCloseable {
     private static final long TIMEOUT_SECONDS = 30;
 
@@ -54,7 +54,7 @@ final class ApiConnection implements AutoCloseable {
         return Buffer.buffer(Base64.getDecoder().decode(holder.path(field).asText()));
     }
 
-    /** The body of the answer, which must be a success. */
+    /** Returns the body of the response, which must be successful. */
     Buffer send(HttpMethod method, String path, String contentType, String body) {
         try {
             return client.request(request(method, path))
@@ -65,11 +65,11 @@ final class ApiConnection implements AutoCloseable {
                     .compose(ApiConnection::success)
                     .await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-            throw new IllegalStateException(method + " " + path + " does not answer", e);
+            throw new IllegalStateException(method + " " + path + " failed", e);
         }
     }
 
-    /** Opens a watch; its bytes go to the consumer as they come. */
+    /** Opens a watch and streams its bytes to the consumer. */
     void watch(String path, Consumer<Buffer> bytes) {
         try {
             watcher.request(request(HttpMethod.GET, path))
@@ -77,7 +77,7 @@ final class ApiConnection implements AutoCloseable {
                     .onSuccess(response -> response.handler(bytes::accept))
                     .await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-            throw new IllegalStateException("no watch on " + path, e);
+            throw new IllegalStateException("failed to watch " + path, e);
         }
     }
 

@@ -22,8 +22,12 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -34,6 +38,7 @@ final class BareApi implements AutoCloseable {
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final char[] NO_PASSWORD = {};
+    private static final int CONCURRENT_CALLS = 32;
 
     private final String server;
     private final HttpClient http;
@@ -65,10 +70,6 @@ final class BareApi implements AutoCloseable {
         return send(request(path).GET()).join();
     }
 
-    CompletableFuture<JsonNode> list(String path) {
-        return send(request(path).GET());
-    }
-
     CompletableFuture<JsonNode> create(String path, String json) {
         return send(
                 request(path)
@@ -81,6 +82,17 @@ final class BareApi implements AutoCloseable {
                 request(path)
                         .header("Content-Type", "application/merge-patch+json")
                         .method("PATCH", BodyPublishers.ofString(json)));
+    }
+
+    /** Makes one call per item, with the same concurrency as the control plane. */
+    static <T> void forEach(List<T> items, Function<T, CompletableFuture<?>> call) {
+        Semaphore permits = new Semaphore(CONCURRENT_CALLS);
+        List<CompletableFuture<?>> calls = new ArrayList<>();
+        for (T item : items) {
+            permits.acquireUninterruptibly();
+            calls.add(call.apply(item).whenComplete((_, _) -> permits.release()));
+        }
+        calls.forEach(CompletableFuture::join);
     }
 
     /** The events of a watch. Closing the stream ends it. */

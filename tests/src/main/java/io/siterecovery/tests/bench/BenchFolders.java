@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Folders of a benchmark. They are deleted after a success, and remain with their logs after a
+ * A benchmark's working directories. They are deleted on success, and kept with their logs on
  * failure.
  */
 final class BenchFolders {
@@ -39,7 +39,7 @@ final class BenchFolders {
                 Files.deleteIfExists(path);
             }
         } catch (IOException | UncheckedIOException e) {
-            System.err.println(folder + " could not be removed: " + e.getMessage());
+            System.err.println("failed to remove " + folder + ": " + e.getMessage());
         }
     }
 

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The results of a benchmark, in the order in which its last line has them. */
+/** The results of a benchmark, in the order of its JSON output. */
 final class Figures {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -13,7 +13,7 @@ final class Figures {
 
     private final Map<String, Object> figures = new LinkedHashMap<>();
 
-    /** Adds a value, rounded to three decimals, because a shared machine is not more precise. */
+    /** Adds a value rounded to three decimals. A shared machine offers no more precision. */
     Figures with(String name, double value) {
         figures.put(name, Math.round(value * THOUSANDTHS) / THOUSANDTHS);
         return this;

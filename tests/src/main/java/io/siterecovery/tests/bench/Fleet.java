@@ -1,416 +1,258 @@
 package io.siterecovery.tests.bench;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.siterecovery.model.ApiGroups;
 import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
+import io.siterecovery.tenants.core.Limits;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.StreamSupport;
 
-/** Protected groups of several deployments on the same two sites, and orders to move them. */
+/** Onboarded deployments on the same two sites, whose groups are protected and running. */
 final class Fleet implements AutoCloseable {
 
     static final String PRIMARY = "cluster1";
     static final String DR = "cluster2";
     static final String QUORUM = "cluster3";
+    static final String API = "/apis/siterecovery.trilio.io/v1alpha1/";
 
-    private static final String API = "/apis/siterecovery.trilio.io/v1alpha1/namespaces/";
-    private static final int PRIORITIES = 5;
-    private static final int REHEARSALS = 20;
-    private static final Duration BOOT = Duration.ofMinutes(10);
+    private static final int MAX_GROUP_SIZE = 256;
+    private static final int MAX_DRY_RUNS = 20;
 
     /**
+     * @param deployment also the namespace of the group
      * @param number within its deployment, from 1
      */
-    record Group(String deployment, int number) {
+    record Group(String deployment, int number, int size) {
 
         String name() {
             return "group-" + number;
         }
 
-        int priority() {
-            return 1 + (number - 1) % PRIORITIES;
+        List<String> vms() {
+            return IntStream.rangeClosed(1, size).mapToObj(vm -> name() + "-vm-" + vm).toList();
+        }
+
+        private String failoverKey(String prefix) {
+            return "dr-" + deployment + "/" + prefix + "-" + name();
         }
     }
 
     private final EmbeddedWorld world;
-    private final int vms;
+    private final List<Group> groups = new ArrayList<>();
     private final Map<String, BareApi> apis = new LinkedHashMap<>();
+    private int requests;
 
-    private Fleet(EmbeddedWorld world, int vms) {
+    private Fleet(EmbeddedWorld world) {
         this.world = world;
-        this.vms = vms;
-        for (String cluster : List.of(PRIMARY, DR, QUORUM)) {
-            apis.put(cluster, new BareApi(world.kubeconfig(cluster)));
+    }
+
+    /**
+     * @param clusters folder of the kubeconfigs to use instead of embedded API servers
+     * @param sizes the number of VMs in each group of a deployment
+     */
+    static Fleet start(Optional<Path> clusters, int deployments, List<Integer> sizes, Duration boot)
+            throws IOException {
+        sizes.forEach(size -> Bench.requireRange("--vms", size, 1, MAX_GROUP_SIZE));
+        Bench.requireRange("the number of groups in a deployment", sizes.size(), 1, Limits.GROUPS);
+        Bench.requireRange(
+                "the number of VMs in a deployment",
+                sizes.stream().mapToInt(Integer::intValue).sum(),
+                1,
+                Limits.VIRTUAL_MACHINES);
+        Path folder = BenchFolders.folder("bench");
+        System.setProperty("site-recovery.log", folder.resolve("sandbox.log").toString());
+        Fleet fleet =
+                new Fleet(
+                        EmbeddedWorld.withTenants(
+                                folder, Bench.home(), clusters, deployments, sizes, boot));
+        for (int number = 1; number <= sizes.size(); number++) {
+            for (int deployment = 1; deployment <= deployments; deployment++) {
+                fleet.groups.add(new Group("tenant-" + deployment, number, sizes.get(number - 1)));
+            }
+        }
+        try {
+            Duration took = Bench.timed(fleet::protect);
+            System.out.printf(
+                    "%d groups protected after %d s%n", fleet.groups.size(), took.toSeconds());
+            return fleet;
+        } catch (RuntimeException e) {
+            fleet.close();
+            throw e;
         }
     }
 
-    static Fleet start(Path folder, Path home, int deployments, int groups, int vms) {
-        return new Fleet(EmbeddedWorld.withTenants(folder, home, deployments, groups, vms), vms);
-    }
-
-    /** The same fleet with connections of its own, so that its calls do not wait for ours. */
-    Fleet onOtherConnections() {
-        return new Fleet(world, vms);
+    /** One deployment on embedded API servers, with guests that boot and stop instantly. */
+    static Fleet start(int groups, int vms) throws IOException {
+        Bench.requireRange("--groups", groups, 1, Limits.GROUPS);
+        return start(Optional.empty(), 1, Collections.nCopies(groups, vms), Duration.ZERO);
     }
 
     EmbeddedWorld world() {
         return world;
     }
 
+    /** All groups, in round-robin order across the deployments. */
+    List<Group> groups() {
+        return groups;
+    }
+
     BareApi api(String cluster) {
-        BareApi api = apis.get(cluster);
-        if (api == null) {
-            throw new IllegalArgumentException("no " + cluster);
+        return apis.computeIfAbsent(cluster, _ -> new BareApi(world.kubeconfig(cluster)));
+    }
+
+    private void protect() {
+        BareApi primary = api(PRIMARY);
+        BareApi.forEach(
+                groups,
+                group ->
+                        primary.create(
+                                API + "namespaces/" + group.deployment() + "/protectiongroups",
+                                manifest(group)));
+        awaitSettled(groups, PRIMARY);
+    }
+
+    /** Returns when the groups run at a site, are replicated and synced, and are not locked. */
+    void awaitSettled(List<Group> some, String site) {
+        try (WatchedCollection owners =
+                        new WatchedCollection(api(QUORUM), API + "groupownerships");
+                WatchedCollection all =
+                        new WatchedCollection(api(site), API + "protectiongroups")) {
+            owners.untilEach(
+                    "unlocked groups",
+                    some.stream()
+                            .map(g -> "dr-%1$s/%1$s.%2$s".formatted(g.deployment(), g.name()))
+                            .toList(),
+                    owner -> owner.has("spec") && !owner.path("spec").hasNonNull("operation"));
+            all.untilEach(
+                    "healthy groups at " + site,
+                    some.stream().map(g -> g.deployment() + "/" + g.name()).toList(),
+                    group -> isHealthy(group.path("status")));
         }
-        return api;
     }
 
-    static String deployment(int number) {
-        return "tenant-" + number;
-    }
-
-    /** So many groups, taken in turn from the deployments. */
-    static List<Group> groups(int deployments, int groups) {
-        return IntStream.range(0, groups)
-                .mapToObj(i -> new Group(deployment(1 + i % deployments), 1 + i / deployments))
-                .toList();
-    }
-
-    List<String> vms(Group group) {
-        return IntStream.rangeClosed(1, vms).mapToObj(vm -> group.name() + "-vm-" + vm).toList();
-    }
-
-    /** Returns when the VMs run. The simulated sites need minutes to start thousands of them. */
-    void booted(Collection<Group> groups) {
-        byDeployment(groups)
-                .forEach(
-                        (deployment, its) -> {
-                            List<String> names =
-                                    its.stream().map(this::vms).flatMap(List::stream).toList();
-                            try (WatchedCollection machines =
-                                    new WatchedCollection(
-                                            api(PRIMARY), GroupsSide.machines(deployment))) {
-                                machines.until(
-                                        all -> names.stream().allMatch(vm -> isReady(all, vm)),
-                                        BOOT);
-                            }
-                        });
-    }
-
-    private static boolean isReady(Map<String, JsonNode> machines, String vm) {
-        return WatchedCollection.in(machines, vm).at("/status/ready").asBoolean();
-    }
-
-    /** Creates the groups on the primary. */
-    void protect(Collection<Group> groups) {
-        List<CompletableFuture<?>> made = new ArrayList<>();
-        for (Group group : groups) {
-            made.add(protect(group));
-        }
-        CompletableFuture.allOf(made.toArray(CompletableFuture<?>[]::new)).join();
-    }
-
-    CompletableFuture<JsonNode> protect(Group group) {
-        return api(PRIMARY).create(API + group.deployment() + "/protectiongroups", of(group));
-    }
-
-    /** Returns when all groups run and are replicated, and no work of a move is left. */
-    void settled(Collection<Group> groups, String at) {
-        free(groups);
-        byDeployment(groups)
-                .forEach(
-                        (deployment, its) -> {
-                            try (WatchedCollection wishes =
-                                    new WatchedCollection(
-                                            api(at), API + deployment + "/protectiongroups")) {
-                                wishes.until(all -> its.stream().allMatch(g -> isHealthy(all, g)));
-                            }
-                        });
-    }
-
-    /** Returns when the other site has all definitions of the groups. */
-    void defined(Collection<Group> groups) {
-        byDeployment(groups)
-                .forEach(
-                        (deployment, its) -> {
-                            try (WatchedCollection wishes =
-                                    new WatchedCollection(
-                                            api(PRIMARY), API + deployment + "/protectiongroups")) {
-                                wishes.until(all -> its.stream().allMatch(g -> isSynced(all, g)));
-                            }
-                        });
-    }
-
-    private static boolean isSynced(Map<String, JsonNode> wishes, Group group) {
-        for (JsonNode condition :
-                WatchedCollection.in(wishes, group.name()).at("/status/conditions")) {
-            if (condition.path("type").asText().equals("Synced")) {
-                return condition.path("status").asText().equals("True");
-            }
-        }
-        return false;
-    }
-
-    /** Returns when no move of them is under way. */
-    void free(Collection<Group> groups) {
-        byDeployment(groups)
-                .forEach(
-                        (deployment, its) -> {
-                            try (WatchedCollection owners =
-                                    new WatchedCollection(api(QUORUM), owners(deployment))) {
-                                owners.until(all -> its.stream().allMatch(g -> isFree(all, g)));
-                            }
-                        });
-    }
-
-    /** The cluster that holds a group. */
-    String holder(Group group) {
-        return api(QUORUM)
-                .get(owners(group.deployment()) + "/" + group.deployment() + "." + group.name())
-                .at("/spec/holder/at")
-                .asText();
-    }
-
-    private static boolean isFree(Map<String, JsonNode> owners, Group group) {
-        JsonNode spec =
-                WatchedCollection.in(owners, group.deployment() + "." + group.name()).path("spec");
-        return spec.isObject() && !spec.hasNonNull("operation");
-    }
-
-    private static boolean isHealthy(Map<String, JsonNode> groups, Group group) {
-        JsonNode status = WatchedCollection.in(groups, group.name()).path("status");
+    private static boolean isHealthy(JsonNode status) {
         return status.path("replicationHealth").asText().equals("Healthy")
-                && status.path("currentState").asText().equals("running");
+                && status.path("currentState").asText().equals("running")
+                && status.path("conditions")
+                        .valueStream()
+                        .anyMatch(
+                                c ->
+                                        c.path("type").asText().equals("Synced")
+                                                && c.path("status").asText().equals("True"));
     }
 
-    /** Returns when each deployment reports this verdict on the site. */
-    void diagnosed(Collection<Group> groups, String site, String verdict) {
-        for (String deployment : byDeployment(groups).keySet()) {
-            try (WatchedCollection zones =
-                    new WatchedCollection(
-                            api(QUORUM), API + "dr-" + deployment + "/protectionzones")) {
-                zones.until(
-                        all ->
-                                StreamSupport.stream(
-                                                WatchedCollection.in(all, deployment)
-                                                        .at("/status/sites")
-                                                        .spliterator(),
-                                                false)
-                                        .anyMatch(
-                                                s ->
-                                                        s.path("name").asText().equals(site)
-                                                                && s.path("verdict")
-                                                                        .asText()
-                                                                        .equals(verdict)));
-            }
+    /** Returns when each ProtectionZone has this status for its primary, and a healthy DR site. */
+    static void awaitPrimaries(WatchedCollection zones, String status) {
+        zones.until(
+                "primary sites that are " + status,
+                all ->
+                        all.values().stream()
+                                .allMatch(
+                                        zone ->
+                                                zone.at("/status/sites/0/verdict")
+                                                                .asText()
+                                                                .equals(status)
+                                                        && zone.at("/status/sites/1/verdict")
+                                                                .asText()
+                                                                .equals("Healthy")));
+    }
+
+    /**
+     * @param took from the first request until the last Failover has finished
+     * @param statuses of the Failovers
+     */
+    record Result(Duration took, List<JsonNode> statuses) {
+
+        Optional<JsonNode> failure() {
+            return statuses.stream()
+                    .filter(status -> !status.path("state").asText().equals("Completed"))
+                    .findFirst();
         }
     }
 
     /**
-     * Orders all moves at once. Returns how long each took, in nanoseconds since the first order.
+     * Requests all failovers at once, and returns when all have completed.
      *
      * @param type {@code planned} or {@code emergency}
-     * @param order a name that no earlier order had
      */
-    Map<Group, Long> move(Collection<Group> groups, String to, String type, String order) {
-        Map<String, WatchedCollection> watches = new LinkedHashMap<>();
-        try {
-            for (String deployment : byDeployment(groups).keySet()) {
-                watches.put(deployment, new WatchedCollection(api(QUORUM), failovers(deployment)));
-            }
-            long begun = System.nanoTime();
-            order(groups, to, type, order);
-            Map<Group, Long> ends = new LinkedHashMap<>();
-            List<Thread> waiting = new ArrayList<>();
-            byDeployment(groups)
-                    .forEach(
-                            (deployment, its) -> {
-                                WatchedCollection watched = watches.get(deployment);
-                                if (watched != null) {
-                                    Runnable wait =
-                                            () -> awaitEnds(its, order, watched, begun, ends);
-                                    waiting.add(Thread.ofVirtual().start(wait));
-                                }
-                            });
-            for (Thread one : waiting) {
-                one.join();
-            }
-            if (ends.size() != groups.size()) {
-                throw new IllegalStateException(
-                        ends.size() + " of " + groups.size() + " groups have moved");
-            }
-            return ends;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
-        } finally {
-            watches.values().forEach(WatchedCollection::close);
+    Result failOver(List<Group> some, String target, String type) {
+        Result result = request(some, target, type, false);
+        if (result.failure().isPresent()) {
+            throw new IllegalStateException(
+                    "a failover did not complete: " + result.failure().get());
         }
+        return result;
     }
 
     /**
-     * Returns when the moves would be accepted. Node agents need a moment until their reports are
-     * complete.
+     * Waits until an emergency failover passes its dry run, because agents report a loss with a
+     * delay.
      */
-    void rehearsed(Collection<Group> groups, String to, String name) {
-        for (int time = 0; time < REHEARSALS; time++) {
-            String order = name + "-" + time;
-            for (Group group : groups) {
-                var _ =
-                        api(QUORUM)
-                                .create(
-                                        failovers(group.deployment()),
-                                        failover(group, to, "emergency", order)
-                                                .replace(
-                                                        "\"spec\": {",
-                                                        "\"spec\": {\"dryRun\": true, "));
-            }
-            boolean[] allowed = {true};
-            byDeployment(groups)
-                    .forEach(
-                            (deployment, its) -> {
-                                try (WatchedCollection all =
-                                        new WatchedCollection(api(QUORUM), failovers(deployment))) {
-                                    all.until(
-                                            f ->
-                                                    its.stream()
-                                                            .noneMatch(
-                                                                    g ->
-                                                                            state(f, order, g)
-                                                                                    .isEmpty()));
-                                    all.until(
-                                            f -> {
-                                                allowed[0] &=
-                                                        its.stream()
-                                                                .allMatch(
-                                                                        g ->
-                                                                                state(f, order, g)
-                                                                                        .equals(
-                                                                                                "Completed"));
-                                                return true;
-                                            });
-                                }
-                            });
-            if (allowed[0]) {
+    void awaitRecoverable(List<Group> some) {
+        for (int attempt = 1; ; attempt++) {
+            Optional<JsonNode> failure = request(some, DR, "emergency", true).failure();
+            if (failure.isEmpty()) {
                 return;
             }
-        }
-        throw new IllegalStateException("not even in a dry run");
-    }
-
-    /** Returns when an order has been carried out, or refused. */
-    void ended(Group group, String order) {
-        try (WatchedCollection all =
-                new WatchedCollection(api(QUORUM), failovers(group.deployment()))) {
-            all.until(f -> !state(f, order, group).isEmpty());
+            if (attempt == MAX_DRY_RUNS) {
+                throw new IllegalStateException("the dry run keeps failing: " + failure.get());
+            }
+            Bench.pause(Duration.ofSeconds(1));
         }
     }
 
-    private static String state(Map<String, JsonNode> failovers, String order, Group group) {
-        return WatchedCollection.in(failovers, order + "-" + group.name())
-                .at("/status/state")
-                .asText();
-    }
-
-    private static void awaitEnds(
-            List<Group> groups,
-            String order,
-            WatchedCollection watched,
-            long begun,
-            Map<Group, Long> ends) {
-        watched.until(
-                all -> {
-                    long now = System.nanoTime() - begun;
-                    int left = 0;
-                    for (Group group : groups) {
-                        JsonNode status =
-                                WatchedCollection.in(all, order + "-" + group.name()).at("/status");
-                        switch (status.path("state").asText()) {
-                            case "Completed" -> {
-                                synchronized (ends) {
-                                    ends.putIfAbsent(group, now);
-                                }
-                            }
-                            case "" -> left++;
-                            default -> throw new IllegalStateException(status.toString());
-                        }
-                    }
-                    return left == 0;
-                });
-    }
-
-    /** Orders and does not wait. */
-    void order(Collection<Group> groups, String to, String type, String order) {
-        for (Group group : groups) {
-            var _ = order(group, to, type, order);
+    private Result request(List<Group> some, String target, String type, boolean dryRun) {
+        String prefix = "request-" + ++requests;
+        List<String> keys = some.stream().map(group -> group.failoverKey(prefix)).toList();
+        BareApi quorum = api(QUORUM);
+        try (WatchedCollection failovers = new WatchedCollection(quorum, API + "failovers")) {
+            long begun = System.nanoTime();
+            BareApi.forEach(
+                    some,
+                    group ->
+                            quorum.create(
+                                    API + "namespaces/dr-" + group.deployment() + "/failovers",
+                                    failover(prefix, group, target, type, dryRun)));
+            failovers.untilEach("finished failovers", keys, one -> one.path("status").has("state"));
+            return new Result(
+                    Duration.ofNanos(System.nanoTime() - begun),
+                    keys.stream().map(key -> failovers.get(key).path("status")).toList());
         }
     }
 
-    CompletableFuture<JsonNode> order(Group group, String to, String type, String order) {
-        return api(QUORUM).create(failovers(group.deployment()), failover(group, to, type, order));
-    }
-
-    /** Stops the control plane of a deployment; its objects stay. */
-    void abandon(String deployment) {
-        api(QUORUM)
-                .merge(
-                        "/api/v1/namespaces/dr-" + deployment,
-                        "{\"metadata\": {\"labels\": {\"%s\": \"none\"}}}"
-                                .formatted(ApiGroups.ISOLATION_LABEL))
-                .join();
-    }
-
-    static Map<String, List<Group>> byDeployment(Collection<Group> groups) {
-        return groups.stream()
-                .collect(
-                        Collectors.groupingBy(
-                                Group::deployment, LinkedHashMap::new, Collectors.toList()));
-    }
-
-    private static String owners(String deployment) {
-        return API + "dr-" + deployment + "/groupownerships";
-    }
-
-    private static String failovers(String deployment) {
-        return API + "dr-" + deployment + "/failovers";
-    }
-
-    private String of(Group group) {
+    private static String manifest(Group group) {
         String members =
-                vms(group).stream()
+                group.vms().stream()
                         .map(vm -> "{\"name\": \"" + vm + "\"}")
                         .collect(Collectors.joining(", "));
         return """
         {"apiVersion": "siterecovery.trilio.io/v1alpha1", "kind": "ProtectionGroup",
-         "metadata": {"name": "%s", "namespace": "%s"},
-         "spec": {"desiredState": "running", "priority": %d, "virtualMachines": [%s]}}"""
-                .formatted(group.name(), group.deployment(), group.priority(), members);
+         "metadata": {"name": "%s"},
+         "spec": {"desiredState": "running", "virtualMachines": [%s]}}"""
+                .formatted(group.name(), members);
     }
 
-    private static String failover(Group group, String to, String type, String order) {
+    private static String failover(
+            String prefix, Group group, String target, String type, boolean dryRun) {
         return """
         {"apiVersion": "siterecovery.trilio.io/v1alpha1", "kind": "Failover",
-         "metadata": {"name": "%s-%s", "namespace": "dr-%s"},
-         "spec": {"protectionGroup": "%s", "targetCluster": "%s", "failoverType": "%s"}}"""
-                .formatted(order, group.name(), group.deployment(), group.name(), to, type);
-    }
-
-    void hangUp() {
-        apis.values().forEach(BareApi::close);
+         "metadata": {"name": "%s-%s"},
+         "spec": {"protectionGroup": "%s", "targetCluster": "%s", "failoverType": "%s",
+                  "dryRun": %s}}"""
+                .formatted(prefix, group.name(), group.name(), target, type, dryRun);
     }
 
     @Override
     public void close() {
-        hangUp();
+        apis.values().forEach(BareApi::close);
         world.close();
     }
 }

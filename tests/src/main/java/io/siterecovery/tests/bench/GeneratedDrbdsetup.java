@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A stand-in for drbdsetup with many resources of two peers each. It prints the text from a named
- * pipe, so that it needs almost no processor time.
+ * A fake drbdsetup with many resources of two peers each. It prints what it reads from a named
+ * pipe, so it uses almost no CPU time.
  */
 final class GeneratedDrbdsetup implements AutoCloseable {
 
@@ -26,7 +26,7 @@ final class GeneratedDrbdsetup implements AutoCloseable {
         Files.createDirectories(dir);
         pipe = dir.resolve("pipe");
         if (new ProcessBuilder("mkfifo", pipe.toString()).inheritIO().start().waitFor() != 0) {
-            throw new IOException("no named pipe could be made in " + dir);
+            throw new IOException("failed to create a named pipe in " + dir);
         }
         StringBuilder dump = new StringBuilder();
         for (int i = 0; i < resources; i++) {
@@ -66,7 +66,7 @@ final class GeneratedDrbdsetup implements AutoCloseable {
     }
 
     /** Prints one change of each of these resources, with these promotion scores. */
-    void say(List<Integer> resources, List<Integer> scores) throws IOException {
+    void emit(List<Integer> resources, List<Integer> scores) throws IOException {
         StringBuilder lines = new StringBuilder();
         for (int i = 0; i < resources.size(); i++) {
             lines.append(at())

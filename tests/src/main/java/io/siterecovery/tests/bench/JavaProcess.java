@@ -4,26 +4,16 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.stream.Stream;
 
-/** Reads the costs of a running JVM. */
+/** Reads the resource usage of a running JVM. */
 record JavaProcess(long pid) {
 
     private static final String TOTAL = "Total ";
     private static final String GAP = "jdk.internal.vm.Filler";
-    private static final String HEAP_FLAG = "-Xm[sx].*|-XX:\\+Use(\\w+GC|TransparentHugePages)";
 
-    /** User and system, of all its threads, since it began. */
+    /** User and system time of all its threads since it started. */
     Duration cpu() {
         return info().totalCpuDuration().orElseThrow();
-    }
-
-    /** Its options for heap and collector, to start another JVM with the same ones. */
-    List<String> heapFlags() {
-        return Stream.of(info().arguments().orElseThrow())
-                .filter(flag -> flag.matches(HEAP_FLAG))
-                .toList();
     }
 
     /** Bytes of all live objects after a full collection. */
@@ -48,7 +38,7 @@ record JavaProcess(long pid) {
                             .orElseThrow(() -> new IllegalStateException(all))
                     - gaps;
         } catch (IOException e) {
-            throw new IllegalStateException("jcmd cannot be run", e);
+            throw new IllegalStateException("failed to run jcmd", e);
         }
     }
 

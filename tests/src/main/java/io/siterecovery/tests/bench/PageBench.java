@@ -6,13 +6,12 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The web page with 1,000 groups, and its server with 200 viewers. */
+/** Measures the console with 1,000 groups, and its server with 200 viewers. */
 @Command(
         name = "page",
         description = {
-            "Measures Site Manager: its page in Chromium with 1,000 groups and 100 changes a",
-            "second, and its server with 200 viewers. A stand-in plays the onboarding API.",
-            "Needs Node.js, chromium and openssl."
+            "Measure Site Manager: the console in Chromium with 1,000 groups and 100 changes per second, and the server with 200 viewers.",
+            "The onboarding API is simulated. Requires Node.js, chromium and openssl."
         },
         mixinStandardHelpOptions = true)
 final class PageBench implements Callable<Integer> {
@@ -21,7 +20,7 @@ final class PageBench implements Callable<Integer> {
             names = "--chromium",
             paramLabel = "FILE",
             defaultValue = "/usr/bin/chromium",
-            description = "The browser. Default: ${DEFAULT-VALUE}")
+            description = "path to Chromium (default: ${DEFAULT-VALUE})")
     private Path chromium = Path.of("/usr/bin/chromium");
 
     @Override
@@ -30,7 +29,7 @@ final class PageBench implements Callable<Integer> {
         Path page = home.resolve("site-manager/target/page");
         if (!Files.exists(page.resolve("built"))) {
             System.err.println(
-                    "the page is not built: install Node.js 20.19 or later, then run"
+                    "the console is not built: install Node.js 20.19 or later, then run"
                             + " mvn -pl site-manager -am package");
             return 1;
         }

@@ -1,136 +1,103 @@
 package io.siterecovery.tests.bench;
 
-import io.siterecovery.sandbox.kubernetes.KubernetesApiServer;
-import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The processor time of pgctl beside that of kubectl, in turns on the same machine. */
+/** {@code bin/bench pgctl}. */
 @Command(
         name = "pgctl",
-        description = "Processor time of pgctl's packaged form beside kubectl.",
-        mixinStandardHelpOptions = true)
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Measure how long bin/pgctl status takes for a deployment with 10 groups of 5 VMs on three clusters.",
+            "Floor: kubectl lists the groups, Failovers and zones of one cluster.",
+            "Ratio: pgctl's time divided by the floor. Target for pgctl: 1 s."
+        })
 final class PgctlBench implements Callable<Integer> {
 
     private static final int GROUPS = 10;
-    private static final int SECONDS_TO_MILLIS = 1000;
+    private static final int VMS = 5;
+    private static final int MAX_ROUNDS = 1000;
 
-    @Option(names = "--rounds", defaultValue = "10", description = "how often each command is run")
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            defaultValue = "10",
+            description = "runs per command; the median is reported (default: ${DEFAULT-VALUE})")
     private int rounds;
 
-    @Option(names = "--ec", description = "EC certificates instead of RSA, which kubeadm makes")
-    private boolean ec;
+    @Option(names = "--ec", description = RetiredBench.IGNORED)
+    boolean ec;
 
     @Override
-    public Integer call() throws Exception {
-        Path home = Path.of(System.getProperty("site-recovery.home", "")).toAbsolutePath();
-        Path image = home.resolve("pgctl/target/image/bin/pgctl");
-        if (!Files.exists(image)) {
-            System.err.println("there is no packaged form: mvn -pl pgctl package");
-            return 1;
+    public Integer call() throws IOException, InterruptedException {
+        Bench.requireRange("--rounds", rounds, 1, MAX_ROUNDS);
+        Path settings = BenchFolders.folder("bench-pgctl");
+        String pgctl = Bench.home().resolve("bin/pgctl").toString();
+        List<Duration> status = new ArrayList<>();
+        List<Duration> floor = new ArrayList<>();
+        try (Fleet fleet = Fleet.start(GROUPS, VMS)) {
+            run(settings, pgctl, "init");
+            for (var role :
+                    Map.of(Fleet.PRIMARY, "primary", Fleet.DR, "dr", Fleet.QUORUM, "quorum")
+                            .entrySet()) {
+                run(
+                        settings,
+                        pgctl,
+                        "config",
+                        "add-cluster",
+                        "--name=" + role.getKey(),
+                        "--role=" + role.getValue(),
+                        "--kubeconfig=" + fleet.world().kubeconfig(role.getKey()));
+            }
+            // The first round fills the caches of both commands.
+            for (int round = 0; round <= rounds; round++) {
+                status.add(run(settings, pgctl, "status", "--exit-code"));
+                floor.add(
+                        run(
+                                settings,
+                                "kubectl",
+                                "get",
+                                "protectiongroups.siterecovery.trilio.io,failovers.siterecovery.trilio.io,protectionzones",
+                                "--all-namespaces",
+                                "--cache-dir=" + settings.resolve("cache"),
+                                "--kubeconfig=" + fleet.world().kubeconfig(Fleet.PRIMARY)));
+            }
         }
-        Vertx vertx = Vertx.vertx();
-        try {
-            Path folder = Files.createTempDirectory("pgctl-bench");
-            KubernetesApiServer server =
-                    KubernetesApiServer.start(
-                            vertx, new KubernetesApiServer.Options("cluster1", folder, 0, !ec));
-            Path kubeconfig =
-                    Files.writeString(
-                            folder.resolve("admin.kubeconfig"),
-                            server.kubeconfig("admin", "system:masters"));
-            String kubectl = "kubectl --kubeconfig " + kubeconfig;
-            run(kubectl + " apply -f " + home.resolve("resource-model/crds"));
-            Path groups = Files.writeString(folder.resolve("groups.yaml"), groups());
-            run(kubectl + " apply -f " + groups);
-            report(
-                    Map.of(
-                            "version", List.of("kubectl version --client", image + " --version"),
-                            "list",
-                                    List.of(
-                                            kubectl + " get pg -A",
-                                            image + " get pg -A --kubeconfig " + kubeconfig),
-                            "status",
-                                    List.of(
-                                            kubectl + " get pg,failovers,protectionzones -A",
-                                            image + " status --kubeconfig " + kubeconfig)));
-        } finally {
-            vertx.close().toCompletionStage().toCompletableFuture().join();
-        }
+        long statusMs = Bench.medianMillis(status.subList(1, status.size()));
+        long floorMs = Bench.medianMillis(floor.subList(1, floor.size()));
+        System.out.printf("pgctl status: %d ms%nkubectl get: %d ms%n", statusMs, floorMs);
+        System.out.println(
+                new Figures()
+                        .with("ratio", (double) statusMs / floorMs)
+                        .with("statusMs", statusMs)
+                        .with("floorMs", floorMs)
+                        .toJson());
         return 0;
     }
 
-    private void report(Map<String, List<String>> pairs) throws Exception {
-        Map<String, List<Double>> kubectl = new LinkedHashMap<>();
-        Map<String, List<Double>> pgctl = new LinkedHashMap<>();
-        // The first round only warms up the page cache.
-        for (int round = 0; round <= rounds; round++) {
-            for (Map.Entry<String, List<String>> pair : pairs.entrySet()) {
-                double one = run(pair.getValue().getFirst());
-                double other = run(pair.getValue().getLast());
-                if (round > 0) {
-                    kubectl.computeIfAbsent(pair.getKey(), _ -> new ArrayList<>()).add(one);
-                    pgctl.computeIfAbsent(pair.getKey(), _ -> new ArrayList<>()).add(other);
-                }
-            }
-        }
-        Figures figures = new Figures();
-        System.out.printf("%-10s %12s %12s %8s%n", "median", "kubectl ms", "pgctl ms", "ratio");
-        for (String what : List.of("list", "version", "status")) {
-            double one = median(kubectl.getOrDefault(what, List.of()));
-            double other = median(pgctl.getOrDefault(what, List.of()));
-            System.out.printf("%-10s %12.0f %12.0f %8.2f%n", what, one, other, other / one);
-            figures.with(what + "Ratio", other / one).with(what + "Millis", other);
-        }
-        System.out.println(figures.toJson());
-    }
-
-    private static double median(List<Double> values) {
-        List<Double> sorted = new ArrayList<>(values);
-        Collections.sort(sorted);
-        return sorted.get(sorted.size() / 2);
-    }
-
-    /** Runs a command and returns its processor time in milliseconds, as the shell counts it. */
-    private static double run(String command) throws IOException, InterruptedException {
-        Process process =
-                new ProcessBuilder(
-                                "bash",
-                                "-c",
-                                "TIMEFORMAT='%3U %3S'; time " + command + " >/dev/null")
-                        .start();
+    private static Duration run(Path settings, String... command)
+            throws IOException, InterruptedException {
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().put("PGCTL_HOME", settings.toString());
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        // bin/bench has already built pgctl. Keep the check for changed sources out of the timing.
+        builder.environment().put("SITE_RECOVERY_SKIP_BUILD", "1");
+        long begun = System.nanoTime();
+        Process process = builder.start();
         process.getOutputStream().close();
-        String said = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (process.waitFor() != 0) {
-            throw new IllegalStateException(command + ": " + said);
+            throw new IllegalStateException(String.join(" ", command) + " failed: " + output);
         }
-        String[] times = said.strip().lines().toList().getLast().split(" ", -1);
-        return (Double.parseDouble(times[0]) + Double.parseDouble(times[1])) * SECONDS_TO_MILLIS;
-    }
-
-    private static String groups() {
-        return IntStream.range(0, GROUPS)
-                .mapToObj(
-                        n ->
-                                """
-                                apiVersion: siterecovery.trilio.io/v1alpha1
-                                kind: ProtectionGroup
-                                metadata: {name: group-%d, namespace: default}
-                                spec: {virtualMachines: [{name: vm-%d}]}
-                                """
-                                        .formatted(n, n))
-                .collect(Collectors.joining("---\n"));
+        return Duration.ofNanos(System.nanoTime() - begun);
     }
 }

@@ -32,7 +32,8 @@ import picocli.CommandLine.Option;
  */
 @Command(
         name = "sandbox",
-        description = "The embedded Kubernetes API server: flat cost, throughput, memory.",
+        description =
+                "Measure the embedded Kubernetes API server's scaling, throughput and memory.",
         mixinStandardHelpOptions = true)
 final class SandboxBench implements Callable<Integer> {
     private static final int FEW = 1_000;
@@ -48,7 +49,7 @@ final class SandboxBench implements Callable<Integer> {
     @Option(
             names = "--vms",
             defaultValue = "50000",
-            description = "VMs in the large world; twice as many claims")
+            description = "VMs in the large cluster, which has twice as many PVCs")
     private int many;
 
     @Option(names = "--seconds", defaultValue = "5", description = "length of each throughput run")
@@ -75,7 +76,7 @@ final class SandboxBench implements Callable<Integer> {
         double memory = large.memoryRatio();
         List<Sample> few = new ArrayList<>();
         List<Sample> lots = new ArrayList<>();
-        // In turns, so that both see the same machine; the first round only warms up.
+        // Alternate, so that both see the same machine load. The first round is a warm-up.
         for (int round = 0; round <= ROUNDS; round++) {
             (round == 0 ? new ArrayList<Sample>() : few).addAll(small.samples());
             (round == 0 ? new ArrayList<Sample>() : lots).addAll(large.samples());
@@ -165,7 +166,7 @@ final class SandboxBench implements Callable<Integer> {
         }
     }
 
-    /** The upper limit: a handler that reads a body and answers with the bytes of a VM. */
+    /** The upper limit: a handler that reads a body and responds with the bytes of a VM. */
     private long bareRequestsPerSecond(Vertx vertx) throws Exception {
         X509Bundle certificate =
                 new CertificateBuilder()
@@ -217,7 +218,7 @@ final class SandboxBench implements Callable<Integer> {
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** A server with so many VMs, and twice as many claims. */
+    /** A server with the given number of VMs and twice as many PVCs. */
     private static final class World implements AutoCloseable {
         static final String VMS = "/apis/kubevirt.io/v1/virtualmachines";
         private final KubernetesApiServer server;
@@ -293,7 +294,7 @@ final class SandboxBench implements Callable<Integer> {
             return api.send(HttpMethod.POST, path, JSON, body).length();
         }
 
-        /** One reader and writer at a time: what a single step costs. */
+        /** Measures the cost of single calls, without concurrency. */
         List<Sample> samples() throws InterruptedException {
             List<Sample> samples = new ArrayList<>();
             for (int i = 0; i < SAMPLES; i++) {
@@ -315,7 +316,7 @@ final class SandboxBench implements Callable<Integer> {
                 Long event = events.poll(5, TimeUnit.SECONDS);
                 sender.join();
                 if (event == null) {
-                    throw new IllegalStateException("no event of a patch");
+                    throw new IllegalStateException("no watch event arrived for a patch");
                 }
                 long sent = System.nanoTime();
                 api.send(

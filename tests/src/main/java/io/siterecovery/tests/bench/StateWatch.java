@@ -22,9 +22,7 @@ import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
-/**
- * Follows a site's topic into the view of the control plane, and notes the arrival of each score.
- */
+/** Consumes a site's topic into the control plane's view, and records when each score arrives. */
 final class StateWatch implements AutoCloseable {
 
     private static final String CLUSTER = "bench";
@@ -52,7 +50,7 @@ final class StateWatch implements AutoCloseable {
 
     /** Waits for the first state of a resource. Returns its time by {@code nanoTime}. */
     synchronized long awaitFirst() throws InterruptedException, TimeoutException {
-        until(() -> firstNanos != 0, "a first record");
+        until(() -> firstNanos != 0, "the first record");
         return firstNanos;
     }
 
@@ -62,7 +60,9 @@ final class StateWatch implements AutoCloseable {
 
     synchronized void awaitScores(Map<String, Integer> last)
             throws InterruptedException, TimeoutException {
-        until(() -> scores.entrySet().containsAll(last.entrySet()), "the last state of each");
+        until(
+                () -> scores.entrySet().containsAll(last.entrySet()),
+                "the final state of each resource");
     }
 
     /** The arrival of each score. Scores that a newer one has replaced are missing. */
@@ -77,7 +77,7 @@ final class StateWatch implements AutoCloseable {
                 .count();
     }
 
-    /** Lines that the agent could not use; -1 before its first beat. */
+    /** Lines that the agent could not parse; -1 before its first heartbeat. */
     synchronized long unparsed() {
         return unparsed;
     }
@@ -88,7 +88,7 @@ final class StateWatch implements AutoCloseable {
         while (!fits.getAsBoolean()) {
             long left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
             if (left <= 0) {
-                throw new TimeoutException("waited in vain for " + what);
+                throw new TimeoutException("timed out while waiting for " + what);
             }
             wait(left);
         }
@@ -132,8 +132,8 @@ final class StateWatch implements AutoCloseable {
                     }
                     notifyAll();
                 }
-                case AgentBeat beat -> {
-                    Long lines = beat.unparsedLines();
+                case AgentBeat heartbeat -> {
+                    Long lines = heartbeat.unparsedLines();
                     unparsed = lines == null ? 0 : lines;
                 }
                 default -> throw new IllegalStateException("unexpected " + type);

@@ -4,24 +4,25 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The objects of one collection from a watch, with methods that wait for a state. */
+/** The objects of one collection from a watch, by {@code namespace/name}. */
 final class WatchedCollection implements AutoCloseable {
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private final Map<String, JsonNode> objects = new HashMap<>();
     private final Stream<JsonNode> events;
+    private boolean ended;
 
     WatchedCollection(BareApi api, String path) {
         JsonNode list = api.get(path);
         for (JsonNode object : list.path("items")) {
-            objects.put(object.at("/metadata/name").asText(), object);
+            objects.put(key(object), object);
         }
         events = api.watch(path, list.at("/metadata/resourceVersion").asText());
         Thread.ofVirtual().start(this::follow);
@@ -31,12 +32,18 @@ final class WatchedCollection implements AutoCloseable {
         try {
             events.forEach(this::take);
         } catch (RuntimeException e) {
-            // The collection is closed, so no caller waits any more.
+            // A caller that still waits reports the end of the watch.
         }
+        end();
+    }
+
+    private synchronized void end() {
+        ended = true;
+        notifyAll();
     }
 
     private synchronized void take(JsonNode event) {
-        String name = event.at("/object/metadata/name").asText();
+        String name = key(event.path("object"));
         if (event.path("type").asText().equals("DELETED")) {
             objects.remove(name);
         } else {
@@ -45,20 +52,17 @@ final class WatchedCollection implements AutoCloseable {
         notifyAll();
     }
 
-    /** Returns when the objects fulfil a condition. */
-    void until(Predicate<Map<String, JsonNode>> fits) {
-        until(fits, TIMEOUT);
-    }
-
-    /** Returns when the objects fulfil a condition. */
-    synchronized void until(Predicate<Map<String, JsonNode>> fits, Duration timeout) {
-        long end = System.nanoTime() + timeout.toNanos();
+    /** Waits until the objects satisfy a condition. */
+    synchronized void until(String what, Predicate<Map<String, JsonNode>> fits) {
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         try {
             while (!fits.test(objects)) {
                 long left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
-                if (left <= 0) {
+                if (ended || left <= 0) {
                     throw new IllegalStateException(
-                            new TimeoutException("waited in vain, there is " + objects.keySet()));
+                            (ended ? "the watch ended" : "timed out")
+                                    + " while waiting for "
+                                    + what);
                 }
                 wait(left);
             }
@@ -68,10 +72,20 @@ final class WatchedCollection implements AutoCloseable {
         }
     }
 
-    /** One of the objects; a missing node when there is none of that name. */
-    static JsonNode in(Map<String, JsonNode> objects, String name) {
-        JsonNode there = objects.get(name);
-        return there == null ? MissingNode.getInstance() : there;
+    /** Waits until each of these objects satisfies a condition. An absent one is a missing node. */
+    void untilEach(String what, List<String> keys, Predicate<JsonNode> fits) {
+        JsonNode absent = MissingNode.getInstance();
+        until(what, all -> keys.stream().allMatch(key -> fits.test(all.getOrDefault(key, absent))));
+    }
+
+    synchronized JsonNode get(String key) {
+        return objects.getOrDefault(key, MissingNode.getInstance());
+    }
+
+    private static String key(JsonNode object) {
+        return object.at("/metadata/namespace").asText()
+                + "/"
+                + object.at("/metadata/name").asText();
     }
 
     @Override

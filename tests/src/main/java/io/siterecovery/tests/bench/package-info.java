@@ -1,4 +1,4 @@
-/** Benchmarks: ratios against a limit measured in the same run, printed, never asserted. */
+/** Benchmarks. Each prints its ratio to a floor measured in the same run, and asserts nothing. */
 @NullMarked
 package io.siterecovery.tests.bench;
 

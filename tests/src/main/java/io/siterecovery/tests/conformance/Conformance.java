@@ -20,8 +20,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "bin/conformance",
         description = {
-            "Checks Kubernetes API servers row by row, over HTTPS and with kubectl.",
-            "Without --clusters it looks at the embedded one."
+            "Run conformance checks against Kubernetes API servers, over HTTPS and with kubectl.",
+            "Without --clusters, it checks the embedded API server."
         },
         mixinStandardHelpOptions = true)
 public final class Conformance implements Callable<Integer> {
@@ -31,17 +31,19 @@ public final class Conformance implements Callable<Integer> {
             names = "--clusters",
             paramLabel = "DIR",
             description =
-                    "folder with primary.kubeconfig, dr.kubeconfig, quorum.kubeconfig, or some")
+                    "directory with one or more of primary.kubeconfig, dr.kubeconfig and quorum.kubeconfig")
     private @Nullable Path clusters;
 
     @Option(
             names = "--only",
             paramLabel = "TEXT",
             defaultValue = "",
-            description = "only rows whose title contains this")
+            description = "run only the checks whose title contains TEXT")
     private String only = "";
 
-    @Option(names = "--table", description = "only prints the rows, as sandbox/README.md has them")
+    @Option(
+            names = "--table",
+            description = "list the checks as a Markdown table without running them")
     private boolean table;
 
     private int passed;
@@ -66,7 +68,8 @@ public final class Conformance implements Callable<Integer> {
         } else {
             Map<String, String> servers = kubeconfigs(given);
             if (servers.isEmpty()) {
-                System.err.println(given + ": none of " + NAMES + " with the ending .kubeconfig");
+                System.err.println(
+                        given + " contains no NAME.kubeconfig, where NAME is one of " + NAMES);
                 return 2;
             }
             for (Map.Entry<String, String> server : servers.entrySet()) {

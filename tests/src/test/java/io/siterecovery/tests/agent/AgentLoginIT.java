@@ -4,11 +4,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.siterecovery.agent.AgentMain;
 import io.siterecovery.events.Topics;
-import io.siterecovery.sandbox.kafka.EmbeddedKafka;
 import io.siterecovery.sandbox.players.DrbdWorld;
 import io.siterecovery.sandbox.players.ResourceDefinition.Options;
 import io.siterecovery.sandbox.players.ResourceDefinition.Protocol;
 import io.siterecovery.sandbox.players.ResourceDefinition.Quorum;
+import io.siterecovery.tests.kafka.TestKafka;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,7 +40,7 @@ class AgentLoginIT {
     @Test
     void an_agent_is_heard_after_its_user_was_replaced() throws Exception {
         Path login = Files.createDirectory(dir.resolve("login"));
-        try (EmbeddedKafka kafka = EmbeddedKafka.start(dir.resolve("kafka"), 0);
+        try (TestKafka kafka = TestKafka.start(dir.resolve("kafka"));
                 DrbdWorld world = DrbdWorld.start()) {
             kafka.createTopic(TOPIC, true, 1);
             for (String user : List.of("first", "second")) {
@@ -91,7 +91,7 @@ class AgentLoginIT {
         }
     }
 
-    private static void takeRights(EmbeddedKafka kafka, String user) throws Exception {
+    private static void takeRights(TestKafka kafka, String user) throws Exception {
         var all =
                 new AclBindingFilter(
                         ResourcePatternFilter.ANY,

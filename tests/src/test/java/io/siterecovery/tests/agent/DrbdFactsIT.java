@@ -12,11 +12,11 @@ import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.events.drbd.DrbdResourceState.PeerVolume;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
 import io.siterecovery.events.drbd.Role;
-import io.siterecovery.sandbox.kafka.EmbeddedKafka;
 import io.siterecovery.sandbox.players.DrbdWorld;
 import io.siterecovery.sandbox.players.ResourceDefinition.Options;
 import io.siterecovery.sandbox.players.ResourceDefinition.Protocol;
 import io.siterecovery.sandbox.players.ResourceDefinition.Quorum;
+import io.siterecovery.tests.kafka.TestKafka;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +47,7 @@ class DrbdFactsIT {
     private static final List<String> NODES = List.of("alpha", "bravo", "charlie");
 
     @TempDir private static Path kafkaDir;
-    private static EmbeddedKafka kafka;
+    private static TestKafka kafka;
 
     @TempDir private Path dir;
     private String site;
@@ -57,7 +57,7 @@ class DrbdFactsIT {
 
     @BeforeAll
     static void startKafka() {
-        kafka = EmbeddedKafka.start(kafkaDir, 0);
+        kafka = TestKafka.start(kafkaDir);
     }
 
     @AfterAll

@@ -9,7 +9,7 @@ import io.siterecovery.events.drbd.RoutedBeats.RoutedBeat;
 import io.siterecovery.events.drbd.RoutedDrbdState;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.proof.Freshness;
-import io.siterecovery.failover.core.proof.Replication.Beat;
+import io.siterecovery.failover.core.proof.Replication.Heartbeat;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.watchers.core.AgentProgress;
@@ -39,7 +39,7 @@ final class SiteReader implements AutoCloseable {
     private final KafkaConsumer<String, byte[]> consumer;
     private final TenantView view = new TenantView(change -> {});
     private final Map<String, AgentProgress> agents = new HashMap<>();
-    private final Map<String, RoutedBeat> beats = new TreeMap<>();
+    private final Map<String, RoutedBeat> heartbeats = new TreeMap<>();
     private final Map<String, AgentBeat> lastBeats = new HashMap<>();
 
     SiteReader(Map<String, String> client, String siteId) {
@@ -60,7 +60,7 @@ final class SiteReader implements AutoCloseable {
         return view.drbd(resource).stream()
                 .filter(routed -> routed.state().node().equals(node))
                 .map(this::report)
-                .filter(report -> report.countsAt(Instant.now(), Freshness.PROOF))
+                .filter(report -> report.isCurrentAt(Instant.now(), Freshness.PROOF))
                 .map(NodeReport::state)
                 .findFirst();
     }
@@ -77,15 +77,15 @@ final class SiteReader implements AutoCloseable {
                 siteId,
                 node,
                 routed.state(),
-                view.beat(CLUSTER, node)
-                        .<Beat>map(
-                                beat ->
-                                        new Beat.Heard(
-                                                beat.incarnation(),
-                                                beat.appendedAt(),
-                                                beat.complete()))
-                        .orElse(new Beat.Silent()),
-                view.seenThrough(CLUSTER, node));
+                view.heartbeat(CLUSTER, node)
+                        .<Heartbeat>map(
+                                heartbeat ->
+                                        new Heartbeat.Received(
+                                                heartbeat.incarnation(),
+                                                heartbeat.appendedAt(),
+                                                heartbeat.complete()))
+                        .orElse(new Heartbeat.Missing()),
+                view.acknowledgedOffset(CLUSTER, node));
     }
 
     private void read() {
@@ -107,11 +107,12 @@ final class SiteReader implements AutoCloseable {
                         key[0],
                         key[1],
                         new RoutedDrbdState(CLUSTER, siteId, record.offset(), appended, state));
-            } else if (said instanceof AgentBeat beat) {
+            } else if (said instanceof AgentBeat heartbeat) {
                 // Not live: of a tombstone's place its id tells, which is not read here.
-                beats.put(key[0], progress.beat(beat, record.offset(), appended, false));
-                lastBeats.put(key[0], beat);
-                view.applyBeats(new RoutedBeats(CLUSTER, siteId, beats));
+                heartbeats.put(
+                        key[0], progress.heartbeat(heartbeat, record.offset(), appended, false));
+                lastBeats.put(key[0], heartbeat);
+                view.applyHeartbeats(new RoutedBeats(CLUSTER, siteId, heartbeats));
             }
         }
     }

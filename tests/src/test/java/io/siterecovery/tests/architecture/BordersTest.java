@@ -5,6 +5,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -102,6 +103,23 @@ class BordersTest {
             slices().matching("io.siterecovery.(watchers|agent|failover|tenants|sitemanager)..")
                     .should()
                     .notDependOnEachOther();
+
+    /**
+     * {@code Crd} names the records that its package annotates. Both are public API and cannot
+     * move.
+     */
+    @ArchTest
+    static final ArchRule packages_of_the_product_are_free_of_cycles =
+            slices().matching("io.siterecovery.(**)")
+                    .should()
+                    .beFreeOfCycles()
+                    .ignoreDependency(
+                            JavaClass.Predicates.resideInAnyPackage(
+                                    "io.siterecovery.model.crd",
+                                    "io.siterecovery.sandbox..",
+                                    "io.siterecovery.simulator..",
+                                    "io.siterecovery.tests.."),
+                            DescribedPredicate.alwaysTrue());
 
     @ArchTest
     static final ArchRule nothing_depends_on_the_sandbox =

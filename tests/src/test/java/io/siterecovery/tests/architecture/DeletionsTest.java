@@ -86,7 +86,7 @@ class DeletionsTest {
                         .collect(Collectors.toCollection(TreeSet::new));
         assertThat(names)
                 .contains(
-                        "DepartureEffects",
+                        "MemberRemovalEffects",
                         "Removals",
                         "KafkaAccess",
                         "FenceOverride",

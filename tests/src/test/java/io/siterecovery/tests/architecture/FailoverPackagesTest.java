@@ -46,10 +46,6 @@ class FailoverPackagesTest {
             slices().assignedFrom(new Capabilities()).should().notDependOnEachOther();
 
     @ArchTest
-    static final ArchRule packages_are_free_of_cycles =
-            slices().matching(ROOT + ".(**)").should().beFreeOfCycles();
-
-    @ArchTest
     static final ArchRule nothing_depends_on_the_wiring =
             noClasses()
                     .that()

@@ -29,13 +29,13 @@ class PlatformPackagesTest {
             slices().matching(ROOT + ".(**)").should().beFreeOfCycles();
 
     @ArchTest
-    static final ArchRule connections_and_watches_belong_to_the_kubernetes_client =
+    static final ArchRule connections_belong_to_the_kubernetes_client =
             noClasses()
                     .that()
                     .resideOutsideOfPackage(ROOT + ".kubernetes..")
                     .should()
                     .dependOnClassesThat()
-                    .resideInAnyPackage(ROOT + ".kubernetes.http..", ROOT + ".kubernetes.watch..");
+                    .resideInAPackage(ROOT + ".kubernetes.transport..");
 
     /** Service modules use the contract and these few internal types. */
     @ArchTest
@@ -52,6 +52,5 @@ class PlatformPackagesTest {
                             ROOT + ".server..",
                             ROOT + ".sharding..",
                             ROOT + ".kubernetes",
-                            ROOT + ".kubernetes.http..",
-                            ROOT + ".kubernetes.watch..");
+                            ROOT + ".kubernetes.transport..");
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.failover.restores.RestoredClusters;
 import io.siterecovery.watchers.core.WatchedKind;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Two modules that do not know each other name the kinds whose facts have a resourceVersion. */
@@ -14,7 +13,7 @@ class RestoredKindsTest {
     void each_kind_with_versions_is_compared_after_a_restore_of_etcd() {
         assertThat(RestoredClusters.VERSIONED.values())
                 .hasSameElementsAs(
-                        Stream.of(WatchedKind.values())
+                        WatchedKind.all().stream()
                                 .filter(WatchedKind::versioned)
                                 .map(WatchedKind::resource)
                                 .toList());

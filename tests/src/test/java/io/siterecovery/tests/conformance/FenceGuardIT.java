@@ -55,7 +55,7 @@ class FenceGuardIT {
     @Test
     void it_stays_when_all_config_maps_are_deleted_at_once() throws Exception {
         assertThat(human.delete(FENCE).code()).isEqualTo(403);
-        assertThat(human.delete(MAPS).text()).contains("only Site Recovery writes it");
+        assertThat(human.delete(MAPS).text()).contains("can be modified only by Site Recovery");
         assertThat(human.get(FENCE).code()).isEqualTo(200);
         made(human.post(MAPS, "{\"metadata\":{\"name\":\"other\",\"labels\":{\"a\":\"b\"}}}"));
         assertThat(human.delete(MAPS + "?labelSelector=a%3Db").code()).isEqualTo(200);

@@ -12,8 +12,8 @@ import io.siterecovery.events.TenantTopic;
 import io.siterecovery.events.cluster.ReachabilityFact;
 import io.siterecovery.events.operation.OperationStep;
 import io.siterecovery.reader.Events;
-import io.siterecovery.sandbox.kafka.EmbeddedKafka;
 import io.siterecovery.sandbox.kubernetes.KubernetesApiServer;
+import io.siterecovery.tests.kafka.TestKafka;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,13 +49,13 @@ class EventsIT {
 
     @TempDir private static Path dir;
     private static final Vertx VERTX = Vertx.vertx();
-    private static EmbeddedKafka kafka;
+    private static TestKafka kafka;
     private static KubernetesApiServer quorum;
     private static KafkaProducer<String, byte[]> producer;
 
     @BeforeAll
     static void start() throws Exception {
-        kafka = EmbeddedKafka.start(dir.resolve("kafka"), 0);
+        kafka = TestKafka.start(dir.resolve("kafka"));
         quorum =
                 KubernetesApiServer.start(
                         VERTX, new KubernetesApiServer.Options("quorum", dir.resolve("quorum"), 0));
@@ -119,7 +119,7 @@ class EventsIT {
                                 + "  web-to-dr Closing: all is well",
                         "1970-01-01T00:00:01Z  cluster1  cluster.reachability-observed"
                                 + "  reachable, all listed",
-                        "1970-01-01T00:00:01Z  cluster1/Node//worker-9  -  gone",
+                        "1970-01-01T00:00:01Z  cluster1/Node//worker-9  -  deleted",
                         "1970-01-01T00:00:01Z  production/web  operation.step-taken"
                                 + "  web-to-dr Completed: all is well");
     }
@@ -160,7 +160,7 @@ class EventsIT {
             process.destroyForcibly();
         }
         assertThat(process.exitValue()).isEqualTo(130);
-        assertThat(Files.readString(out)).endsWith("worker-1/r19  -  gone\n");
+        assertThat(Files.readString(out)).endsWith("worker-1/r19  -  deleted\n");
         assertThat(Files.readString(dir.resolve("error"))).isEmpty();
     }
 
@@ -168,7 +168,8 @@ class EventsIT {
     void what_the_reader_may_not_see_or_cannot_log_in_to_is_told_in_a_line() throws Exception {
         Ended other = run(options("staging", "--topic", "operations"));
         assertThat(other.error())
-                .startsWith("bin/events: the topic does not exist, or the user may not read it:")
+                .startsWith(
+                        "bin/events: the topic does not exist, or the user is not authorized to read it:")
                 .contains("dr-staging.operations")
                 .doesNotContain("\tat ");
         assertThat(other.code()).isEqualTo(1);
@@ -178,7 +179,7 @@ class EventsIT {
         arguments.set(arguments.indexOf("--password-file") + 1, wrong.toString());
         Ended refused = run(arguments.toArray(String[]::new));
         assertThat(refused.error())
-                .contains("bin/events: the brokers refused the login:")
+                .contains("bin/events: authentication with the brokers failed:")
                 .doesNotContain("\tat ");
         assertThat(refused.code()).isEqualTo(1);
     }

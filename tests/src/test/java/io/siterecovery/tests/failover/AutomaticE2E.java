@@ -45,7 +45,10 @@ class AutomaticE2E {
             in.world.isolate("cluster1");
             in.world.isolate("cluster2");
             await().atMost(FailoverWorld.TIMEOUT)
-                    .untilAsserted(() -> assertThat(zone(in)).contains("cluster1 is Unknown"));
+                    .untilAsserted(
+                            () ->
+                                    assertThat(zone(in))
+                                            .contains("the status of cluster1 is unknown"));
             last(CUT_OFF);
             assertThat(orders(in)).isEmpty();
             in.world.reach("cluster1");

@@ -45,8 +45,7 @@ class CancelE2E {
         completes(in.primary, NAMESPACE, "tried-out");
         assertThat(field("failover", "tried-out", "{.status.message}"))
                 .startsWith(
-                        "dry run, nothing was changed: default/database would move from cluster1"
-                                + " to cluster2, nothing found against it");
+                        "dry run, nothing was changed: default/database is ready to fail over from cluster1 to cluster2");
         assertThat(ownership()).isEqualTo(ownership);
     }
 
@@ -65,7 +64,7 @@ class CancelE2E {
                                 "-p",
                                 "{\"spec\":{\"cancel\":true}}"));
         assertThat(refusal(in.dr, NAMESPACE, "stopped-short"))
-                .startsWith("cancelled; given back to cluster1");
+                .startsWith("cancelled; rolled back to cluster1");
         await().atMost(TIMEOUT).until(() -> phase(in.primary, NAMESPACE, VM), "Running"::equals);
     }
 
@@ -87,7 +86,7 @@ class CancelE2E {
                                 in.dr.run("get", "failover", "thrown-away", "-n", NAMESPACE).code()
                                         != 0);
         assertThat(refusal(in.quorum, "dr-prod", "cluster2.default.thrown-away"))
-                .startsWith("cancelled; given back to cluster1");
+                .startsWith("cancelled; rolled back to cluster1");
         await().atMost(TIMEOUT).until(() -> phase(in.primary, NAMESPACE, VM), "Running"::equals);
     }
 

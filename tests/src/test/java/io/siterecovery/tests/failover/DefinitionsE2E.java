@@ -75,7 +75,7 @@ class DefinitionsE2E {
     void definitions_follow_what_runs_to_and_fro_and_drift_is_mended() {
         in.primary.apply(group(CANONICAL, NAMESPACE, "group-1", "group-1-vm-1", "group-1-vm-2"));
         healthy(in.primary, NAMESPACE, "group-1");
-        said(in.primary, "group-1", "Synced", "True Copied all 6 definitions stand on cluster2");
+        said(in.primary, "group-1", "Synced", "True Copied 6 resources are synced to cluster2");
         said(in.primary, "group-1", "ReadyForFailover", "True Ready");
         said(in.dr, "group-1", "ValidationFailed", "False Valid");
         String disk = "group-1-vm-1-disk";
@@ -160,9 +160,8 @@ class DefinitionsE2E {
                 in.primary,
                 "group-3",
                 "Synced",
-                "VirtualMachine group-3-vm-1 is not ours and says something else:"
-                        + " spec.template.spec.domain.resources.requests.memory is 5Gi and should"
-                        + " be 1Gi");
+                "VirtualMachine group-3-vm-1 differs and is not managed by Site Recovery:"
+                        + " spec.template.spec.domain.resources.requests.memory is 5Gi instead of 1Gi");
         in.dr.ok(
                 "annotate",
                 "vm",
@@ -212,7 +211,7 @@ class DefinitionsE2E {
     @Test
     void a_vm_that_is_taken_out_leaves_nothing_of_ours_behind() {
         in.primary.apply(group(CANONICAL, NAMESPACE, "group-5", "group-5-vm-1", "group-5-vm-2"));
-        said(in.primary, "group-5", "Synced", "True Copied all 6 definitions stand on cluster2");
+        said(in.primary, "group-5", "Synced", "True Copied 6 resources are synced to cluster2");
         in.primary.apply(group(CANONICAL, NAMESPACE, "group-5", "group-5-vm-1"));
         for (String object : new String[] {"vm/group-5-vm-2", "pvc/group-5-vm-2-disk"}) {
             await().atMost(TIMEOUT)
@@ -227,7 +226,7 @@ class DefinitionsE2E {
         becomes(in.dr, "cm", "site-recovery-fence", "{.data.group-5-vm-2}", "");
         assertThat(field(in.primary, "vmi", "group-5-vm-2", "{.status.phase}"))
                 .isEqualTo("Running");
-        said(in.primary, "group-5", "Synced", "True Copied all 3 definitions stand on cluster2");
+        said(in.primary, "group-5", "Synced", "True Copied 3 resources are synced to cluster2");
     }
 
     @Test

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The runbook's drill, as printed, on the real quickstart. */
+/** Runs the tutorial, as printed, on the real quickstart. */
 class DrillE2E {
 
     @TempDir Path dir;
@@ -38,7 +38,16 @@ class DrillE2E {
                                                     .contains("Ctrl-C stops everything"));
             assertThat(quickstart.isAlive()).as(Files.readString(log)).isTrue();
 
-            String output = new Terminal(state).type("runbook.md", "Rehearse the loss of a site");
+            String output =
+                    new Terminal(state)
+                            .type(
+                                    "tutorial.md",
+                                    "Set up pgctl",
+                                    "Protect VMs",
+                                    "Run a planned failover",
+                                    "Run a test failover",
+                                    "Recover from a site loss",
+                                    "Fail back");
 
             assertThat(output)
                     .containsSubsequence(

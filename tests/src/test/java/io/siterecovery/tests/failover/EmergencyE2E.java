@@ -60,17 +60,19 @@ class EmergencyE2E {
             in.world.isolate("cluster1");
             in.dr.apply(emergency(NAMESPACE, "on-drbds-word", GROUP, false));
             assertThat(refusal(in.dr, NAMESPACE, "on-drbds-word"))
-                    .contains("cluster1 is silent, and nothing proves that production/web-tier")
-                    .contains("quorum is off: DRBD cannot tell whether the other site still writes")
-                    .contains("cluster1 is SiteDown: API silent since")
-                    .contains("order again with force: true");
+                    .contains(
+                            "cluster1 is unreachable, and production/web-tier may still be running")
+                    .containsPattern(
+                            "quorum is off on \\S+, so DRBD cannot tell whether the other site is still writing")
+                    .contains("cluster1 is down: API server unreachable since")
+                    .contains("create a new Failover with force: true");
             assertThat(phase(in.dr, NAMESPACE, VM)).isEmpty();
 
             in.dr.apply(emergency(NAMESPACE, "mistyped", "web-teir", true));
             assertThat(refusal(in.dr, NAMESPACE, "mistyped"))
-                    .startsWith("there is no ProtectionGroup web-teir")
+                    .startsWith("ProtectionGroup web-teir not found")
                     .contains(
-                            "web-teir in namespace "
+                            "web-teir not found in namespace "
                                     + NAMESPACE
                                     + "; did you mean "
                                     + NAMESPACE
@@ -86,7 +88,7 @@ class EmergencyE2E {
                                     in,
                                     "on-my-word",
                                     "{.status.conditions[?(@.type==\"SafetyOverridden\")].message}"))
-                    .contains("nothing proved that cluster1 had stopped");
+                    .contains("could not verify that cluster1 had stopped");
 
             in.world.reach("cluster1");
             await().atMost(TIMEOUT)
@@ -108,8 +110,8 @@ class EmergencyE2E {
                     .isPositive();
             healthy(in.dr, NAMESPACE, GROUP);
             assertThat(in.quorum.ok("describe", "protectionzone", "-n", "dr-prod"))
-                    .contains("cluster1 is SiteDown: API silent since")
-                    .contains("cluster1 is Healthy");
+                    .contains("cluster1 is down: API server unreachable since")
+                    .contains("cluster1 is healthy");
         }
     }
 
@@ -136,8 +138,9 @@ class EmergencyE2E {
             in.world.apiServer("cluster1").stop();
             in.dr.apply(emergency(NAMESPACE, "api-only", GROUP, true));
             assertThat(refusal(in.dr, NAMESPACE, "api-only"))
-                    .contains("only the API of cluster1 is silent: the VMs of production/web-tier")
-                    .contains("alive there and writing");
+                    .contains(
+                            "only the API server of cluster1 is down: the VMs of production/web-tier")
+                    .contains("are still writing there");
             in.world.apiServer("cluster1").resume();
             healthy(in.primary, NAMESPACE, GROUP);
 
@@ -235,13 +238,13 @@ class EmergencyE2E {
         Kubectl.Answer answer = pgctl.type(command[0] + " --yes");
         assertThat(answer.code()).as(answer.text()).isZero();
         assertThat(answer.text())
-                .contains("✓ " + NAMESPACE + "/" + GROUP + " runs on cluster2")
+                .contains("✓ " + NAMESPACE + "/" + GROUP + " is running on cluster2")
                 .contains("Data loss: none");
         await().atMost(TIMEOUT)
                 .untilAsserted(
                         () ->
                                 assertThat(pgctl.type("status").text())
-                                        .contains("No group depends on it"));
+                                        .contains("No groups need to be recovered from it"));
     }
 
     /**
@@ -263,13 +266,14 @@ class EmergencyE2E {
         force(in, in.dr, "worst-day", 1);
         completes(in.dr, NAMESPACE, "worst-day");
         assertThat(phase(in.dr, NAMESPACE, VM)).isEqualTo("Running");
-        awaitCondition(in, "LeftBehind", "web-vm-2: cluster2 lacks VM web-vm-2");
-        awaitCondition(in, "LeftBehind", "web-vn-3: no site has a VM of this name");
+        awaitCondition(in, "LeftBehind", "web-vm-2: cluster2 is missing VM web-vm-2");
+        awaitCondition(in, "LeftBehind", "web-vn-3: neither site has a VM with this name");
 
         patch(in.dr, "pg", GROUP, LATER);
         in.world.powerOnNode("cluster2-node2");
         in.world.powerOn("cluster1");
-        awaitCondition(in, "LeftBehind", "web-vm-2: order again to cluster2 to start it");
+        awaitCondition(
+                in, "LeftBehind", "web-vm-2: to start it, request another failover to cluster2");
         in.dr.apply(emergency(NAMESPACE, "fetch", GROUP, true));
         completes(in.dr, NAMESPACE, "fetch");
         assertThat(phase(in.dr, NAMESPACE, "web-vm-2")).isEqualTo("Running");

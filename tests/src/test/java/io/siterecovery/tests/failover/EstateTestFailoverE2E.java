@@ -88,15 +88,15 @@ class EstateTestFailoverE2E {
 
             site.ok("create", "namespace", "kube-flannel");
             assertThat(test(site, "true"))
-                    .startsWith("Failed no VM was started: the test's namespace is not isolated");
+                    .startsWith("Failed no VM was started: the test namespace is not isolated");
             assertThat(in.world.apiServer("cluster1").history())
                     .filteredOn(write -> write.resource().equals("virtualmachines.kubevirt.io"))
                     .noneMatch(write -> write.namespace().equals(COPIES));
             site.ok("delete", "namespace", "kube-flannel");
 
             assertThat(test(site, "true"))
-                    .startsWith("Succeeded 1 of 1 VMs work on cluster1")
-                    .contains("started without CDs", "local-only-vm-disk")
+                    .startsWith("Succeeded 1 of 1 VMs passed on cluster1")
+                    .contains("started without unreplicated CD-ROMs", "local-only-vm-disk")
                     .doesNotContain("empty TPM")
                     .endsWith(" Isolated");
             assertThat(

@@ -53,7 +53,7 @@ class FailbackE2E {
                                         .matches("\\d+ [KM]iB left, about \\d+ (s|min)"));
         in.dr.apply(failover(ALIAS, NAMESPACE, "too-early", GROUP, "primary"));
         assertThat(refusal(in.dr, NAMESPACE, "too-early"))
-                .startsWith("production/database is not in sync yet: ")
+                .startsWith("production/database is still resyncing: ")
                 .contains("database-primary-disk")
                 .containsPattern(": [0-9.]+ [KM]iB left, about \\d+ (s|min)\nNext: wait");
         assertThat(phase(in.dr, NAMESPACE, VM)).isEqualTo("Running");

@@ -151,8 +151,8 @@ final class FailoverWorld implements AutoCloseable {
     }
 
     /** A group in {@code dr-<d>}, which names the namespace of its VMs. */
-    static String hubGroup(String hub, String name, String namespace, String... vms) {
-        return group(CANONICAL, hub, name, "      namespace: " + namespace + "\n", List.of(vms));
+    static String hubGroup(String quorum, String name, String namespace, String... vms) {
+        return group(CANONICAL, quorum, name, "      namespace: " + namespace + "\n", List.of(vms));
     }
 
     private static String group(

@@ -92,7 +92,7 @@ class ForeignReferencesE2E {
     @Test
     void a_test_of_a_group_in_another_namespace_is_refused_and_is_not_attributed_to_it() {
         assertThat(failure("other", "name: shared, namespace: production"))
-                .contains("is for groups of its own namespace");
+                .contains("must be in the same namespace as its group");
         assertThat(in.dr.field("testfailover", "other", "default", "{.status.group}"))
                 .doesNotContain("production");
     }

@@ -11,13 +11,13 @@ import io.siterecovery.events.cluster.FenceFact;
 import io.siterecovery.failover.adapter.FenceWrites;
 import io.siterecovery.failover.adapter.GroupObjects;
 import io.siterecovery.failover.adapter.OwnershipStore;
-import io.siterecovery.failover.core.group.Departure;
-import io.siterecovery.failover.core.group.GroupEffect;
-import io.siterecovery.failover.core.ownership.Claim;
+import io.siterecovery.failover.core.group.membership.MemberRemoval;
+import io.siterecovery.failover.core.group.model.GroupEffect;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.groups.DepartureEffects;
 import io.siterecovery.failover.groups.GroupEffects;
+import io.siterecovery.failover.groups.MemberRemovalEffects;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
@@ -63,8 +63,8 @@ class GroupEffectsIT {
     private static final String NAMESPACE = "default";
     private static final ClusterId CLUSTER = new ClusterId("cluster1");
     private static final GroupId GROUP = new GroupId(NAMESPACE, "web");
-    private static final Claim FIRST = Claim.of("prod", GROUP, 1, 1);
-    private static final Claim SECOND = Claim.of("prod", GROUP, 2, 1);
+    private static final FencingToken FIRST = FencingToken.of("prod", GROUP, 1, 1);
+    private static final FencingToken SECOND = FencingToken.of("prod", GROUP, 2, 1);
 
     @TempDir Path dir;
     private final Vertx vertx = Vertx.vertx();
@@ -73,7 +73,7 @@ class GroupEffectsIT {
     private KubernetesApiServer server;
     private KubernetesCluster cluster;
     private GroupEffects effects;
-    private DepartureEffects departures;
+    private MemberRemovalEffects departures;
 
     @BeforeEach
     void start() throws Exception {
@@ -96,7 +96,7 @@ class GroupEffectsIT {
         OwnershipStore ownerships = new OwnershipStore(cluster, tenant.namespace(), view);
         FenceWrites fences = new FenceWrites(ports, view);
         effects = new GroupEffects(ports, view, ownerships, fences, new GroupObjects(ports, view));
-        departures = new DepartureEffects(ports, view, ownerships, fences);
+        departures = new MemberRemovalEffects(ports, view, ownerships, fences);
     }
 
     @AfterEach
@@ -177,12 +177,12 @@ class GroupEffectsIT {
         return new Fault.Latency(Duration.ofMillis(200));
     }
 
-    private Future<?> fence(Claim claim, String... vms) {
-        return effects.carryOut(GROUP, new GroupEffect.Fence(CLUSTER, fence(), Set.of(vms), claim));
+    private Future<?> fence(FencingToken claim, String... vms) {
+        return effects.execute(GROUP, new GroupEffect.Fence(CLUSTER, fence(), Set.of(vms), claim));
     }
 
     private Future<?> unfence(FenceFact seen, String... vms) {
-        return effects.carryOut(GROUP, new GroupEffect.Unfence(CLUSTER, seen, Set.of(vms)));
+        return effects.execute(GROUP, new GroupEffect.Unfence(CLUSTER, seen, Set.of(vms)));
     }
 
     /** The fence in the view. */
@@ -195,7 +195,7 @@ class GroupEffectsIT {
                 ApiGroups.FENCE);
     }
 
-    private Map<String, Claim> claims() {
+    private Map<String, FencingToken> claims() {
         GenericKubernetesResource fence =
                 run(() -> cluster.get(ResourceKind.CONFIG_MAP, NAMESPACE, ApiGroups.FENCE))
                         .orElseThrow();
@@ -205,7 +205,7 @@ class GroupEffectsIT {
                 .collect(
                         Collectors.toMap(
                                 e -> e.getKey().toString(),
-                                e -> Claim.parse(e.getValue().toString()).orElseThrow()));
+                                e -> FencingToken.parse(e.getValue().toString()).orElseThrow()));
     }
 
     private List<String> writes() {
@@ -227,12 +227,13 @@ class GroupEffectsIT {
 
     @Test
     void a_copy_goes_only_where_its_data_is_retained() {
-        Departure.Step.Delete step =
-                new Departure.Step.Delete(
+        MemberRemoval.Step.Delete step =
+                new MemberRemoval.Step.Delete(
                         CLUSTER,
-                        new Departure.Made(ResourceKind.VIRTUAL_MACHINE, NAMESPACE, "gone", "uid"),
+                        new MemberRemoval.ManagedObject(
+                                ResourceKind.VIRTUAL_MACHINE, NAMESPACE, "gone", "uid"),
                         List.of(claim(), volume("Delete")));
-        assertThatThrownBy(() -> run(() -> departures.carryOut(GROUP, step, Set.of())))
+        assertThatThrownBy(() -> run(() -> departures.execute(GROUP, step, Set.of())))
                 .hasMessageContaining("not Retain");
         assertThat(stands(ResourceKind.PERSISTENT_VOLUME_CLAIM, NAMESPACE, "disk")).isTrue();
         run(
@@ -243,12 +244,12 @@ class GroupEffectsIT {
                                 "pv",
                                 JsonPatch.create()
                                         .add("/spec/persistentVolumeReclaimPolicy", "Retain")));
-        run(() -> departures.carryOut(GROUP, step, Set.of()));
+        run(() -> departures.execute(GROUP, step, Set.of()));
         assertThat(stands(ResourceKind.PERSISTENT_VOLUME_CLAIM, NAMESPACE, "disk")).isFalse();
         assertThat(stands(ResourceKind.PERSISTENT_VOLUME, "", "pv")).isFalse();
     }
 
-    private Departure.Made claim() {
+    private MemberRemoval.ManagedObject claim() {
         return made(
                 ResourceKind.PERSISTENT_VOLUME_CLAIM,
                 NAMESPACE,
@@ -262,7 +263,7 @@ class GroupEffectsIT {
                         Map.of("requests", Map.of("storage", "1Gi"))));
     }
 
-    private Departure.Made volume(String policy) {
+    private MemberRemoval.ManagedObject volume(String policy) {
         return made(
                 ResourceKind.PERSISTENT_VOLUME,
                 "",
@@ -278,7 +279,7 @@ class GroupEffectsIT {
                         Map.of("driver", "linstor.csi.linbit.com", "volumeHandle", "r")));
     }
 
-    private Departure.Made made(
+    private MemberRemoval.ManagedObject made(
             ResourceKind kind, String namespace, String name, Map<String, Object> spec) {
         GenericKubernetesResource object = new GenericKubernetesResource();
         object.setApiVersion(kind.apiVersion());
@@ -290,7 +291,7 @@ class GroupEffectsIT {
                         .build());
         object.setAdditionalProperty("spec", spec);
         String uid = run(() -> cluster.create(kind, object)).getMetadata().getUid();
-        return new Departure.Made(kind, namespace, name, uid);
+        return new MemberRemoval.ManagedObject(kind, namespace, name, uid);
     }
 
     /** The controller that removes the protection finalizer is not simulated. */

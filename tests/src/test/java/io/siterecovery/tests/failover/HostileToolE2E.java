@@ -36,7 +36,7 @@ class HostileToolE2E {
                 group(CANONICAL, "production", "production-app", "app-server-1", "app-server-2"));
         healthy(in.primary, "production", "production-app");
         assertThat(migrated(MIGRATION))
-                .contains("app-server-1 belongs to the ProtectionGroup production-app");
+                .contains("app-server-1 belongs to ProtectionGroup production-app");
         assertThat(migrated(MIGRATION.replaceFirst("sendTo.*", "}"))).contains("created");
         assertThat(migrated(MIGRATION.replace("app-server-1", "of-no-group"))).contains("created");
         moveUnderFire("fought");

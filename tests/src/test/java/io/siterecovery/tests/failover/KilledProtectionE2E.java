@@ -114,7 +114,7 @@ class KilledProtectionE2E {
             in.quorum.apply(request("chat"));
             await().atMost(TIMEOUT)
                     .until(() -> vms.message("chat").contains("check ports 7000 to 7999"));
-            assertThat(vms.message("chat")).contains("The VM runs on as before");
+            assertThat(vms.message("chat")).contains("The VM is not affected");
             assertThat(vms.guest("chat")).isEqualTo(guest);
         } finally {
             in.world.healReplication();
@@ -123,7 +123,7 @@ class KilledProtectionE2E {
         in.world.cutReplication();
         try {
             await().atMost(TIMEOUT)
-                    .until(() -> vms.message("chat").contains("kept for the other cluster"));
+                    .until(() -> vms.message("chat").contains("replication is interrupted"));
             vms.unprotect("chat");
         } finally {
             in.world.healReplication();
@@ -141,7 +141,7 @@ class KilledProtectionE2E {
         healthy(in.primary, NAMESPACE, "pair");
         Kubectl.Answer answer = new PgctlPrompt(in.world).type("test pair -n " + NAMESPACE);
         assertThat(answer.code()).as(answer.text()).isZero();
-        assertThat(answer.text()).contains("2 of 2 VMs work");
+        assertThat(answer.text()).contains("2 of 2 VMs passed");
         await().atMost(TIMEOUT)
                 .until(() -> in.dr.ok("get", "vgs,vs,vsc", "-A", "-o", "name").isBlank());
         assertThat(vms.lost()).isEmpty();

@@ -10,7 +10,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.siterecovery.sandbox.players.LinstorCallListener.Stage;
 import io.siterecovery.sandbox.players.LinstorRest;
-import io.siterecovery.sandbox.players.LinstorRest.Trouble;
+import io.siterecovery.sandbox.players.LinstorRest.InjectedFault;
 import io.siterecovery.sandbox.players.WritePauses.Pause;
 import io.siterecovery.sandbox.quickstart.ServiceProcess;
 import java.time.Duration;
@@ -38,7 +38,7 @@ class KilledRehearsalE2E {
     /**
      * Limit from the moment when an instance is ready, or LINSTOR answers, until disks take writes.
      */
-    private static final Duration LONGEST_AFTER_RETURN = Duration.ofSeconds(5);
+    private static final Duration MAX_AFTER_RETURN = Duration.ofSeconds(5);
 
     private static final Duration OUTAGE = Duration.ofSeconds(8);
 
@@ -116,7 +116,7 @@ class KilledRehearsalE2E {
      */
     @Test
     void the_next_instance_lets_production_write_again() {
-        linstor.trouble(Trouble.HANGS_HALFWAY);
+        linstor.fault(InjectedFault.HANGS_HALFWAY);
         AtomicInteger resumed = new AtomicInteger();
         linstor.hang(call -> call.startsWith("PUT") && resumed.getAndIncrement() == 0);
         kill(Moment.WRITES_SUSPENDED);
@@ -275,7 +275,7 @@ class KilledRehearsalE2E {
                 "%s: %d disks were suspended, the last until %.1f s after the return%n",
                 what, pauses.size(), (latest - back) / 1e9);
         assertThat(linstor.suspended()).isEmpty();
-        assertThat(latest - back).isLessThan(LONGEST_AFTER_RETURN.toNanos());
+        assertThat(latest - back).isLessThan(MAX_AFTER_RETURN.toNanos());
         CopyIsolation copies = CopyIsolation.on(in.world.apiServer("cluster2"), begun, production);
         assertThat(copies.harm()).isEmpty();
     }

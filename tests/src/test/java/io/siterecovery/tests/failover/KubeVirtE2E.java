@@ -136,7 +136,7 @@ class KubeVirtE2E {
                                         "-o",
                                         "jsonpath={.items[*].message}")
                                 .contains(
-                                        "shut down instead of quiesced: its agent is not connected"));
+                                        "shut down instead of quiesced: the guest agent is not connected"));
     }
 
     private static void resize(Kubectl site, String size) {

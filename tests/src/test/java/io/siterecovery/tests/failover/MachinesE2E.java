@@ -145,7 +145,7 @@ class MachinesE2E {
         healthy(in.primary, NAMESPACE, "no-disks");
         assertThat(in.primary.ok("get", "pg", "kinds", "-o", "jsonpath={.status.warnings}"))
                 .contains(
-                        "VM installed: PVC installer is a CD or memory dump that is not replicated");
+                        "VM installed: PVC installer is a CD-ROM or memory dump and is not replicated");
 
         move("dr");
         for (String vm : List.of("no-class", "old-class", "installed", "no-disks")) {
@@ -196,9 +196,10 @@ class MachinesE2E {
                                 .replace("domain:", "nodeSelector: {kept: a}\n      domain:"));
         in.primary.apply(group(CANONICAL, NAMESPACE, "placed", "placed"));
         healthy(in.primary, NAMESPACE, "placed");
-        String lacking = "a node for VM placed (it needs one with labels kept=a)";
+        String lacking = "a node for VM placed (requires labels kept=a)";
         await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(readiness()).contains("cluster2 lacks " + lacking));
+                .untilAsserted(
+                        () -> assertThat(readiness()).contains("cluster2 is missing " + lacking));
         in.primary.apply(failover(CANONICAL, NAMESPACE, "placed-1", "placed", "dr"));
         assertThat(refusal(in.primary, NAMESPACE, "placed-1")).contains(lacking);
         assertThat(phase(in.primary, NAMESPACE, "placed")).isEqualTo("Running");
@@ -218,7 +219,8 @@ class MachinesE2E {
 
         in.dr.ok("label", "nodes", "--all", "kept=a", "--overwrite");
         await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(readiness()).startsWith("nothing prevents"));
+                .untilAsserted(
+                        () -> assertThat(readiness()).startsWith("ready for a planned failover"));
 
         // Without admission policies the API server accepts the start.
         migrationsOfMembers("[\"Warn\"]");

@@ -74,7 +74,7 @@ class OnboardingE2E {
         assertThat(shown.at("/isolation")).isEqualTo("pooled");
         Answer preflight = api.get(PROD + "/preflight");
         assertThat(preflight.json().at("/passed").asBoolean()).as(preflight.text()).isTrue();
-        assertThat(preflight.text()).contains("3 alive; DRBD").contains("KubeVirt");
+        assertThat(preflight.text()).contains("3 reporting; DRBD").contains("KubeVirt");
         Answer page = api.get("/deployments?limit=1");
         assertThat(page.at("/items/0/name")).isEqualTo("prod");
         Answer next = api.get("/deployments?limit=1&continue=" + page.at("/continue"));
@@ -167,12 +167,13 @@ class OnboardingE2E {
         String dr = clusters.at("/dr/kubeconfig").asText();
         Answer wrongCluster = rotate("primary-kubeconfig", dr);
         assertThat(wrongCluster.code()).isEqualTo(422);
-        assertThat(wrongCluster.text()).contains("not to the cluster in the ProtectionZone");
+        assertThat(wrongCluster.text())
+                .contains("not to the cluster recorded in the ProtectionZone");
         Answer wrongKey =
                 rotate("primary-kubeconfig", withUser(primary, "client-certificate-data", "AAAA"));
         assertThat(wrongKey.code()).isEqualTo(422);
         Answer unknown = rotate("primary-kubeconfig", withUser(primary, "token", MARKER));
-        assertThat(unknown.text()).contains("rejects the credential");
+        assertThat(unknown.text()).contains("rejected the credential");
         assertThat(rotate("primary-kubeconfig", primary).code()).isEqualTo(200);
         in.primary.apply(failover(CANONICAL, "production", "back-again", "group-1", "primary"));
         completes(in.primary, "production", "back-again");
@@ -250,7 +251,11 @@ class OnboardingE2E {
         await().atMost(TIMEOUT)
                 .until(
                         () -> in.primary.field("pg", "group-1", "production", ready),
-                        said -> said.contains(cordoned ? "cordoned (audit)" : "nothing prevents"));
+                        said ->
+                                said.contains(
+                                        cordoned
+                                                ? "cordoned (audit)"
+                                                : "ready for a planned failover"));
     }
 
     private OnboardingApi as(String role) {

@@ -113,7 +113,7 @@ class PausedInstanceE2E {
                                 NAMESPACE,
                                 WorkloadPlayers.HANGS + "-"));
         assertThat(refusal(in.primary, NAMESPACE, move.name()))
-                .startsWith("cancelled; given back to cluster1");
+                .startsWith("cancelled; rolled back to cluster1");
     }
 
     @Test

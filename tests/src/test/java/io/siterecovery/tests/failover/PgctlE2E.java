@@ -2,23 +2,17 @@ package io.siterecovery.tests.failover;
 
 import static io.siterecovery.tests.failover.FailoverWorld.phase;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Types every command of the product's pages, and compares the output with the pages and with the
- * clusters.
- */
+/** Manages a group with pgctl, and compares what it prints with the clusters. */
 @ExtendWith(FailoverWorld.Shared.class)
 class PgctlE2E {
 
@@ -33,23 +27,25 @@ class PgctlE2E {
     }
 
     @Test
-    void prints_what_the_products_pages_show() throws IOException {
-        List<String> expected = new ArrayList<>();
-        String command = "";
-        for (String line : Files.readAllLines(Path.of("src/test/resources/pgctl/pages.txt"))) {
-            if (line.startsWith("$ ")) {
-                check(command, expected);
-                command = line.substring(2);
-                expected.clear();
-            } else if (!line.startsWith("#")) {
-                expected.add(line);
-            }
-        }
-        check(command, expected);
-        assertThat(phase(in.primary, NAMESPACE, "prod-vm-1")).isEqualTo("Running");
-        assertThat(phase(in.dr, NAMESPACE, "prod-vm-1")).isEmpty();
+    void manages_a_group_from_creation_to_deletion() {
+        ok("create pg production-pg --vm prod-vm-1");
+        ok("add vm prod-vm-2 --group production-pg");
+        in.dr.ok("get", "vm", "prod-vm-2", "-n", NAMESPACE);
+        assertThat(ok("get vms"))
+                .containsPattern("prod-vm-2 +production-pg +cluster1 +active +Running");
+        assertThat(ok("describe pg production-pg"))
+                .containsPattern("Defined on: +cluster1")
+                .contains("pvc: prod-vm-2-disk", "ReadyForFailover");
         isRefusedInASentence();
-        in.primary.ok("delete", "pg", "production-pg", "-n", NAMESPACE);
+
+        ok("remove vm prod-vm-2 --group production-pg --yes");
+        in.dr.ok("wait", "--for=delete", "vm/prod-vm-2", "-n", NAMESPACE, "--timeout=300s");
+        ok("delete pg production-pg --yes");
+        for (Kubectl site : List.of(in.primary, in.dr)) {
+            assertThat(site.field("pg", "production-pg", NAMESPACE, "{.metadata.name}")).isEmpty();
+        }
+        assertThat(List.of("prod-vm-1", "prod-vm-2"))
+                .allMatch(vm -> phase(in.primary, NAMESPACE, vm).equals("Running"));
     }
 
     @Test
@@ -68,60 +64,14 @@ class PgctlE2E {
                     .contains(
                             name.endsWith("1")
                                     ? "All clusters are accessible"
-                                    : "certificate is not for " + name);
+                                    : "certificate is not valid for " + name);
         }
     }
 
-    private void check(String command, List<String> expected) {
-        if (command.isEmpty()) {
-            return;
-        }
-        Kubectl.Answer answer = pgctl.type(command);
+    private String ok(String command) {
+        Kubectl.Answer answer = pgctl.type(command + " -n " + NAMESPACE);
         assertThat(answer.code()).as("%s: %s", command, answer.text()).isZero();
-        List<String> lines = answer.text().lines().toList();
-        int at = 0;
-        for (String line : expected) {
-            Pattern beginning = beginning(line);
-            while (at < lines.size() && !beginning.matcher(lines.get(at)).lookingAt()) {
-                at++;
-            }
-            assertThat(at)
-                    .as("pgctl %s does not print: %s%n%s", command, line, answer.text())
-                    .isLessThan(lines.size());
-            at++;
-        }
-        if (command.startsWith("failover")) {
-            assertThat(lines).contains("Deployment: prod");
-        }
-        if (command.startsWith("create")) {
-            // The next commands read the status of each site once.
-            String ready = "{.status.conditions[?(@.type==\"ReadyForFailover\")].status}";
-            String synced = "{.status.conditions[?(@.type==\"Synced\")].status}";
-            FailoverWorld.healthy(in.primary, NAMESPACE, "production-pg");
-            for (Kubectl site : List.of(in.primary, in.dr)) {
-                await().atMost(FailoverWorld.TIMEOUT)
-                        .until(
-                                () -> site.field("pg", "production-pg", NAMESPACE, ready + synced),
-                                "TrueTrue"::equals);
-            }
-        }
-        if (command.startsWith("failover") && !command.contains("--dry-run")) {
-            assertThat(phase(in.dr, NAMESPACE, "prod-vm-1")).isEqualTo("Running");
-            assertThat(phase(in.primary, NAMESPACE, "prod-vm-1")).isEmpty();
-        }
-    }
-
-    private static Pattern beginning(String line) {
-        StringBuilder pattern = new StringBuilder();
-        for (String part : line.split("(?<=[ *])|(?=[ *])", -1)) {
-            pattern.append(
-                    switch (part) {
-                        case " " -> "\\s+";
-                        case "*" -> ".*";
-                        default -> Pattern.quote(part);
-                    });
-        }
-        return Pattern.compile(pattern.toString());
+        return answer.text();
     }
 
     private void isRefusedInASentence() {
@@ -129,10 +79,10 @@ class PgctlE2E {
                 .isEqualTo(
                         new Kubectl.Answer(
                                 1,
-                                "pgctl: there is no ProtectionGroup production-pg in namespace"
-                                        + " default. There is one in dr-system: add -n dr-system\n"));
+                                "pgctl: ProtectionGroup \"production-pg\" not found in namespace"
+                                        + " default. It exists in dr-system: add -n dr-system\n"));
         assertThat(pgctl.type("protect prod-vm-1 -n " + NAMESPACE).text())
-                .contains("LINSTOR volumes, which are replicated already");
+                .contains("LINSTOR volumes, which are already replicated");
         Kubectl.Answer back = pgctl.type("failback dr-system/production-pg --yes");
         assertThat(back.code()).isEqualTo(1);
         assertThat(back.text())

@@ -1,11 +1,11 @@
 package io.siterecovery.tests.failover;
 
 import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
-import io.siterecovery.tests.agent.Jvm;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /** pgctl as a process, configured for a test's world. */
@@ -30,9 +30,11 @@ final class PgctlPrompt {
 
     /** Types a command line, without the name of the program. */
     Kubectl.Answer type(String words) {
-        List<String> command = Jvm.command("io.siterecovery.pgctl.Pgctl");
+        // The launcher has a class cache, which a JVM on the class path of the tests cannot have.
+        List<String> command = new ArrayList<>(List.of("../bin/pgctl"));
         command.addAll(List.of(words.split(" ", -1)));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().put("SITE_RECOVERY_SKIP_BUILD", "1");
         builder.environment().put("PGCTL_HOME", home.toString());
         try {
             Process process = builder.start();

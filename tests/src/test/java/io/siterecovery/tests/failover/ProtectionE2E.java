@@ -122,7 +122,7 @@ class ProtectionE2E {
         vms.reaches("wiki", "Failed");
         assertThat(vms.message("wiki"))
                 .contains("DRBDVolume wiki-disk on cluster2: no space left")
-                .contains("making room", "The VM runs on as before");
+                .contains("freeing space", "The VM is not affected");
         assertThat(vms.guest("wiki")).isEqualTo(guest);
         vms.operator().noSpace("cluster2", false);
         vms.reaches("wiki", "Protected");

@@ -39,10 +39,11 @@ class RefusalsE2E {
         order("no-cluster", "checkout", "mars");
         order("already", "checkout", "primary");
         assertThat(refusal(in.primary, NAMESPACE, "no-group"))
-                .contains("no ProtectionGroup nothing");
+                .contains("ProtectionGroup nothing not found");
         assertThat(refusal(in.primary, NAMESPACE, "no-cluster"))
-                .contains("mars is no cluster of this deployment");
-        assertThat(refusal(in.primary, NAMESPACE, "already")).contains("already runs on cluster1");
+                .contains("mars is not a cluster of this deployment");
+        assertThat(refusal(in.primary, NAMESPACE, "already"))
+                .contains("is already running on cluster1");
         String odd =
                 failover(CANONICAL, NAMESPACE, "odd", "checkout", "dr")
                         .replace("targetCluster:", "target:");
@@ -53,7 +54,7 @@ class RefusalsE2E {
         describes(
                 NAMESPACE,
                 "thief",
-                "VM prod-vm-1 belongs to protection group default/checkout already");
+                "VM prod-vm-1 already belongs to protection group default/checkout");
         in.primary.apply(group(ALIAS, "staging", "invalid-pg", "local-only-vm"));
         describes(
                 "staging",

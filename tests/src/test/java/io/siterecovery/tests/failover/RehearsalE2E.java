@@ -11,7 +11,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.siterecovery.sandbox.players.LinstorRest.Trouble;
+import io.siterecovery.sandbox.players.LinstorRest.InjectedFault;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -89,7 +89,8 @@ class RehearsalE2E {
         Kubectl.Answer answer = pgctl.type("test web-tier -n default");
         assertThat(answer.code()).as(answer.text()).isZero();
         assertThat(answer.text())
-                .contains("of default/web-tier on cluster2", "✓ vm-web-server", "1 of 1 VMs work");
+                .contains(
+                        "of default/web-tier on cluster2", "✓ vm-web-server", "1 of 1 VMs passed");
         String test = answer.text().split(" ", 4)[2];
         assertThat(pgctl.type("list tests -n default").text())
                 .containsPattern(test + " +\\w+ .* web-tier +cluster2 +Succeeded +admin");
@@ -97,7 +98,7 @@ class RehearsalE2E {
         in.dr.ok("delete", "tfo", test, "--timeout=60s");
         Kubectl.Answer unknown = pgctl.type("test web-teir -n default");
         assertThat(unknown.code()).isEqualTo(1);
-        assertThat(unknown.text()).startsWith("pgctl: there is no ProtectionGroup web-teir");
+        assertThat(unknown.text()).startsWith("pgctl: ProtectionGroup \"web-teir\" not found");
     }
 
     @Test
@@ -116,7 +117,7 @@ class RehearsalE2E {
         reaches("Failed");
         String status = in.dr.ok("get", "tfo", "validate-web-tier", "-o", "jsonpath={.status}");
         assertThat(status)
-                .contains("1 of 2 probes failed: probe orders: ended with code 1")
+                .contains("1 of 2 probes failed: probe orders: exited with code 1")
                 .contains("{\"name\":\"page\",\"state\":\"Succeeded\"}");
         in.dr.ok("delete", "testfailover", "validate-web-tier", "--timeout=60s");
         assertThat(in.world.linstor().leftovers()).isEmpty();
@@ -126,10 +127,10 @@ class RehearsalE2E {
     @ParameterizedTest
     @Tag("full")
     @EnumSource(
-            value = Trouble.class,
+            value = InjectedFault.class,
             names = {"REFUSED_BY_A_NODE", "DIES_HALFWAY"})
-    void a_snapshot_that_fails_leaves_no_disk_without_writes(Trouble trouble) {
-        in.world.linstor().trouble(trouble);
+    void a_snapshot_that_fails_leaves_no_disk_without_writes(InjectedFault fault) {
+        in.world.linstor().fault(fault);
         in.dr.apply(PRINTED);
         reaches("Failed");
         assertThat(in.world.linstor().suspended()).isEmpty();
@@ -187,7 +188,7 @@ class RehearsalE2E {
                 "production",
                 "--timeout=60s");
         assertThat(in.dr.ok("get", "tfo", "-n", "production", "-o", "wide"))
-                .contains("make it in default");
+                .contains("create it in default");
         in.dr.ok("delete", "tfo", "validate-web-tier", "-n", "production", "--timeout=60s");
     }
 

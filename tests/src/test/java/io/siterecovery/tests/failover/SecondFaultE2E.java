@@ -162,7 +162,8 @@ class SecondFaultE2E {
         assertThat(first.code()).as(first.text()).isEqualTo(4);
         assertThat(first.text())
                 .contains(
-                        "To start on cluster2: 2 VMs", "later in the boot order, not started: app");
+                        "To start on cluster2: 2 VMs",
+                        "not started because they are later in the boot order: app");
         List<MatchResult> promotions = PROMOTION.matcher(first.text()).results().toList();
         assertThat(promotions).as(first.text()).hasSize(1);
         in.world
@@ -227,6 +228,20 @@ class SecondFaultE2E {
                 .until(
                         () -> pgctl.type("failover shop -n production --dry-run").text(),
                         text -> text.contains("Kafka is unavailable"));
+
+        in.dr.apply(FailoverWorld.failover(CANONICAL, NS, "without-kafka", "shop", "dr"));
+        await().atMost(TIMEOUT)
+                .untilAsserted(
+                        () ->
+                                assertThat(
+                                                in.dr.field(
+                                                        "failover",
+                                                        "without-kafka",
+                                                        NS,
+                                                        "{.status.message}"))
+                                        .contains("Kafka is unavailable"));
+        in.dr.ok("delete", "failover", "without-kafka", "-n", NS);
+        assertRunning(in.primary, "db", "app");
 
         in.world.powerOff("cluster1");
         in.world.controlPlane().kill();

@@ -38,7 +38,7 @@ record SiteManagerPage(EmbeddedWorld.Page page, Map<String, String> tokens) {
     /** The pictures of the docs are screenshots that tests make. */
     private static final boolean WRITE_PICTURE = Boolean.getBoolean("picture.write");
 
-    private static final Duration LONGEST = Duration.ofMinutes(5);
+    private static final Duration MAX = Duration.ofMinutes(5);
     private static final Set<String> VIEWERS =
             Set.of("viewer", "operator", "tenant-admin", "platform-admin");
     private static final Set<String> MOVERS = Set.of("operator", "tenant-admin");
@@ -291,7 +291,7 @@ record SiteManagerPage(EmbeddedWorld.Page page, Map<String, String> tokens) {
         browser.environment().put("CHROMIUM", chromium());
         browser.environment().put("SHOTS", SHOTS.toString());
         Process process = browser.start();
-        if (!process.waitFor(LONGEST.toSeconds(), TimeUnit.SECONDS)) {
+        if (!process.waitFor(MAX.toSeconds(), TimeUnit.SECONDS)) {
             process.destroy();
         }
         assertThat(process.waitFor()).as(Files.readString(said)).isZero();

@@ -55,9 +55,9 @@ class StuckE2E {
                     assertThat(phase(in.dr, NAMESPACE, OTHER)).isEmpty();
                 });
         assertThat(refusal(in.quorum, HUB, "hangs"))
-                .startsWith("not all VMs stopped on cluster1: " + STUCK)
+                .startsWith("VMs did not stop on cluster1: " + STUCK)
                 .doesNotContain(OTHER)
-                .contains("given back to cluster1, where all VMs run");
+                .contains("rolled back to cluster1, where all VMs are running");
         healthy(in.primary, NAMESPACE, GROUP);
     }
 

@@ -29,7 +29,7 @@ class TaintsE2E {
     private static final List<String> OTHER_NODES = List.of("cluster2-node2", "cluster2-node3");
     private static final String OURS = "production";
 
-    /** The name in the runbook. */
+    /** The name in the tutorial. */
     private static final String THEIRS = "web-tier";
 
     private static final String UNSAFE =
@@ -60,7 +60,7 @@ class TaintsE2E {
                     .untilAsserted(
                             () ->
                                     assertThat(events(in, "away"))
-                                            .contains("took " + LOST + " on " + NODE));
+                                            .contains("removed taint " + LOST + " on " + NODE));
 
             awaitTaint(in);
             othersAreInTheWay(in);
@@ -72,12 +72,12 @@ class TaintsE2E {
     }
 
     /**
-     * Runs the runbook's drill for kubectl as printed. VMs of the other deployment run on each
+     * Runs the tutorial's drill for kubectl as printed. VMs of the other deployment run on each
      * node, and a disk there loses its quorum together with the lost site.
      */
     private static void anEmergencyIsInNobodysWay(FailoverWorld in) {
         in.world.drbd().healLinks(List.of(NODE), OTHER_NODES);
-        new Terminal(in.world).type("runbook.md", "Rehearse with kubectl only");
+        new Terminal(in.world).type("tutorial.md", "Repeat the drill with kubectl");
         healthy(in.primary, "staging", THEIRS);
         assertThat(phase(in.dr, OURS, "app-server-1")).isEqualTo("Running");
     }
@@ -85,7 +85,12 @@ class TaintsE2E {
     private static void othersAreInTheWay(FailoverWorld in) {
         in.primary.apply(order(OURS, "refused", "second", ""));
         assertThat(refusal(in.primary, OURS, "refused"))
-                .startsWith(UNSAFE + "Conflicting PGs: first\n" + LOST + " on " + NODE)
+                .startsWith(
+                        UNSAFE
+                                + "Conflicting PGs: first\nThis group's VMs are blocked by "
+                                + LOST
+                                + " on "
+                                + NODE)
                 .contains("force: true");
         in.primary.apply(order(OURS, "refused-too", "second", "\n  dryRun: true"));
         assertThat(refusal(in.primary, OURS, "refused-too"))
@@ -101,13 +106,13 @@ class TaintsE2E {
     private static void forcePassesOverOnesOwn(FailoverWorld in) {
         in.primary.apply(order("staging", "forced", THEIRS, "\n  force: true"));
         assertThat(refusal(in.primary, "staging", "forced"))
-                .startsWith(UNSAFE + "Conflicting PGs: 1 of other deployments\n")
-                .contains("force does not pass over other deployments")
+                .startsWith(UNSAFE + "Conflicting PGs: 1 group of another deployment\n")
+                .contains("force cannot override groups of other deployments")
                 .doesNotContain("first");
         in.primary.apply(order(OURS, "forced", "second", "\n  force: true"));
         completes(in.primary, OURS, "forced");
         assertThat(condition(in, "forced", "SafetyOverridden"))
-                .contains("taints removed by force", "production/first");
+                .contains("taints were removed by force", "production/first");
         assertThat(phase(in.dr, OURS, "web-vm-1")).isEqualTo("Running");
         awaitTaint(in);
     }

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  */
 final class Terminal {
 
-    private static final Pattern BLOCK = Pattern.compile("(?ms)^```\\n(.*?)^```$");
+    private static final Pattern BLOCK = Pattern.compile("(?ms)^```(\\w*)\\n(.*?)^```$");
 
     /** There is no terminal to ask on, so flags give the answer yes. */
     private static final String PROLOGUE =
@@ -55,19 +55,14 @@ final class Terminal {
         }
     }
 
-    /** Types all commands of a section of a page in docs, as they are printed, in one shell. */
-    String type(String page, String heading) {
+    /** Runs the commands under these headings of a page in docs, as printed, in one shell. */
+    String type(String page, String... headings) {
         try {
             String text = Files.readString(project.resolve("docs").resolve(page));
-            String section =
-                    text.substring(text.indexOf("\n## " + heading + "\n") + 1)
-                            .split("(?m)^## ", 3)[1];
             String commands =
-                    BLOCK.matcher(section)
-                            .results()
-                            .map(block -> block.group(1))
+                    Stream.of(headings)
+                            .map(heading -> commands(text, heading))
                             .collect(Collectors.joining("\n"));
-            assertThat(commands).as("%s: %s", page, heading).isNotEmpty();
             Process shell =
                     new ProcessBuilder("bash", "-exc", PROLOGUE + commands)
                             .directory(here.toFile())
@@ -83,6 +78,20 @@ final class Terminal {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);
         }
+    }
+
+    /** Blocks that name a language are sample output or files, not commands. */
+    private static String commands(String page, String heading) {
+        int start = page.indexOf("\n## " + heading + "\n");
+        assertThat(start).as("heading %s", heading).isNotNegative();
+        String commands =
+                BLOCK.matcher(page.substring(start).split("(?m)^## ", 3)[1])
+                        .results()
+                        .filter(block -> block.group(1).isEmpty())
+                        .map(block -> block.group(2))
+                        .collect(Collectors.joining("\n"));
+        assertThat(commands).as(heading).isNotEmpty();
+        return commands;
     }
 
     private static void copy(Path from, Path to) throws IOException {

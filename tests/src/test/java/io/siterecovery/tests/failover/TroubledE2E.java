@@ -43,7 +43,7 @@ class TroubledE2E {
         move(50, new Random(50));
     }
 
-    private static void move(int failovers, Random dice) {
+    private static void move(int failovers, Random random) {
         try (FailoverWorld in = new FailoverWorld(TroubledE2E::world)) {
             groups().forEach(
                             g ->
@@ -55,9 +55,9 @@ class TroubledE2E {
                                                     vms(g).toArray(String[]::new))));
             for (int ordered = 0; ordered < failovers; ) {
                 List<String> moved =
-                        groups().limit(Math.min(failovers - ordered, 1 + dice.nextInt(GROUPS)))
+                        groups().limit(Math.min(failovers - ordered, 1 + random.nextInt(GROUPS)))
                                 .toList();
-                new Round(in, dice, ordered).play(moved);
+                new Round(in, random, ordered).play(moved);
                 ordered += moved.size();
             }
         }
@@ -83,15 +83,15 @@ class TroubledE2E {
         void play(List<String> moved) {
             groups().forEach(g -> healthy(holder(g), NAMESPACE, g));
             List<String> orders = moved.stream().map(this::order).toList();
-            List<String> story = new ArrayList<>();
-            for (int troubles = 1 + dice.nextInt(3); troubles > 0; troubles--) {
+            List<String> trace = new ArrayList<>();
+            for (int faults = 1 + dice.nextInt(3); faults > 0; faults--) {
                 last(Duration.ofMillis(dice.nextInt(1_500)));
-                Trouble trouble = TROUBLES.get(dice.nextInt(TROUBLES.size()));
+                Trouble fault = TROUBLES.get(dice.nextInt(TROUBLES.size()));
                 Duration length = Duration.ofMillis(500 + dice.nextInt(5_000));
-                story.add(trouble + " for " + length.toMillis() + " ms");
-                trouble.befall(in, length);
+                trace.add(fault + " for " + length.toMillis() + " ms");
+                fault.befall(in, length);
             }
-            String told = "round from order " + number + " on: " + story;
+            String told = "round from order " + number + " on: " + trace;
             orders.forEach(order -> ends(order, told));
             groups().forEach(g -> runsWhereItIsHeld(g, told));
             assertThat(broken()).as(told).isEmpty();

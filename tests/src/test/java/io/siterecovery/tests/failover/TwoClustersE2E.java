@@ -37,7 +37,7 @@ class TwoClustersE2E {
             in.world.powerOff("cluster1");
             in.dr.apply(emergency(NAMESPACE, "on-drbds-word", "shop", false));
             assertThat(refusal(in.dr, NAMESPACE, "on-drbds-word"))
-                    .contains("order again with force: true");
+                    .contains("create a new Failover with force: true");
             in.dr.apply(emergency(NAMESPACE, "on-my-word", "shop", true));
             completes(in.dr, NAMESPACE, "on-my-word");
             in.world.powerOn("cluster1");
@@ -68,7 +68,7 @@ class TwoClustersE2E {
             completes(in.quorum, HUB, "last");
             in.quorum.ok("delete", "protect", "protect-shop", "-n", HUB, "--wait=false");
             await().atMost(TIMEOUT)
-                    .until(() -> vms.message("shop").contains("take it out of the group first"));
+                    .until(() -> vms.message("shop").contains("remove it from the group first"));
             in.primary.ok("delete", "pg", "shop", "-n", NAMESPACE, "--timeout=60s");
             // The object at the active site outlives its original, and ends the group.
             await().atMost(TIMEOUT)

@@ -62,7 +62,7 @@ class UserChangesE2E {
                 "pg",
                 "group-1",
                 condition("ReadyForFailover"),
-                "ConfigMap settings was changed on both sites");
+                "ConfigMap settings was changed at both sites");
         assertThat(field(in.primary, "cm", "settings", VALUE)).isEqualTo("at-home");
         in.primary.ok(
                 "annotate", "cm", "settings", "-n", NAMESPACE, "siterecovery.trilio.io/adopt=true");

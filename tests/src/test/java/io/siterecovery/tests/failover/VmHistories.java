@@ -1,7 +1,7 @@
 package io.siterecovery.tests.failover;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.siterecovery.failover.core.ownership.Claim;
+import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.sandbox.kubernetes.KubernetesApiServer;
 import io.siterecovery.sandbox.kubernetes.KubernetesApiServer.HistoryEntry;
@@ -66,7 +66,7 @@ final class VmHistories {
 
     /** I4: a VM that has seen a claim never sees an older one. */
     static List<String> olderClaims(KubernetesApiServer site) {
-        Map<String, Claim> highest = new HashMap<>();
+        Map<String, FencingToken> highest = new HashMap<>();
         List<String> older = new ArrayList<>();
         for (HistoryEntry entry : site.history()) {
             if (!entry.resource().equals(VMS)) {
@@ -82,10 +82,10 @@ final class VmHistories {
                             .path("annotations")
                             .path(ApiGroups.CLAIM)
                             .asText();
-            Claim.parse(written)
+            FencingToken.parse(written)
                     .ifPresent(
                             claim -> {
-                                Claim before = highest.put(shown(entry), claim);
+                                FencingToken before = highest.put(shown(entry), claim);
                                 if (before != null && before.isHigherThan(claim)) {
                                     older.add(site.name() + ": " + shown(entry) + " " + claim);
                                 }
@@ -133,7 +133,7 @@ final class VmHistories {
             HistoryEntry vm, KubernetesApiServer site, List<HistoryEntry> ownerships) {
         String claim =
                 vm.object().path("metadata").path("annotations").path(ApiGroups.CLAIM).asText();
-        return Claim.parse(claim)
+        return FencingToken.parse(claim)
                 .flatMap(
                         c ->
                                 ownerships.stream()

@@ -3,6 +3,7 @@ package io.siterecovery.tests.install;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.siterecovery.tests.architecture.MarkdownLinks;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ class ArchiveIT {
     @TempDir Path dir;
 
     @Test
-    void commands_run_without_a_checkout() throws Exception {
+    void commands_and_links_work_without_a_checkout() throws Exception {
         assumeTrue(
                 Files.exists(ROOT.resolve("site-manager/target/classes/web/index.html")),
                 "no archive is made without the web page, which needs Node.js");
@@ -34,19 +35,26 @@ class ArchiveIT {
         Path top = folder.resolve("site-recovery");
 
         assertThat(run(2, top, "env", SHOW_FLAGS, "bin/control-plane"))
-                .contains("KUBECONFIG is required", "TieredStopAtLevel=1");
+                .contains("KUBECONFIG is required", "-XX:MaxHeapSize=" + (1L << 30));
         assertThat(run(2, top, "env", SHOW_FLAGS, MANY + "true", "bin/control-plane"))
-                .contains(
-                        "TieredStopAtLevel=4",
-                        "compiler directives added",
-                        "KUBECONFIG is required");
+                .contains("KUBECONFIG is required", "-XX:MaxHeapSize=" + (2L << 30));
         assertThat(run(2, top, "env", MANY + "yes", "bin/control-plane"))
                 .contains("MANY_DEPLOYMENTS must be true or false, not \"yes\"");
         assertThat(run(2, top, "bin/tenant-manager")).contains("KUBECONFIG is required");
         assertThat(run(2, top, "bin/sandbox", "quickstart", "--such")).contains("Unknown option");
         assertThat(top.resolve("charts/site-recovery/files/crds/failover-crd.yaml")).exists();
+        assertThat(top.resolve("protection-group-crd.yaml")).exists();
+        assertThat(top.resolve("failover-crd.yaml")).exists();
+        assertThat(run(0, top, "./cmds/pgctl", "version", "--client")).contains("Client Version");
         assertThat(top.resolve("site-manager/target/lib/has-web-page")).exists();
         assertThat(top.resolve("helm/drbd-agent/files/agent/rbac.yaml")).exists();
+
+        MarkdownLinks links = new MarkdownLinks(top);
+        assertThat(links.broken()).as("broken links in the archive").isEmpty();
+        assertThat(links.all())
+                .allMatch(link -> link.target().startsWith(top))
+                .extracting(link -> link.target().getFileName().toString())
+                .contains("runbook.md", "openapi.yaml", "asyncapi.yaml");
     }
 
     /** The quickstart of a clone first builds everything. */

@@ -22,6 +22,7 @@ import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
+import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.siterecovery.tests.clusters.TestCluster;
 import java.io.IOException;
@@ -185,7 +186,10 @@ final class ChartPods implements AutoCloseable {
         Config config = Config.fromKubeconfig(server.administrator("kubelet"));
         config.setClientKeyAlgo("EC");
         config.setOnlyHttpWatches(true);
-        return new KubernetesClientBuilder().withConfig(config).build();
+        return new KubernetesClientBuilder()
+                .withHttpClientFactory(new JdkHttpClientFactory())
+                .withConfig(config)
+                .build();
     }
 
     private void eachNode(HasMetadata set, PodTemplateSpec template) throws Exception {

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The charts with the names, versions and values that people and their tools give them. */
@@ -28,7 +29,7 @@ class ChartVariantsIT {
 
     private static final YAMLMapper YAML = new YAMLMapper();
     private static final Path RELEASED = Path.of("src/test/resources/released/values");
-    private static final Map<String, String> LEAST =
+    private static final Map<String, String> MIN =
             Map.of(
                     "site-recovery",
                     " --set kafka.bootstrapServers=kafka:9093",
@@ -70,7 +71,7 @@ class ChartVariantsIT {
                 helm uninstall 1e3 -n 123
                 kubectl delete crds --all
                 """
-                        .formatted(chart, version, dir, LEAST.get(chart)));
+                        .formatted(chart, version, dir, MIN.get(chart)));
     }
 
     /** {@code helm upgrade --reuse-values} gives a new chart the values of the old one alone. */
@@ -90,7 +91,7 @@ class ChartVariantsIT {
                                 cp %3$s %2$s/%1$s/values.yaml
                                 helm template it %2$s/%1$s%4$s
                                 """
-                                        .formatted(chart, packed, released, LEAST.get(chart))))
+                                        .formatted(chart, packed, released, MIN.get(chart))))
                 .contains("kind: NetworkPolicy")
                 .as("a variable without a value")
                 .doesNotContainPattern("(?m)^ +value: *$");
@@ -186,7 +187,8 @@ class ChartVariantsIT {
         assertThat(helm.out("template", chart, "--set", values)).doesNotContain("kind: Kafka");
         assertThat(helm.err("template", chart, "--set", values + ",strimzi.create=true"))
                 .contains(
-                        "strimzi.listener=ingress cannot work", "loadbalancer, nodeport or route");
+                        "strimzi.listener=ingress is not supported",
+                        "loadbalancer, nodeport or route");
     }
 
     @Test
@@ -234,29 +236,31 @@ class ChartVariantsIT {
                 .orElseThrow();
     }
 
-    @Test
-    void many_deployments_add_options_to_the_command_of_the_image() throws Exception {
-        String image = Files.readString(Path.of("../images/control-plane/Containerfile"));
-        List<String> command =
-                new ArrayList<>(texts(YAML.readTree(image.replaceFirst("(?s).*ENTRYPOINT ", ""))));
-        command.addAll(
-                command.indexOf("@/app/jvm.options") + 1,
-                List.of(
-                        "@/app/many-deployments.options",
-                        "-XX:CompilerDirectivesFile=/app/many-deployments.json"));
+    @ParameterizedTest
+    @CsvSource({
+        "false, 1792Mi, 1792Mi",
+        "true, 1792Mi, 3584Mi",
+        "true, 3Gi, 3584Mi",
+        "true, 4Gi, 4Gi",
+        "true, 4000Mi, 4000Mi"
+    })
+    void many_deployments_raise_the_memory_and_never_lower_it(
+            boolean many, String given, String expected) throws Exception {
+        String values =
+                " --set controlPlane.manyDeployments=%s,controlPlane.memory=%s"
+                        .formatted(many, given);
+        JsonNode resources =
+                rendered("site-recovery", values).stream()
+                        .map(object -> object.at("/spec/template/spec/containers/0"))
+                        .filter(
+                                container ->
+                                        container.path("name").asText().equals("control-plane"))
+                        .findFirst()
+                        .orElseThrow()
+                        .path("resources");
 
-        assertThat(commands(" --set controlPlane.manyDeployments=true")).containsExactly(command);
-        assertThat(commands("")).isEmpty();
-        assertThat(image)
-                .contains(
-                        "COPY bin/jvm/many-deployments.options bin/jvm/many-deployments.json /app/");
-    }
-
-    private static List<List<String>> commands(String values) throws Exception {
-        return rendered("site-recovery", values).stream()
-                .map(object -> texts(object.at("/spec/template/spec/containers/0/command")))
-                .filter(command -> !command.isEmpty())
-                .toList();
+        assertThat(resources.at("/requests/memory").asText()).isEqualTo(expected);
+        assertThat(resources.at("/limits/memory").asText()).isEqualTo(expected);
     }
 
     private static List<String> texts(JsonNode list) {
@@ -267,7 +271,7 @@ class ChartVariantsIT {
         String printed =
                 helm.type(
                         "helm template it ./charts/%s%s%s 2> /dev/null"
-                                .formatted(chart, LEAST.get(chart), more));
+                                .formatted(chart, MIN.get(chart), more));
         List<JsonNode> objects = new ArrayList<>();
         try (MappingIterator<JsonNode> all = YAML.readerFor(JsonNode.class).readValues(printed)) {
             all.forEachRemaining(objects::add);

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ChartsIT {
 
     private static final String CHARTS = Path.of("..", "charts").toAbsolutePath().toString() + "/";
-    private static final List<String> LEAST =
+    private static final List<String> MIN =
             List.of("kafka.bootstrapServers=kafka:9093", "clusterName=cluster1");
 
     @TempDir static Path dir;
@@ -59,7 +59,7 @@ class ChartsIT {
     }
 
     private static String least(String chart) {
-        return LEAST.get(chart.equals("site-recovery") ? 0 : 1);
+        return MIN.get(chart.equals("site-recovery") ? 0 : 1);
     }
 
     @ParameterizedTest

@@ -3,13 +3,12 @@ package io.siterecovery.tests.install;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.platform.Metric;
+import io.siterecovery.tests.architecture.MarkdownLinks;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
@@ -44,12 +43,7 @@ class MonitoringFilesTest {
     void each_alert_links_a_part_of_a_page() throws Exception {
         for (String link : words(Pattern.compile("docs/\\S+#\\S+"), "alerts.yaml")) {
             String[] parts = link.split("#", 2);
-            List<String> anchors =
-                    Files.readAllLines(ROOT.resolve(parts[0])).stream()
-                            .filter(line -> line.startsWith("#"))
-                            .map(MonitoringFilesTest::anchor)
-                            .toList();
-            assertThat(anchors).as(link).contains(parts[1]);
+            assertThat(MarkdownLinks.anchors(ROOT.resolve(parts[0]))).as(link).contains(parts[1]);
         }
     }
 
@@ -77,13 +71,6 @@ class MonitoringFilesTest {
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor(1, TimeUnit.MINUTES)).isTrue();
         assertThat(process.exitValue()).as(said).isZero();
-    }
-
-    private static String anchor(String heading) {
-        return heading.replaceFirst("^#+ ", "")
-                .toLowerCase(Locale.ROOT)
-                .replaceAll("[^a-z0-9 -]", "")
-                .replace(' ', '-');
     }
 
     private static Set<String> words(Pattern pattern, String file) throws Exception {

@@ -111,16 +111,16 @@ class PlaybooksIT {
                 Files.readString(home.resolve(".kube/config-cluster2"))
                         .replaceAll("https://\\S+", "https://127.0.0.1:" + closedPort()));
         assertThat(run(2, List.of("bash", "-c", typed)))
-                .contains("qourum_cluster is no setting: ansible/settings.yml has them all")
-                .contains("off does not answer with the kubeconfig")
+                .contains("qourum_cluster is not a known setting: see ansible/settings.yml")
+                .contains("off is unreachable with kubeconfig")
                 .contains(
-                        "The ClusterRoleBinding siterecovery-drbd-agent on cluster1 gives rights to"
-                                + " drbd-agent, which the chart would take away")
-                .contains("as the release other in the namespace elsewhere: upgrade that one")
+                        "ClusterRoleBinding siterecovery-drbd-agent on cluster1 grants permissions to"
+                                + " drbd-agent, and the chart would revoke them")
+                .contains("as release other in namespace elsewhere. Upgrade that release")
                 .contains("Nothing was changed.")
-                .contains("cluster1 has no KubeVirt")
-                .contains("cluster1 has no storage class of linstor.csi.linbit.com")
-                .contains("LINSTOR's satellites in cluster1 do not tolerate the taint")
+                .contains("KubeVirt is not installed on cluster1")
+                .contains("cluster1 has no storage class with provisioner linstor.csi.linbit.com")
+                .contains("The LINSTOR satellites on cluster1 do not tolerate the taint")
                 .contains("kafka_bootstrap_servers is missing")
                 .contains("create secret generic control-plane-kafka")
                 .contains("create secret generic ca --from-file=ca.crt")
@@ -141,6 +141,9 @@ class PlaybooksIT {
         assertThat(kubectl("cluster3", "-n dr-prod get drp,pz -o wide"))
                 .contains("drbd-operator")
                 .containsPattern("prod +C +cluster1 +cluster2");
+        String label = "-o jsonpath={.spec.template.metadata.labels.app}";
+        assertThat(kubectl("cluster3", "-n site-recovery get deployment control-plane " + label))
+                .isEqualTo("protection-controller");
     }
 
     private static void prepareSites(List<KubernetesApiServer> sites, String quorum)

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The behaviour of Kafka on which the product relies, one test for each promise. A subclass starts
@@ -56,34 +58,21 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class KafkaContract {
 
-    /** A broker with SCRAM-SHA-512, rights that are denied unless given, and this super user. */
-    interface Broker extends AutoCloseable {
-        Map<String, String> superUser();
-
-        Map<String, String> client(String user, String password);
-
-        @Override
-        void close();
-    }
-
-    private Broker broker;
+    private TestKafka broker;
     private Admin admin;
     private Access access;
 
-    abstract Broker start() throws Exception;
+    abstract TestKafka start(Path dir);
 
     @BeforeAll
-    void open() throws Exception {
-        broker = start();
-        admin = Admin.create(Map.<String, Object>copyOf(broker.superUser()));
+    void open(@TempDir Path dir) throws Exception {
+        broker = start(dir);
+        admin = broker.admin();
         access = new Access(admin);
     }
 
     @AfterAll
     void shut() throws Exception {
-        if (admin != null) {
-            admin.close(Duration.ofSeconds(1));
-        }
         if (broker != null) {
             broker.close();
         }
@@ -105,7 +94,7 @@ abstract class KafkaContract {
                         "0.001",
                         "delete.retention.ms",
                         "8000"));
-        try (var producer = producer(broker.superUser())) {
+        try (var producer = producer(broker.adminProperties())) {
             for (int i = 0; i < 50; i++) {
                 write(producer, "compacted", "stays", "value " + i);
                 write(producer, "compacted", "goes", "value " + i);
@@ -134,7 +123,7 @@ abstract class KafkaContract {
     void order_holds_in_a_key_and_an_idempotent_producer_writes_once() throws Exception {
         topic("ordered", 3, Map.of());
         List<RecordMetadata> written = new ArrayList<>();
-        try (var producer = producer(broker.superUser())) {
+        try (var producer = producer(broker.adminProperties())) {
             List<Future<RecordMetadata>> sent = new ArrayList<>();
             for (int i = 0; i < 600; i++) {
                 sent.add(
@@ -167,7 +156,7 @@ abstract class KafkaContract {
     void the_broker_sets_the_timestamp_of_a_record() throws Exception {
         topic("dated", 1, Map.of("message.timestamp.type", "LogAppendTime"));
         Instant before = Instant.now();
-        try (var producer = producer(broker.superUser())) {
+        try (var producer = producer(broker.adminProperties())) {
             producer.send(new ProducerRecord<>("dated", null, 1L, "key", "value"))
                     .get(20, TimeUnit.SECONDS);
         }
@@ -182,8 +171,8 @@ abstract class KafkaContract {
         topic("ends", 1, Map.of());
         var partition = new TopicPartition("ends", 0);
         assertThat(end(partition)).isZero();
-        try (var producer = producer(broker.superUser());
-                var consumer = consumer(broker.superUser(), null)) {
+        try (var producer = producer(broker.adminProperties());
+                var consumer = consumer(broker.adminProperties(), null)) {
             for (int i = 1; i <= 20; i++) {
                 write(producer, "ends", "key", "value");
                 // An acknowledged record counts in the end offset at once, for the admin client and
@@ -221,7 +210,7 @@ abstract class KafkaContract {
         Map<String, String> reader = user("dr-a.reader", "secret");
         access.allow("dr-a.reader", ResourceType.TOPIC, "dr-a.", AclOperation.READ);
         access.allow("dr-a.reader", ResourceType.GROUP, "dr-a.", AclOperation.READ);
-        try (var producer = producer(broker.superUser())) {
+        try (var producer = producer(broker.adminProperties())) {
             write(producer, "dr-a.clusters", "key", "value");
         }
         soon().until(() -> read(reader, "dr-a.clusters", "dr-a.reader").size() == 1);
@@ -326,12 +315,12 @@ abstract class KafkaContract {
     private Map<String, String> user(String name, String password) throws Exception {
         access.user(name, password);
         soon().until(() -> canLogIn(name, password));
-        return broker.client(name, password);
+        return broker.clientProperties(name, password);
     }
 
     private boolean canLogIn(String user, String password) throws Exception {
         try (Admin asUser =
-                Admin.create(Map.<String, Object>copyOf(broker.client(user, password)))) {
+                Admin.create(Map.<String, Object>copyOf(broker.clientProperties(user, password)))) {
             get(asUser.describeCluster().nodes());
             return true;
         } catch (ExecutionException e) {
@@ -349,7 +338,7 @@ abstract class KafkaContract {
     }
 
     private List<ConsumerRecord<String, String>> readAll(String topic) {
-        return read(broker.superUser(), topic, null);
+        return read(broker.adminProperties(), topic, null);
     }
 
     private static ConditionFactory soon() {

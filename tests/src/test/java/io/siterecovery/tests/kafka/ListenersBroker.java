@@ -1,6 +1,5 @@
 package io.siterecovery.tests.kafka;
 
-import io.siterecovery.sandbox.kafka.EmbeddedKafka;
 import io.siterecovery.sandbox.kubernetes.auth.CertificateAuthority;
 import io.siterecovery.sandbox.kubernetes.auth.User;
 import java.nio.file.Path;
@@ -22,7 +21,7 @@ public final class ListenersBroker implements AutoCloseable {
     private static final String CERTIFICATES = "CERTIFICATES";
 
     private final CertificateAuthority authority = new CertificateAuthority("kafka", false);
-    private final EmbeddedKafka kafka;
+    private final TestKafka kafka;
 
     public ListenersBroker(Path dir) {
         this(dir, Map.of());
@@ -54,10 +53,10 @@ public final class ListenersBroker implements AutoCloseable {
                 passwords + "plain.sasl.jaas.config",
                 "org.apache.kafka.common.security.plain.PlainLoginModule required" + users + ";");
         settings.putAll(more);
-        kafka = EmbeddedKafka.start(dir, 0, settings);
+        kafka = TestKafka.embedded(dir, settings);
     }
 
-    public EmbeddedKafka kafka() {
+    public TestKafka kafka() {
         return kafka;
     }
 

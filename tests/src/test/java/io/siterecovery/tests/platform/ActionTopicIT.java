@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.events.Topics;
 import io.siterecovery.platform.Configuration;
-import io.siterecovery.sandbox.kafka.EmbeddedKafka;
 import io.siterecovery.tenants.adapter.KafkaAccess;
 import io.siterecovery.tenants.core.KafkaPlan;
 import io.siterecovery.tenants.core.Limits;
+import io.siterecovery.tests.kafka.TestKafka;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.util.List;
@@ -43,13 +43,13 @@ class ActionTopicIT {
     @Test
     void only_instances_of_the_control_plane_write_it() throws Exception {
         Vertx vertx = Vertx.vertx();
-        try (EmbeddedKafka kafka = EmbeddedKafka.start(dir, 0);
+        try (TestKafka kafka = TestKafka.start(dir);
                 KafkaAccess access = tenantManager(vertx, kafka)) {
             List.of(POOLED, CONTROLLER, READER, AGENTS)
                     .forEach(user -> kafka.createUser(user, PASSWORD));
             KafkaPlan pooled = KafkaPlan.ofDeployment("prod", Limits.DEFAULTS, Set.of(SITE));
             List.of(pooled, KafkaPlan.ofSite(SITE), KafkaPlan.ofSite(OTHER_SITE))
-                    .forEach(access::establish);
+                    .forEach(access::ensure);
             // The ACL that installations had before there were actions.
             kafka.allow(POOLED, topics("dr-"), AclOperation.WRITE, AclOperation.DESCRIBE);
 
@@ -58,19 +58,19 @@ class ActionTopicIT {
                 assertThat(writes(kafka, user, SITE)).as(user).isFalse();
             }
 
-            access.establish(pooled.withActions("prod", Set.of(SITE)));
+            access.ensure(pooled.withActions("prod", Set.of(SITE)));
             soon().until(() -> writes(kafka, CONTROLLER, SITE));
             assertThat(writes(kafka, CONTROLLER, OTHER_SITE)).isFalse();
             assertThat(writes(kafka, READER, SITE)).isFalse();
 
-            access.establish(pooled);
+            access.ensure(pooled);
             soon().until(() -> !writes(kafka, CONTROLLER, SITE));
         } finally {
             get(vertx.close());
         }
     }
 
-    private static KafkaAccess tenantManager(Vertx vertx, EmbeddedKafka kafka) throws Exception {
+    private static KafkaAccess tenantManager(Vertx vertx, TestKafka kafka) throws Exception {
         kafka.createUser("manager", PASSWORD);
         kafka.allow(
                 "manager",
@@ -92,7 +92,7 @@ class ActionTopicIT {
                 vertx, Configuration.load(environment).kafka(), 1, UnwritableEvents.create());
     }
 
-    private static boolean writes(EmbeddedKafka kafka, String user, String site) throws Exception {
+    private static boolean writes(TestKafka kafka, String user, String site) throws Exception {
         try (var producer =
                 new KafkaProducer<>(
                         Map.<String, Object>copyOf(kafka.clientProperties(user, PASSWORD)),

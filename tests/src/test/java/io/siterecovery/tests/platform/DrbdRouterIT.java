@@ -163,11 +163,15 @@ class DrbdRouterIT extends WatchersScene {
     }
 
     private void beat(String topic, String node) throws Exception {
-        AgentBeat beat = new AgentBeat(node, "inc", sequence, true, Instant.EPOCH, Map.of());
+        AgentBeat heartbeat = new AgentBeat(node, "inc", sequence, true, Instant.EPOCH, Map.of());
         get(
                 world.events
                         .writer()
-                        .publish(topic, node, beat, headers(EventType.AGENT_BEAT, node, sequence)));
+                        .publish(
+                                topic,
+                                node,
+                                heartbeat,
+                                headers(EventType.AGENT_BEAT, node, sequence)));
     }
 
     private static EventHeaders headers(EventType type, String key, long sequence) {
@@ -176,9 +180,9 @@ class DrbdRouterIT extends WatchersScene {
     }
 
     private static long beatOf(Reading reading) {
-        if (reading.latest().get("cluster1") instanceof RoutedBeats beats) {
-            RoutedBeats.RoutedBeat beat = beats.beats().get("n1");
-            return beat != null && beat.complete() ? beat.sequence() : -1;
+        if (reading.latest().get("cluster1") instanceof RoutedBeats heartbeats) {
+            RoutedBeats.RoutedBeat heartbeat = heartbeats.beats().get("n1");
+            return heartbeat != null && heartbeat.complete() ? heartbeat.sequence() : -1;
         }
         return -1;
     }

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.siterecovery.events.Topics;
 import io.siterecovery.model.SecretText;
 import io.siterecovery.platform.Configuration;
-import io.siterecovery.sandbox.kafka.EmbeddedKafka;
 import io.siterecovery.tenants.adapter.KafkaAccess;
 import io.siterecovery.tenants.core.KafkaCredential;
 import io.siterecovery.tenants.core.KafkaPlan;
 import io.siterecovery.tenants.core.Limits;
+import io.siterecovery.tests.kafka.TestKafka;
 import io.vertx.core.Context;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -61,15 +61,15 @@ class HostedKafkaIT {
 
     @TempDir Path dir;
     private final Vertx vertx = Vertx.vertx();
-    private EmbeddedKafka kafka;
+    private TestKafka kafka;
     private KafkaAccess access;
     private Context context;
 
     @BeforeEach
     void start() throws Exception {
         kafka =
-                EmbeddedKafka.start(
-                        dir, 0, Map.of("create.topic.policy.class.name", Policy.class.getName()));
+                TestKafka.embedded(
+                        dir, Map.of("create.topic.policy.class.name", Policy.class.getName()));
         kafka.createUser("manager", "secret");
         for (String prefix : Set.of("dr-", "site-")) {
             kafka.allow(
@@ -120,8 +120,8 @@ class HostedKafkaIT {
         assertThat(on(() -> access.missing(names))).contains("topic dr-prod.operations");
         on(
                 () -> {
-                    access.establish(plan);
-                    access.establish(KafkaPlan.ofPlatform());
+                    access.ensure(plan);
+                    access.ensure(KafkaPlan.ofPlatform());
                     return true;
                 });
         // Resources that the brokers do not show must not count as lost, because they would be
@@ -130,7 +130,7 @@ class HostedKafkaIT {
         soon().until(() -> kafka.admin().listTopics().names().get().contains(Topics.TENANTS));
         KafkaCredential credential = KafkaCredential.of(user, SecretText.of("secret"));
         assertThat(on(() -> access.users().ensure(credential))).isFalse();
-        assertThat(access.users().areCreated(credential)).isFalse();
+        assertThat(access.users().canCreate(credential)).isFalse();
         kafka.createUser(user, "secret");
         assertThat(on(() -> access.users().ensure(credential))).isTrue();
         on(
@@ -153,7 +153,7 @@ class HostedKafkaIT {
         KafkaCredential restored =
                 KafkaCredential.of("dr-prod.reader-a", SecretText.of("from the backup"));
         soon().until(() -> on(() -> access.users().ensure(restored)));
-        assertThat(access.users().areCreated(restored)).isTrue();
+        assertThat(access.users().canCreate(restored)).isTrue();
     }
 
     private <T> T on(Callable<T> work) throws Exception {

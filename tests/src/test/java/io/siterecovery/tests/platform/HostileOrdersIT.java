@@ -54,7 +54,7 @@ class HostileOrdersIT {
                     "clusterrolebindings",
                     false);
 
-    private static final Duration MOST_AT_ONCE = Duration.ofMillis(50);
+    private static final Duration MAX_AT_ONCE = Duration.ofMillis(50);
     private static final long FLAT = 8 << 20;
     private static final int ROUNDS = 5;
     private static final int RECORDS = 150;
@@ -141,7 +141,7 @@ class HostileOrdersIT {
         // A blocking task blocks the loop in each run. Other delays of the JVM do not repeat.
         List<String> late = List.of("not measured");
         for (int round = 0; round < ROUNDS && !late.isEmpty(); round++) {
-            try (EventLoopTime loops = new EventLoopTime(vertx, MOST_AT_ONCE)) {
+            try (EventLoopTime loops = new EventLoopTime(vertx, MAX_AT_ONCE)) {
                 refused(kubeconfigs, bodies);
                 parked("hostile-" + round);
                 late = loops.late();
@@ -172,7 +172,8 @@ class HostileOrdersIT {
             assertThat(send("POST", "/api/v1/deployments", body).code()).isEqualTo(403);
             assertThat(send("PATCH", any, body).code()).isEqualTo(404);
             for (String verb : List.of(":cordon", "/credentials:rotate", "/sites:replace")) {
-                assertThat(send("POST", any + verb, body).text()).contains("you may not see it");
+                assertThat(send("POST", any + verb, body).text())
+                        .contains("you do not have permission to view it");
             }
         }
         token = "unknown";

@@ -73,7 +73,7 @@ class InspectionIT {
                         .formatted(name, spec));
     }
 
-    private static InspectionResult.Answered inspect(Vertx vertx, String kubeconfig)
+    private static InspectionResult.Reachable inspect(Vertx vertx, String kubeconfig)
             throws Exception {
         CompletableFuture<InspectionResult> seen = new CompletableFuture<>();
         VerticleBase look =
@@ -94,6 +94,6 @@ class InspectionIT {
                 vertx.deployVerticle(
                         look,
                         new DeploymentOptions().setThreadingModel(ThreadingModel.VIRTUAL_THREAD)));
-        return (InspectionResult.Answered) seen.get();
+        return (InspectionResult.Reachable) seen.get();
     }
 }

@@ -112,9 +112,9 @@ class InstancesIT {
         soon().until(() -> turns.size() == 3 && runners().size() == 1);
         nobodyRanTwice();
 
-        int port = world.stopKafka();
+        world.kafka().stop();
         soon().until(() -> readiness(one).getJsonObject("missing").containsKey("(kafka)"));
-        world.restartKafka(port);
+        world.kafka().resume();
         soon().until(() -> isReady(one));
         assertThat(turns).hasSize(3);
     }

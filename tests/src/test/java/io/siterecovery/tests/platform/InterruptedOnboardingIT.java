@@ -14,9 +14,9 @@ import io.siterecovery.platform.Configuration;
 import io.siterecovery.platform.KubernetesJson;
 import io.siterecovery.sandbox.kubernetes.KubernetesApiServer;
 import io.siterecovery.tenants.adapter.KafkaAccess;
-import io.siterecovery.tenants.core.DeploymentOrder;
-import io.siterecovery.tenants.core.DeploymentOrder.Cluster;
-import io.siterecovery.tenants.core.DeploymentOrder.Clusters;
+import io.siterecovery.tenants.core.DeploymentRequest;
+import io.siterecovery.tenants.core.DeploymentRequest.Cluster;
+import io.siterecovery.tenants.core.DeploymentRequest.Clusters;
 import io.siterecovery.tenants.core.Manifests;
 import io.siterecovery.tenants.reconciler.DeploymentReconciler;
 import io.vertx.core.Vertx;
@@ -173,13 +173,13 @@ class InterruptedOnboardingIT {
                         () ->
                                 assertThat(deletions())
                                         .contains(
-                                                "Deleted Secret site-recovery/order-told on quorum: the deployment that it requested exists now",
+                                                "Deleted Secret site-recovery/order-told on quorum: the requested deployment has been created",
                                                 "Deleted Secret dr-told/kafka-reader on quorum: its deployment is being removed",
                                                 "Deleted ResourceQuota dr-told/site-recovery on quorum",
                                                 "Deleted Kafka topics dr-told.",
                                                 "Deleted Kafka user dr-told.",
                                                 "Deleted Kafka ACLs of dr-told.",
-                                                "-agents on quorum: no deployment uses its site any more")
+                                                "-agents on quorum: its site is no longer used by any deployment")
                                         .doesNotContain("deny-all"));
     }
 
@@ -313,8 +313,8 @@ class InterruptedOnboardingIT {
         }
     }
 
-    private DeploymentOrder order(String name) {
-        return new DeploymentOrder(
+    private DeploymentRequest order(String name) {
+        return new DeploymentRequest(
                 name,
                 null,
                 new Clusters(cluster(world.primary), cluster(world.dr)),

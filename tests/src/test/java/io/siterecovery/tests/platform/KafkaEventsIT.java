@@ -15,7 +15,7 @@ import io.siterecovery.platform.Metric;
 import io.siterecovery.platform.ReceivedEvent;
 import io.siterecovery.platform.Subscription;
 import io.siterecovery.platform.kafka.KafkaEvents;
-import io.siterecovery.sandbox.kafka.EmbeddedKafka;
+import io.siterecovery.tests.kafka.TestKafka;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.nio.charset.StandardCharsets;
@@ -24,18 +24,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
@@ -49,13 +45,13 @@ class KafkaEventsIT {
 
     @TempDir Path dir;
     private final SimpleMeterRegistry metrics = new SimpleMeterRegistry();
-    private EmbeddedKafka kafka;
+    private TestKafka kafka;
     private Vertx vertx;
     private KafkaEvents events;
 
     @BeforeEach
     void start() {
-        kafka = EmbeddedKafka.start(dir, 0);
+        kafka = TestKafka.start(dir);
         kafka.createTopic(TOPIC, true, 1);
         kafka.createTopic(Topics.poison("prod"), false, 1);
         vertx = Vertx.vertx();
@@ -114,76 +110,21 @@ class KafkaEventsIT {
         assertThat(first).hasSize(702);
     }
 
-    /** A deployment that starts reads its topics twice. */
     @Test
-    void a_second_reader_gets_what_was_just_read_without_the_broker() throws Exception {
-        String topic = Topics.clusters("staging");
-        kafka.createTopic(topic, false, 1);
-        for (int i = 0; i < 300; i++) {
-            events.writer().publish(topic, "k" + i, fact(i), headers("k" + i));
-        }
-        get(events.writer().publish(topic, "last", fact(0), headers("last")));
-        get(events.reader().subscribe(topic, "staging", event -> {}).caughtUp());
-        kafka.admin()
-                .deleteRecords(
-                        Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(301)))
-                .all()
-                .get(30, TimeUnit.SECONDS);
-
-        List<Long> second = new CopyOnWriteArrayList<>();
-        get(
-                events.reader()
-                        .subscribe(topic, "staging", event -> second.add(event.offset()))
-                        .caughtUp());
-        assertThat(second).hasSize(301);
-        get(events.writer().publish(topic, "after", fact(1), headers("after")));
-        soon().until(() -> second.size() == 302);
-        assertThat(second).isSorted().doesNotHaveDuplicates();
-    }
-
-    @Test
-    void a_reader_ahead_gets_own_events_once_and_before_they_are_written() throws Exception {
-        get(publish("before", 0));
-        List<String> heard = new CopyOnWriteArrayList<>();
+    @SuppressWarnings("deprecation")
+    void the_deprecated_calls_of_released_modules_go_through_the_broker() throws Exception {
+        List<String> received = new CopyOnWriteArrayList<>();
         Subscription subscription =
                 events.reader()
                         .subscribeAhead(
-                                TOPIC, "prod", event -> heard.add(event.key() + event.offset()));
+                                TOPIC, "prod", event -> received.add(event.key() + event.offset()));
         get(subscription.caughtUp());
+
+        assertThat(events.writer().tell(TOPIC, "told", fact(0), Instant.EPOCH)).isFalse();
         get(publish("k", 1));
-        soon().until(() -> subscription.position() == 2);
-        assertThat(heard).containsExactly("before0", "k" + ReceivedEvent.AHEAD);
-    }
 
-    /** Its subscribers have them already, and each poll costs about a millisecond. */
-    @Test
-    void own_events_are_read_back_once_a_second() throws Exception {
-        Subscription subscription = events.reader().subscribeAhead(TOPIC, "prod", event -> {});
-        get(subscription.caughtUp());
-        Set<Long> positions = new HashSet<>();
-        long begun = System.nanoTime();
-        for (int i = 0; i < 50; i++) {
-            get(publish("k" + i, i));
-            positions.add(subscription.position());
-        }
-        long seconds = Duration.ofNanos(System.nanoTime() - begun).toSeconds();
-        assertThat(positions).hasSizeLessThan((int) seconds + 4);
-        soon().until(() -> subscription.position() == 50);
-    }
-
-    @Test
-    void a_new_reader_ahead_is_caught_up_only_after_events_in_flight() throws Exception {
-        get(publish("before", 0));
-        for (int i = 0; i < 100; i++) {
-            publish("k" + i, i);
-            Set<String> heard = ConcurrentHashMap.newKeySet();
-            Subscription subscription =
-                    events.reader().subscribeAhead(TOPIC, "prod", event -> heard.add(event.key()));
-            publish("complete", i);
-            get(subscription.caughtUp());
-            assertThat(heard).contains("complete", "k" + i);
-            subscription.close();
-        }
+        soon().until(() -> subscription.position() == 1);
+        assertThat(received).containsExactly("k0");
     }
 
     @Test
@@ -284,8 +225,7 @@ class KafkaEventsIT {
                     last.put(event.key(), ((ReachabilityFact) event.data()).complete());
                 });
         get(publish("k", 0));
-        int port = kafka.port();
-        kafka.close();
+        kafka.stop();
         List<Future<Long>> sent = new ArrayList<>();
         for (int i = 0; i < 200; i++) {
             sent.add(publish("k" + i % 10, i));
@@ -299,7 +239,7 @@ class KafkaEventsIT {
                                     new ReachabilityFact(true, true, Instant.EPOCH, "", "end"),
                                     headers("k" + i)));
         }
-        kafka = EmbeddedKafka.start(dir, port);
+        kafka.resume();
         for (Future<Long> one : sent) {
             get(one);
         }
@@ -334,24 +274,22 @@ class KafkaEventsIT {
         EventWriter held = events.writer("prod", OptionalInt.of(1_024));
         String large = "x".repeat(900_000);
         for (int i = 0; i < 20; i++) {
-            get(held.publish(TOPIC, "much", said(large + i), headers("much")));
+            get(held.publish(TOPIC, "c/Pod/n/much", said(large + i), headers("much")));
             if (held.written("prod") > 16 << 20) {
                 break;
             }
         }
-        List<String> heard = new CopyOnWriteArrayList<>();
-        get(events.reader().subscribeAhead(TOPIC, "prod", e -> heard.add(e.key())).caughtUp());
         long end = get(held.endOffset(TOPIC));
-        Future<Long> first = held.publish(TOPIC, "k", said("first"), headers("k"));
-        Future<Long> last = held.publish(TOPIC, "k", said("last"), headers("k"));
-        soon().until(() -> heard.stream().filter("k"::equals).count() == 2);
+        Future<Long> first = held.publish(TOPIC, "c/Pod/n/k", said("first"), headers("k"));
+        Future<Long> last = held.publish(TOPIC, "c/Pod/n/k", said("last"), headers("k"));
+
         soon().until(first::failed);
         get(events.writer().publish(TOPIC, "others", said(""), headers("others")));
         assertThat(last.isComplete()).isFalse();
 
         get(held.publish(Topics.operations("prod"), "step", said(""), headers("step")));
         assertThat(get(last)).isEqualTo(end + 1);
-        get(held.publish(TOPIC, "next", said(large), headers("next")));
+        get(held.publish(TOPIC, "c/Pod/n/next", said(large), headers("next")));
     }
 
     @Test

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
-import io.siterecovery.failover.adapter.OrdererPolicyCheck;
+import io.siterecovery.failover.adapter.RequesterPolicyCheck;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.FencePolicy;
 import io.siterecovery.model.OrdererPolicy;
@@ -101,7 +101,7 @@ class OrdererPolicyIT {
     }
 
     private static boolean vouches(KubernetesCluster cluster, ResourceKind kind) throws Exception {
-        return get(OrdererPolicyCheck.read(cluster, OrdererPolicy.CENTRAL, kind)).isPresent();
+        return get(RequesterPolicyCheck.read(cluster, OrdererPolicy.CENTRAL, kind)).isPresent();
     }
 
     @Test

@@ -104,7 +104,7 @@ class OwnAccountsIT {
 
     @Test
     void refused_rights_hold_up_neither_topics_nor_users() throws Exception {
-        access.establish(KafkaPlan.ofDeployment("prod", Limits.DEFAULTS, Set.of()));
+        access.ensure(KafkaPlan.ofDeployment("prod", Limits.DEFAULTS, Set.of()));
         soon().until(
                         () ->
                                 broker.kafka()
@@ -115,7 +115,7 @@ class OwnAccountsIT {
                                         .contains(Topics.operations("prod")));
         KafkaCredential ours = KafkaCredential.of("dr-prod.reader-a", SecretText.of("secret"));
         assertThat(access.users().ensure(ours)).as("is taken, but not let in").isFalse();
-        assertThat(access.users().areCreated(ours)).isFalse();
+        assertThat(access.users().canCreate(ours)).isFalse();
         KafkaCredential theirs =
                 new KafkaCredential(
                         Map.of(

@@ -65,10 +65,14 @@ class RightsTest {
     @Test
     void roles_allow_list_and_watch_for_each_watched_kind() throws Exception {
         for (WatchedKind kind : WatchedKind.ofWorkloadCluster()) {
-            assertThat(verbs(WORKLOAD, kind.resource())).as(kind.name()).contains("list", "watch");
+            assertThat(verbs(WORKLOAD, kind.resource()))
+                    .as(kind.toString())
+                    .contains("list", "watch");
         }
         for (WatchedKind kind : WatchedKind.ofQuorumCluster()) {
-            assertThat(verbs(QUORUM, kind.resource())).as(kind.name()).contains("list", "watch");
+            assertThat(verbs(QUORUM, kind.resource()))
+                    .as(kind.toString())
+                    .contains("list", "watch");
         }
     }
 

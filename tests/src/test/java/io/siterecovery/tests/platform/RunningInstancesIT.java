@@ -3,9 +3,9 @@ package io.siterecovery.tests.platform;
 import static org.awaitility.Awaitility.await;
 
 import io.siterecovery.events.Topics;
-import io.siterecovery.sandbox.kafka.EmbeddedKafka;
 import io.siterecovery.tenants.adapter.RunningInstances;
-import io.siterecovery.tenants.adapter.RunningInstances.Answer;
+import io.siterecovery.tenants.adapter.RunningInstances.Availability;
+import io.siterecovery.tests.kafka.TestKafka;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -25,20 +25,20 @@ class RunningInstancesIT {
 
     @Test
     void a_deployment_without_an_instance_of_its_kind_is_known() {
-        EmbeddedKafka kafka = EmbeddedKafka.start(dir, 0);
+        TestKafka kafka = TestKafka.start(dir);
         try (RunningInstances instances =
                 new RunningInstances(Admin.create(new HashMap<>(kafka.adminProperties())))) {
             comesAndGoes(kafka, instances);
             await().atMost(TIMEOUT)
-                    .until(() -> instances.any(Topics.POOLED_INSTANCES) == Answer.SILENT);
+                    .until(() -> instances.any(Topics.POOLED_INSTANCES) == Availability.SILENT);
         }
     }
 
-    private static void comesAndGoes(EmbeddedKafka started, RunningInstances instances) {
-        try (EmbeddedKafka kafka = started) {
+    private static void comesAndGoes(TestKafka started, RunningInstances instances) {
+        try (TestKafka kafka = started) {
             kafka.createTopic("site-recovery.tenants", true, 1);
             String pooled = Topics.POOLED_INSTANCES;
-            await().atMost(TIMEOUT).until(() -> instances.any(pooled) == Answer.NONE);
+            await().atMost(TIMEOUT).until(() -> instances.any(pooled) == Availability.NONE);
             Map<String, Object> member = new HashMap<>(kafka.adminProperties());
             member.put("group.id", pooled);
             try (KafkaConsumer<byte[], byte[]> instance =
@@ -49,12 +49,12 @@ class RunningInstancesIT {
                         .until(
                                 () -> {
                                     instance.poll(Duration.ofMillis(100));
-                                    return instances.any(pooled) == Answer.SOME;
+                                    return instances.any(pooled) == Availability.SOME;
                                 });
                 String dedicated = Topics.dedicatedInstances("prod");
-                await().atMost(TIMEOUT).until(() -> instances.any(dedicated) == Answer.NONE);
+                await().atMost(TIMEOUT).until(() -> instances.any(dedicated) == Availability.NONE);
             }
-            await().atMost(TIMEOUT).until(() -> instances.any(pooled) == Answer.NONE);
+            await().atMost(TIMEOUT).until(() -> instances.any(pooled) == Availability.NONE);
         }
     }
 }

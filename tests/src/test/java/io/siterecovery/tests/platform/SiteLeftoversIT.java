@@ -122,7 +122,7 @@ class SiteLeftoversIT {
         assertThat(group.at("/status/state").asText()).isEqualTo("Failed");
         assertThat(group.at("/status/replicationHealth").asText()).isEqualTo("Unknown");
         assertThat(group.at("/status/conditions/0/message").asText())
-                .startsWith("nothing protects this group");
+                .startsWith("this group is no longer protected");
     }
 
     private static VerticleBase removal(KubernetesCluster site) {

@@ -11,7 +11,7 @@ import io.siterecovery.tenants.adapter.DeletionEvents;
 import io.siterecovery.tenants.adapter.Inspection;
 import io.siterecovery.tenants.adapter.KafkaAccess;
 import io.siterecovery.tenants.adapter.Quorum;
-import io.siterecovery.tenants.core.DeploymentOrder;
+import io.siterecovery.tenants.core.DeploymentRequest;
 import io.siterecovery.tenants.reconciler.ClusterChecks;
 import io.siterecovery.tenants.reconciler.DeploymentReconciler;
 import io.vertx.core.Context;
@@ -155,7 +155,7 @@ final class StewardProcess implements AutoCloseable {
     }
 
     /** Accepts an order like the API. */
-    void accept(DeploymentOrder order) throws Exception {
+    void accept(DeploymentRequest order) throws Exception {
         CompletableFuture<Boolean> accepted = new CompletableFuture<>();
         context.runOnContext(
                 _ -> {

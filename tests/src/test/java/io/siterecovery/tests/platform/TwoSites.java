@@ -17,8 +17,8 @@ import io.siterecovery.platform.ServiceModule;
 import io.siterecovery.platform.kafka.KafkaEvents;
 import io.siterecovery.platform.kubernetes.kubeconfig.KubeconfigReader;
 import io.siterecovery.platform.server.ControlPlane;
-import io.siterecovery.sandbox.kafka.EmbeddedKafka;
 import io.siterecovery.sandbox.kubernetes.KubernetesApiServer;
+import io.siterecovery.tests.kafka.TestKafka;
 import io.siterecovery.watchers.WatchersModule;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -53,7 +53,7 @@ final class TwoSites {
 
     private final Path dir;
     private final Vertx vertx = Vertx.vertx();
-    private EmbeddedKafka kafka;
+    private final TestKafka kafka;
     final KubernetesApiServer primary;
     final KubernetesApiServer dr;
     final KubernetesApiServer quorum;
@@ -70,13 +70,13 @@ final class TwoSites {
     record Reading(ConcurrentMap<String, Record> latest, List<ReceivedEvent> all) {}
 
     TwoSites(Path dir) throws Exception {
-        this(dir, EmbeddedKafka.start(dir.resolve("kafka"), 0));
+        this(dir, TestKafka.start(dir.resolve("kafka")));
     }
 
     /**
      * @param broker closed with this world
      */
-    TwoSites(Path dir, EmbeddedKafka broker) throws Exception {
+    TwoSites(Path dir, TestKafka broker) throws Exception {
         this.dir = dir;
         kafka = broker;
         kafka.createUser("platform", "secret");
@@ -193,18 +193,8 @@ final class TwoSites {
                 .get(30, TimeUnit.SECONDS);
     }
 
-    EmbeddedKafka kafka() {
+    TestKafka kafka() {
         return kafka;
-    }
-
-    /** Stops the broker; its port. */
-    int stopKafka() {
-        kafka.close();
-        return kafka.port();
-    }
-
-    void restartKafka(int port) {
-        kafka = EmbeddedKafka.start(dir.resolve("kafka"), port);
     }
 
     Reading read(String topic) {

@@ -293,7 +293,7 @@ class WatchersIT extends WatchersScene {
         world.startControlPlane();
         Reading prod = world.read(Topics.clusters("prod"));
         awaitComplete(prod);
-        int port = world.stopKafka();
+        world.kafka().stop();
         for (int i = 0; i < 20; i++) {
             vm("production", "vm-" + i);
         }
@@ -301,7 +301,7 @@ class WatchersIT extends WatchersScene {
             patchVm("vm-" + i, "first");
             patchVm("vm-" + i, "last");
         }
-        world.restartKafka(port);
+        world.kafka().resume();
         for (int i = 0; i < 20; i++) {
             int n = i;
             soon().until(() -> wish(prod, "vm-" + n).equals("last"));

@@ -7,22 +7,21 @@ import io.siterecovery.model.ResourceKind;
  * An object that a group needs at both sites, and its state at each of them.
  *
  * @param vm the member that needs the object
- * @param here state of the object at the site that holds the group; changes whenever the object may
- *     have changed
+ * @param here state of the object at the active site; changes whenever the object may have changed
  * @param there state of the object at the other site
  * @param backing for a disk, how its volumes at both sites are related
  */
 public record DefinitionPair(
-        Named id, String vm, boolean optional, Stamp here, Stamp there, Backing backing) {
+        ObjectRef id, String vm, boolean optional, Stamp here, Stamp there, Backing backing) {
 
-    public DefinitionPair(Named id, String vm, boolean optional, Stamp here, Stamp there) {
+    public DefinitionPair(ObjectRef id, String vm, boolean optional, Stamp here, Stamp there) {
         this(id, vm, optional, here, there, Backing.PLAIN);
     }
 
     /**
      * @param namespace empty for cluster-scoped objects
      */
-    public record Named(ResourceKind kind, String namespace, String name) {
+    public record ObjectRef(ResourceKind kind, String namespace, String name) {
 
         @Override
         public String toString() {
@@ -30,8 +29,8 @@ public record DefinitionPair(
         }
     }
 
-    /** The direction in which definitions are copied. */
-    public record Way(ClusterId from, ClusterId to) {}
+    /** The sync direction. */
+    public record Direction(ClusterId from, ClusterId to) {}
 
     /**
      * State of an object as text. As long as the text is the same, the object has not changed. It
@@ -66,20 +65,22 @@ public record DefinitionPair(
         record Alias(String name) implements Backing {}
 
         /**
-         * The PersistentVolumeClaim at the other site leads to another volume.
+         * The PVC at the other site is bound to a different volume.
          *
-         * @param holdup why the claim cannot be created again now; empty if it can
+         * @param holdup why the PVC cannot be recreated now; empty if it can
          */
         record Other(String holdup) implements Backing {}
 
-        /** A volume at the other site, reserved for a claim whose source has another volume now. */
+        /**
+         * A PV at the other site that is reserved for a PVC whose source now uses a different PV.
+         */
         record Outdated() implements Backing {}
 
         /**
-         * A claim at the other site with TPM or EFI state that the VM does not use any more.
+         * A PVC at the other site with TPM or EFI state that the VM no longer uses.
          *
-         * @param handedOver whether the source has used the same volume, too, and the claim of it
-         *     is gone there. KubeVirt deletes it when it has moved the state to a new claim
+         * @param handedOver whether the source used the same volume and its PVC is gone. KubeVirt
+         *     deletes that PVC after moving the state to a new one
          */
         record FormerState(boolean handedOver) implements Backing {}
     }
@@ -88,7 +89,7 @@ public record DefinitionPair(
      * Whether equal digests already prove that both definitions are equal, so that the objects need
      * not be read. ConfigMaps and other configuration objects have no such digest.
      */
-    public boolean isSameAtSight() {
+    public boolean hasEqualDigests() {
         return !here.isAbsent()
                 && here.equals(there)
                 && !ResourceKind.CONFIGURATION.contains(id.kind());

@@ -5,11 +5,11 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.events.cluster.ConfigurationFact;
 import io.siterecovery.failover.core.definition.DefinitionPair.Backing;
-import io.siterecovery.failover.core.definition.DefinitionPair.Named;
-import io.siterecovery.failover.core.definition.DefinitionPair.Way;
+import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
+import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.definition.Overwrite.Verdict;
 import io.siterecovery.failover.core.deletion.Provenance;
-import io.siterecovery.failover.core.ownership.Claim;
+import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.definition.DataVolumeTemplates;
@@ -24,13 +24,12 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Decides which definitions are created or changed at the site that does not hold a group. All
- * definitions have to be there beforehand, because a failover cannot read anything from a dead
- * site.
+ * Decides which resources to create or update at the standby site. They must all be synced in
+ * advance, because a failover cannot read from a site that is down.
  *
- * <p>Safety: definitions are written only while one site holds the group and no operation moves it,
- * only at the site that does not hold the group, and never to an object with a higher claim. The
- * power state of a VM is not part of its definition and is not changed.
+ * <p>Safety: resources are written only while the group has an active site and no failover is in
+ * progress, only at the standby site, and never over an object with a newer fencing token. A VM's
+ * power state is not synced.
  */
 public final class DefinitionPolicy {
 
@@ -40,7 +39,7 @@ public final class DefinitionPolicy {
         record Nothing() implements Step {}
 
         /** Report the finding and change nothing. */
-        record Tell(Finding finding) implements Step {}
+        record Report(Finding finding) implements Step {}
 
         record Create(ObjectNode copy) implements Step {}
 
@@ -49,24 +48,24 @@ public final class DefinitionPolicy {
          *
          * @param patch a merge patch; it fails if the object has changed since it was read
          * @param differences the differences that the patch removes
-         * @param late whether the patch could still succeed after another instance has taken over
-         *     the group, so that the ownership is checked first. A VM needs no such check: its
-         *     start writes a higher claim in the same patch, so an older patch fails
+         * @param late whether the patch could still succeed after another instance takes over the
+         *     group, so ownership must be checked first. A VM needs no such check: starting it
+         *     writes a newer fencing token, which makes an older patch fail
          */
-        record Mend(ObjectNode patch, List<String> differences, boolean late) implements Step {}
+        record Update(ObjectNode patch, List<String> differences, boolean late) implements Step {}
 
         /** Change the object, unless a workload at its site runs with it. */
-        record SyncIfUnused(Mend mend) implements Step {}
+        record SyncIfUnused(Update mend) implements Step {}
 
         /**
          * Delete the object if it has not changed since it was read. The next comparison finds it
          * missing and creates it again. This is for fields that an API server refuses to change.
          */
-        record Remake(String resourceVersion, List<String> differences) implements Step {}
+        record Recreate(String resourceVersion, List<String> differences) implements Step {}
 
         /**
-         * Delete a copy for good, because the source no longer uses its original. The deletion
-         * fails if the copy has changed since it was read.
+         * Delete a copy permanently, because the source no longer uses the original. Fails if the
+         * copy has changed since it was read.
          */
         record Discard(String resourceVersion) implements Step {}
 
@@ -85,22 +84,26 @@ public final class DefinitionPolicy {
                     ResourceKind.PREFERENCE,
                     ResourceKind.CLUSTER_PREFERENCE);
 
-    private final Way way;
-    private final Claim claim;
-    private final boolean mend;
+    private final Direction direction;
+    private final FencingToken claim;
+    private final boolean correctsDrift;
     private final Adaptation adaptation;
     private final StandbyEdits observed;
 
     /**
-     * @param claim present claim of the group's VMs
-     * @param mend whether differences are removed; false: they are only reported
+     * @param claim the group's current fencing token
+     * @param correctsDrift whether drift is corrected rather than only reported
      */
     public DefinitionPolicy(
-            Way way, Claim claim, boolean mend, Adaptation adaptation, StandbyEdits observed) {
+            Direction direction,
+            FencingToken claim,
+            boolean correctsDrift,
+            Adaptation adaptation,
+            StandbyEdits observed) {
         this.observed = observed;
-        this.way = way;
+        this.direction = direction;
         this.claim = claim;
-        this.mend = mend;
+        this.correctsDrift = correctsDrift;
         this.adaptation = adaptation;
     }
 
@@ -116,9 +119,9 @@ public final class DefinitionPolicy {
             Optional<JsonNode> source,
             Optional<JsonNode> found,
             Optional<String> accepted) {
-        Named id = pair.id();
+        ObjectRef id = pair.id();
         boolean prevents = !pair.optional();
-        OutdatedDisks outdated = new OutdatedDisks(way, mend);
+        OutdatedDisks outdated = new OutdatedDisks(direction, correctsDrift);
         if (pair.backing() instanceof Backing.Outdated) {
             return found.map(volume -> outdated.volume(volume, source))
                     .orElseGet(Step.Nothing::new);
@@ -131,13 +134,14 @@ public final class DefinitionPolicy {
             return new Step.Nothing(); // The VM runs without it.
         }
         if (source.isEmpty()) {
-            return new Step.Tell(
+            return new Step.Report(
                     found.isEmpty()
-                            ? new Finding.Missing(id, "does not exist on " + way.from(), prevents)
+                            ? new Finding.Missing(
+                                    id, "does not exist on " + direction.from(), prevents)
                             : new Finding.Orphaned(
                                     id,
-                                    "is gone on %s; the one on %s is kept"
-                                            .formatted(way.from(), way.to())));
+                                    "was deleted on %s; the copy on %s is kept"
+                                            .formatted(direction.from(), direction.to())));
         }
         if (found.isPresent()
                 && new Overwrite(id.kind(), source.get(), found.get()).isSiteSpecific()) {
@@ -147,8 +151,8 @@ public final class DefinitionPolicy {
         if (!unusable.isEmpty()) {
             return found.isPresent()
                     ? new Step.Nothing()
-                    : new Step.Tell(
-                            new Finding.Missing(id, "is not copied: " + unusable, prevents));
+                    : new Step.Report(
+                            new Finding.Missing(id, "is not synced: " + unusable, prevents));
         }
         if (wouldBeDeleted(id, source.get())) {
             return new Step.Retain(retain(source.get()));
@@ -157,16 +161,16 @@ public final class DefinitionPolicy {
         if (found.isEmpty() && isUnbound(id, source.get())) {
             // If the PersistentVolumeClaim were copied now, the other site might bind it to a new
             // and empty volume.
-            String why = "is not copied before it is bound on " + way.from();
-            return new Step.Tell(new Finding.Missing(id, why, prevents));
+            String why = "is not synced until it is bound on " + direction.from();
+            return new Step.Report(new Finding.Missing(id, why, prevents));
         }
-        // A claim that is being deleted is still copied: its VM writes to it until it stops.
+        // A PVC that is being deleted is still synced, because its VM writes to it until it stops.
         if (isClaim(id)
                 && isDeleting(source.get())
                 && found.map(DefinitionPolicy::volumeOf)
                         .filter(volumeOf(source.get())::equals)
                         .isPresent()) {
-            return new Step.Tell(new Finding.Orphaned(id, howToKeep(source.get())));
+            return new Step.Report(new Finding.Orphaned(id, howToKeep(source.get())));
         }
         if (found.isEmpty()) {
             return new Step.Create(marked(id, wanted, source.get()));
@@ -199,16 +203,16 @@ public final class DefinitionPolicy {
             JsonNode found,
             ObjectNode wanted,
             Optional<String> accepted) {
-        Named id = pair.id();
+        ObjectRef id = pair.id();
         boolean prevents = !pair.optional();
         if (isDeleting(found)) {
-            return new Step.Tell(
-                    new Finding.Missing(id, "is being deleted on " + way.to(), prevents));
+            return new Step.Report(
+                    new Finding.Missing(id, "is being deleted on " + direction.to(), prevents));
         }
-        Optional<Claim> marked = Claim.parse(annotation(found, ApiGroups.CLAIM));
+        Optional<FencingToken> marked = FencingToken.parse(annotation(found, ApiGroups.CLAIM));
         if (marked.filter(c -> !c.sameGroup(claim)).isPresent()) {
             String whose = "it belongs to protection group " + marked.get().group();
-            return new Step.Tell(new Finding.Conflict(id, List.of(whose), prevents));
+            return new Step.Report(new Finding.Conflict(id, List.of(whose), prevents));
         }
         if (marked.filter(c -> c.isHigherThan(claim)).isPresent()) {
             return new Step.Nothing();
@@ -240,11 +244,11 @@ public final class DefinitionPolicy {
                         .isPresent();
         if (unusable.isEmpty() && (asMade || bySite.areNoted())) {
             if (lacksDisks(id, wanted, form)) {
-                return new Step.Tell(new Finding.ChangedBack(id, differences, true));
+                return new Step.Report(new Finding.ChangedBack(id, differences, true));
             }
             return bySite.toNote()
-                    .<Step>map(note -> new Step.Mend(note, differences, false))
-                    .orElseGet(() -> new Step.Tell(new Finding.Adapted(id, differences)));
+                    .<Step>map(note -> new Step.Update(note, differences, false))
+                    .orElseGet(() -> new Step.Report(new Finding.Adapted(id, differences)));
         }
         if (isClaim(id)
                 && !volumeOf(found).isEmpty()
@@ -256,16 +260,16 @@ public final class DefinitionPolicy {
         Verdict verdict = overwrite.verdict(observed);
         if (verdict == Verdict.FOREIGN || otherData) {
             boolean unfit = otherData || lacksDisks(id, wanted, form) || unusable.isPresent();
-            return new Step.Tell(new Finding.Conflict(id, differences, unfit));
+            return new Step.Report(new Finding.Conflict(id, differences, unfit));
         }
-        if (verdict == Verdict.BOTH_EDITED && (mend || !overwrite.isCopy())) {
-            return new Step.Tell(new Finding.Contested(id, differences));
+        if (verdict == Verdict.BOTH_EDITED && (correctsDrift || !overwrite.isCopy())) {
+            return new Step.Report(new Finding.Contested(id, differences));
         }
-        if (!mend) {
-            return new Step.Tell(new Finding.Drifted(id, differences));
+        if (!correctsDrift) {
+            return new Step.Report(new Finding.Drifted(id, differences));
         }
         if (verdict == Verdict.UNSYNCED_EDIT) {
-            return new Step.Tell(new Finding.UnsyncedEdit(id, way, differences));
+            return new Step.Report(new Finding.UnsyncedEdit(id, direction, differences));
         }
         ObjectNode patch = Difference.patch(wanted, form);
         if (ImmutableFields.isLost(id.kind(), found)
@@ -285,12 +289,12 @@ public final class DefinitionPolicy {
             DataVolumeTemplates.removeUnused(patch, found);
         }
         overwrite.annotate(metadata, wanted);
-        Step.Mend write = new Step.Mend(patch, differences, !isVm);
+        Step.Update write = new Step.Update(patch, differences, !isVm);
         return verdict == Verdict.IF_UNUSED ? new Step.SyncIfUnused(write) : write;
     }
 
     /** The finding for an object that another tool at the other site changes back each time. */
-    public Finding changedBack(Named id, JsonNode source, JsonNode found, Step.Mend mend) {
+    public Finding changedBack(ObjectRef id, JsonNode source, JsonNode found, Step.Update mend) {
         JsonNode wanted = DefinitionCopy.of(id.kind(), source, adaptation);
         return new Finding.ChangedBack(id, mend.differences(), lacksDisks(id, wanted, found));
     }
@@ -310,52 +314,52 @@ public final class DefinitionPolicy {
     }
 
     /**
-     * The PersistentVolumeClaim at the other site leads to a volume that its source does not have,
-     * so a VM there would start with an older disk. Kubernetes does not change the volume of a
-     * claim, so the claim is deleted and created again.
+     * Recreates a PVC at the standby site that refers to a different volume than its source, which
+     * would start the VM on a stale disk. A PVC's volume is immutable.
      */
     private Step recreateClaim(
             DefinitionPair pair, JsonNode source, JsonNode found, List<String> differences) {
-        Named id = pair.id();
+        ObjectRef id = pair.id();
         String has = volumeOf(source);
         String leads =
-                "leads to volume %s on %s, and its source has %s"
+                "refers to volume %s on %s, but the source PVC %s"
                         .formatted(
                                 volumeOf(found),
-                                way.to(),
-                                has.isEmpty() ? "none yet" : "now " + has);
+                                direction.to(),
+                                has.isEmpty() ? "is not bound yet" : "now uses " + has);
         String holdup =
                 has.isEmpty()
-                        ? "it is copied when the source is bound"
+                        ? "it is synced once the source is bound"
                         : pair.backing() instanceof Backing.Other(String why) ? why : "";
         if (!Provenance.of(found, source).mayDelete()) {
-            holdup = "it is not ours: " + OutdatedDisks.howToReplace(way.to(), found);
-        } else if (!mend) {
-            holdup = "driftPolicy of the group is Report";
+            holdup =
+                    "it is not managed by Site Recovery: "
+                            + OutdatedDisks.howToReplace(direction.to(), found);
+        } else if (!correctsDrift) {
+            holdup = "the group's driftPolicy is Report";
         }
         return holdup.isEmpty()
-                ? new Step.Remake(found.at("/metadata/resourceVersion").asText(), differences)
-                : new Step.Tell(new Finding.Missing(id, leads + "; " + holdup, !pair.optional()));
+                ? new Step.Recreate(found.at("/metadata/resourceVersion").asText(), differences)
+                : new Step.Report(new Finding.Missing(id, leads + "; " + holdup, !pair.optional()));
     }
 
     /**
-     * Tells the user how to keep a disk whose PersistentVolumeClaim is being deleted. The claim
-     * exists only while its VM runs: if a failover stopped the VM and was then undone, the VM would
-     * have no disk.
+     * Explains how to keep a disk whose PVC is being deleted. The PVC exists only while the VM
+     * runs, so a failover that stopped the VM and then rolled back would leave it without a disk.
      */
     private String howToKeep(JsonNode claim) {
-        return ("is being deleted on %s, and goes when its VM stops: stop the VM, create the claim"
-                        + " again with spec.volumeName %s, and start the VM")
-                .formatted(way.from(), volumeOf(claim));
+        return ("is being deleted on %s and will be removed when its VM stops. Stop the VM, recreate the PVC"
+                        + " with spec.volumeName %s, and start the VM")
+                .formatted(direction.from(), volumeOf(claim));
     }
 
     /** Why Kubernetes cannot use an object in its present phase, even if its fields are right. */
     private static Optional<String> unusable(ResourceKind kind, JsonNode found) {
         if (ImmutableFields.isLost(kind, found)) {
-            return Optional.of("it is Lost: the volume that it was bound to was gone");
+            return Optional.of("it is Lost because its PV was deleted");
         }
         return ImmutableFields.isReleased(kind, found)
-                ? Optional.of("it is Released: still kept for a claim that is gone")
+                ? Optional.of("it is Released and still reserved for a deleted PVC")
                 : Optional.empty();
     }
 
@@ -364,24 +368,28 @@ public final class DefinitionPolicy {
      * copies are left to their users.
      */
     private Step remake(
-            Named id, JsonNode source, JsonNode found, List<String> differences, boolean prevents) {
+            ObjectRef id,
+            JsonNode source,
+            JsonNode found,
+            List<String> differences,
+            boolean prevents) {
         if (!Provenance.of(found, source).mayDelete()) {
             String why =
-                    "it cannot be changed (%s); %s"
+                    "it cannot be updated in place (%s); %s"
                             .formatted(
                                     String.join(", ", differences),
-                                    OutdatedDisks.howToReplace(way.to(), found));
-            return new Step.Tell(new Finding.Refused(id, why, prevents));
+                                    OutdatedDisks.howToReplace(direction.to(), found));
+            return new Step.Report(new Finding.Refused(id, why, prevents));
         }
-        return new Step.Remake(found.at("/metadata/resourceVersion").asText(), differences);
+        return new Step.Recreate(found.at("/metadata/resourceVersion").asText(), differences);
     }
 
-    private static boolean isAnotherVolume(Named id, JsonNode wanted, JsonNode found) {
+    private static boolean isAnotherVolume(ObjectRef id, JsonNode wanted, JsonNode found) {
         return id.kind().equals(ResourceKind.PERSISTENT_VOLUME)
                 && !wanted.at("/spec/csi/volumeHandle").equals(found.at("/spec/csi/volumeHandle"));
     }
 
-    private static boolean isClaim(Named id) {
+    private static boolean isClaim(ObjectRef id) {
         return id.kind().equals(ResourceKind.PERSISTENT_VOLUME_CLAIM);
     }
 
@@ -397,15 +405,12 @@ public final class DefinitionPolicy {
      * Whether the VM at the other site lacks disks of the source's VM. If it were started, another
      * machine would run under this VM's name.
      */
-    private static boolean lacksDisks(Named id, JsonNode wanted, JsonNode found) {
+    private static boolean lacksDisks(ObjectRef id, JsonNode wanted, JsonNode found) {
         return id.kind().equals(ResourceKind.VIRTUAL_MACHINE)
                 && !claims(found).containsAll(claims(wanted));
     }
 
-    /**
-     * Names of the PersistentVolumeClaims that a VM uses. The claim of a DataVolume has the
-     * DataVolume's name.
-     */
+    /** Names of the PVCs that a VM uses. A DataVolume's PVC has the same name as the DataVolume. */
     private static Set<String> claims(JsonNode vm) {
         Set<String> claims = new HashSet<>();
         for (JsonNode volume : vm.at("/spec/template/spec/volumes")) {
@@ -416,12 +421,12 @@ public final class DefinitionPolicy {
         return claims;
     }
 
-    private static boolean wouldBeDeleted(Named id, JsonNode source) {
+    private static boolean wouldBeDeleted(ObjectRef id, JsonNode source) {
         return id.kind().equals(ResourceKind.PERSISTENT_VOLUME)
                 && source.at("/spec/persistentVolumeReclaimPolicy").asText().equals("Delete");
     }
 
-    private static boolean isUnbound(Named id, JsonNode source) {
+    private static boolean isUnbound(ObjectRef id, JsonNode source) {
         return isClaim(id) && volumeOf(source).isEmpty();
     }
 
@@ -434,7 +439,7 @@ public final class DefinitionPolicy {
         return patch;
     }
 
-    private ObjectNode marked(Named id, ObjectNode copy, JsonNode source) {
+    private ObjectNode marked(ObjectRef id, ObjectNode copy, JsonNode source) {
         ObjectNode annotations = copy.withObject("/metadata/annotations");
         annotations.put(ApiGroups.COPY_OF, source.at("/metadata/uid").asText());
         annotations.put(ApiGroups.SEAL, Provenance.pendingSeal(id.namespace(), id.name()));

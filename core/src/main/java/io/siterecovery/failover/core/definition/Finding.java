@@ -1,25 +1,25 @@
 package io.siterecovery.failover.core.definition;
 
-import io.siterecovery.failover.core.definition.DefinitionPair.Named;
-import io.siterecovery.failover.core.definition.DefinitionPair.Way;
+import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
+import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import java.util.List;
 
 /** A difference between an object and its copy at the other site, which is reported to users. */
 public sealed interface Finding {
 
-    Named id();
+    ObjectRef id();
 
     /** Whether the site cannot run the VM because of this finding. */
     boolean prevents();
 
     /** The object does not exist at the other site. */
-    record Missing(Named id, String why, boolean prevents) implements Finding {}
+    record Missing(ObjectRef id, String why, boolean prevents) implements Finding {}
 
     /**
      * The objects differ, and the difference stays because the group's {@code driftPolicy} is
      * {@code Report}.
      */
-    record Drifted(Named id, List<String> differences) implements Finding {
+    record Drifted(ObjectRef id, List<String> differences) implements Finding {
         public Drifted {
             differences = List.copyOf(differences);
         }
@@ -31,7 +31,7 @@ public sealed interface Finding {
     }
 
     /** Another object at the other site has this name, and Site Recovery did not create it. */
-    record Conflict(Named id, List<String> differences, boolean prevents) implements Finding {
+    record Conflict(ObjectRef id, List<String> differences, boolean prevents) implements Finding {
         public Conflict {
             differences = List.copyOf(differences);
         }
@@ -40,7 +40,7 @@ public sealed interface Finding {
     /**
      * The object was changed at both sites since it was copied, so neither version is overwritten.
      */
-    record Contested(Named id, List<String> differences) implements Finding {
+    record Contested(ObjectRef id, List<String> differences) implements Finding {
         public Contested {
             differences = List.copyOf(differences);
         }
@@ -58,7 +58,7 @@ public sealed interface Finding {
     /**
      * The copy has an edit that its source lacks, perhaps from the time when its site was active.
      */
-    record UnsyncedEdit(Named id, Way way, List<String> differences) implements Finding {
+    record UnsyncedEdit(ObjectRef id, Direction way, List<String> differences) implements Finding {
         public UnsyncedEdit {
             differences = List.copyOf(differences);
         }
@@ -70,7 +70,7 @@ public sealed interface Finding {
     }
 
     /** The object is outdated, and stays so because other workloads at its site run with it. */
-    record InUse(Named id, Way way) implements Finding {
+    record InUse(ObjectRef id, Direction way) implements Finding {
         @Override
         public boolean prevents() {
             return true;
@@ -78,10 +78,10 @@ public sealed interface Finding {
     }
 
     /** The API server of the other site refuses the change. */
-    record Refused(Named id, String why, boolean prevents) implements Finding {}
+    record Refused(ObjectRef id, String why, boolean prevents) implements Finding {}
 
     /** The other cluster changes what is written to the object, for example by a webhook. */
-    record Adapted(Named id, List<String> differences) implements Finding {
+    record Adapted(ObjectRef id, List<String> differences) implements Finding {
         public Adapted {
             differences = List.copyOf(differences);
         }
@@ -96,14 +96,15 @@ public sealed interface Finding {
      * Another tool at the other site changes what is written to the object, each time it is
      * written.
      */
-    record ChangedBack(Named id, List<String> differences, boolean prevents) implements Finding {
+    record ChangedBack(ObjectRef id, List<String> differences, boolean prevents)
+            implements Finding {
         public ChangedBack {
             differences = List.copyOf(differences);
         }
     }
 
     /** The original was deleted, and its copy stays. */
-    record Orphaned(Named id, String why) implements Finding {
+    record Orphaned(ObjectRef id, String why) implements Finding {
         @Override
         public boolean prevents() {
             return false;

@@ -9,25 +9,24 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The state of a group's definitions at the other site.
+ * The sync state of a group's resources at the standby site.
  *
- * @param site the site that has the copies; empty while definitions are not copied
- * @param looked whether all definitions were compared since they last changed
- * @param count number of definitions
- * @param waiting why VMs would not start at that site at once although all definitions are there,
- *     as text
+ * @param site the sync target; empty while syncing is suspended
+ * @param compared whether every resource has been compared since it last changed
+ * @param count number of resources
+ * @param waiting why VMs could not start there immediately even though all resources are synced
  */
 public record Findings(
         Optional<ClusterId> site,
-        boolean looked,
+        boolean compared,
         int count,
         List<Finding> findings,
         List<String> waiting) {
 
     public static final Findings NONE = new Findings(Optional.empty(), false, 0, List.of());
 
-    public Findings(Optional<ClusterId> site, boolean looked, int count, List<Finding> findings) {
-        this(site, looked, count, findings, List.of());
+    public Findings(Optional<ClusterId> site, boolean compared, int count, List<Finding> findings) {
+        this(site, compared, count, findings, List.of());
     }
 
     public Findings {
@@ -36,23 +35,24 @@ public record Findings(
     }
 
     public Findings with(List<String> vmsWaiting) {
-        return new Findings(site, looked, count, findings, vmsWaiting);
+        return new Findings(site, compared, count, findings, vmsWaiting);
     }
 
     public Findings and(List<Finding> more) {
         return new Findings(
                 site,
-                looked,
+                compared,
                 count,
                 Stream.concat(findings.stream(), more.stream()).toList(),
                 waiting);
     }
 
     public Findings of(Predicate<Finding> which) {
-        return new Findings(site, looked, count, findings.stream().filter(which).toList(), waiting);
+        return new Findings(
+                site, compared, count, findings.stream().filter(which).toList(), waiting);
     }
 
-    /** The findings because of which VMs cannot start at the given site. */
+    /** The findings that prevent VMs from starting at the given site. */
     public List<String> preventing(ClusterId at) {
         return site.filter(at::equals).isEmpty()
                 ? List.of()
@@ -62,22 +62,22 @@ public record Findings(
     public static String described(Finding finding) {
         return switch (finding) {
             case Finding.Missing(var id, var why, _) -> id + " " + why;
-            case Finding.Refused(var id, var why, _) -> id + " was refused: " + why;
+            case Finding.Refused(var id, var why, _) -> id + " was rejected: " + why;
             case Finding.Orphaned(var id, var why) -> id + " " + why;
             case Finding.Drifted(var id, var differences) ->
                     id + ": " + String.join(", ", differences);
             case Finding.Adapted(var id, var differences) ->
-                    id + " is made different by its cluster: " + String.join(", ", differences);
+                    id + " is modified by the cluster on write: " + String.join(", ", differences);
             case Finding.ChangedBack(var id, var differences, _) ->
                     id
-                            + " is changed back by another tool each time it is written: "
+                            + " is reverted by another tool after every sync: "
                             + String.join(", ", differences);
             case Finding.Contested(var id, var differences) ->
-                    ("%s was changed on both sites: annotate the one that is to be replaced with"
+                    ("%s was changed at both sites. Annotate the version to discard with"
                                     + " %s=true. Differences: %s")
                             .formatted(id, ApiGroups.ADOPT, String.join(", ", differences));
             case Finding.UnsyncedEdit(var id, var way, var differences) ->
-                    ("%s has an edit on %s that never reached %s, and is not overwritten: %s. Make"
+                    ("%s has an edit on %s that was never synced to %s, so it is not overwritten: %s. Make"
                                     + " the same edit on %s, or discard it by annotating the object on %s with %s=true")
                             .formatted(
                                     id,
@@ -88,15 +88,15 @@ public record Findings(
                                     way.to(),
                                     ApiGroups.ADOPT);
             case Finding.InUse(var id, var way) ->
-                    ("%s differs from the one on %s, and is not replaced because other workloads on"
-                                    + " %s use it. Update or delete it on %s yourself")
+                    ("%s differs from the version on %s but is not overwritten, because other workloads on"
+                                    + " %s use it. Update or delete it manually on %s")
                             .formatted(id, way.from(), way.to(), way.to());
             case Finding.Conflict(var id, var differences, _) ->
                     id
-                            + " is not ours and says something else: "
+                            + " differs and is not managed by Site Recovery: "
                             + String.join(", ", differences)
                             + (ResourceKind.CONFIGURATION.contains(id.kind())
-                                    ? ". If that is right at its site, annotate it with %s=true; to have it replaced, with %s=true"
+                                    ? ". To keep the difference, annotate it with %s=true; to overwrite it, annotate it with %s=true"
                                             .formatted(ApiGroups.SITE_SPECIFIC, ApiGroups.ADOPT)
                                     : "");
         };

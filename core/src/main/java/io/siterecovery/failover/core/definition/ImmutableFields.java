@@ -26,8 +26,8 @@ final class ImmutableFields {
     }
 
     /**
-     * Whether a PersistentVolumeClaim accepts the changes. A bound claim may grow. An unbound claim
-     * may get the name of its volume, once.
+     * Whether a PVC accepts the changes. A bound PVC can be expanded; an unbound PVC can have its
+     * volumeName set once.
      */
     private static boolean accepts(JsonNode claim, JsonNode changes) {
         if (claim.at("/status/phase").asText().equals("Bound")) {
@@ -38,18 +38,14 @@ final class ImmutableFields {
     }
 
     /**
-     * Whether the volume of a PersistentVolumeClaim was deleted. Such a claim never binds again,
-     * even if the volume returns.
+     * Whether a PVC's volume was deleted. Such a PVC never binds again, even if the volume returns.
      */
     static boolean isLost(ResourceKind kind, JsonNode found) {
         return kind.equals(ResourceKind.PERSISTENT_VOLUME_CLAIM)
                 && found.at("/status/phase").asText().equals("Lost");
     }
 
-    /**
-     * Whether a volume is still reserved for a PersistentVolumeClaim that was deleted. No other
-     * claim can bind to it.
-     */
+    /** Whether a PV is still reserved for a deleted PVC, so that no other PVC can bind to it. */
     static boolean isReleased(ResourceKind kind, JsonNode found) {
         return kind.equals(ResourceKind.PERSISTENT_VOLUME)
                 && found.at("/status/phase").asText().equals("Released")

@@ -14,9 +14,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Tells which of two objects was edited since they last agreed. Each sync records the digests of
- * both in an annotation of the object that it writes. Of two records, the one with the higher count
- * is the later one.
+ * Determines which of two objects was edited since they were last in sync. Each sync records the
+ * digests of both in an annotation on the object it writes. The record with the higher count is the
+ * more recent.
  *
  * @param source the object at the active site
  * @param standby the object of the same name at the other site
@@ -35,7 +35,7 @@ record LastSync(ResourceKind kind, JsonNode source, JsonNode standby) {
                     ResourceKind.PREFERENCE,
                     ResourceKind.CLUSTER_PREFERENCE);
 
-    /** Count, own digest, the other object's digest, and the place, which a clone does not have. */
+    /** Count, own digest, the peer's digest, and namespace/name, which differs in a clone. */
     private static final Pattern RECORD = Pattern.compile("(\\d{1,18}) (\\S+) (\\S+) (\\S+)");
 
     enum Edited {

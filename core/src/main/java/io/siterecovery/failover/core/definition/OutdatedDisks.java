@@ -4,62 +4,60 @@ import static io.siterecovery.failover.core.definition.DefinitionPolicy.isDeleti
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.siterecovery.failover.core.definition.DefinitionPair.Named;
-import io.siterecovery.failover.core.definition.DefinitionPair.Way;
+import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
+import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.definition.DefinitionPolicy.Step;
 import io.siterecovery.failover.core.deletion.Provenance;
+import io.siterecovery.failover.core.messages.Commands;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import java.util.Optional;
 
 /**
  * Decides about objects at the other site whose disk the VM no longer uses.
  *
- * @param mend whether they may be deleted; false: they are only reported
+ * @param correctsDrift whether they may be deleted; false: they are only reported
  */
-record OutdatedDisks(Way way, boolean mend) {
+record OutdatedDisks(Direction direction, boolean correctsDrift) {
 
     /**
-     * The step that a user has to take before the control plane may replace an object that it did
-     * not create. If a claim belongs to a DataVolume, CDI would create it again at once, with a new
-     * import.
+     * The manual step needed before the control plane can replace an object that it did not create.
+     * CDI would immediately recreate and reimport a PVC that belongs to a DataVolume.
      */
     static String howToReplace(ClusterId site, JsonNode object) {
         for (JsonNode owner : object.at("/metadata/ownerReferences")) {
             if (owner.path("kind").asText().equals("DataVolume")) {
                 return ("on %s, remove %s from spec.dataVolumeTemplates of its VM and delete the"
-                                + " DataVolume, and the claim is made again")
+                                + " DataVolume; the PVC is then recreated automatically")
                         .formatted(site, owner.path("name").asText());
             }
         }
-        return "delete it on %s, and it is made again".formatted(site);
+        return "delete it on %s; it is then recreated automatically".formatted(site);
     }
 
     /**
-     * Deletes a claim with former TPM or EFI state, because of two such claims KubeVirt might start
-     * the VM with either. Its volume stays. A claim is kept if we did not create it and the source
-     * never had its volume: it may have state that is nowhere else, for example after the loss of a
-     * site.
+     * Deletes a PVC with outdated TPM or EFI state, because KubeVirt could pick either of two such
+     * PVCs. The PV is kept. The PVC is also kept if Site Recovery did not create it and the source
+     * never used its volume, because it may hold the only copy of that state, for example after a
+     * site loss.
      */
-    Step state(Named id, JsonNode state, boolean handedOver) {
+    Step state(ObjectRef id, JsonNode state, boolean handedOver) {
         if (isDeleting(state)) {
             return new Step.Nothing();
         }
         boolean known = handedOver || Provenance.of(state, MissingNode.getInstance()).mayDelete();
-        if (known && mend) {
+        if (known && correctsDrift) {
             return new Step.Discard(state.at("/metadata/resourceVersion").asText());
         }
         String why =
-                ("on %s has other TPM or EFI state than the VM uses now, and KubeVirt might start"
-                                + " the VM with it; take its label off there (kubectl label pvc %s"
-                                + " -n %s persistent-state-for-), or delete it (%s)")
+                ("on %s holds outdated TPM or EFI state, which KubeVirt might use to start the VM."
+                                + " It is not deleted automatically because %s. Delete it, or remove its label on that cluster: %s")
                         .formatted(
-                                way.to(),
-                                id.name(),
-                                id.namespace(),
+                                direction.to(),
                                 known
-                                        ? "driftPolicy of the group is Report"
-                                        : "it is kept because that state may be nowhere else");
-        return new Step.Tell(new Finding.Missing(id, why, true));
+                                        ? "the group's driftPolicy is Report"
+                                        : "it may be the only copy of that state",
+                                Commands.unlabelStatePvc(id.name(), id.namespace()));
+        return new Step.Report(new Finding.Missing(id, why, true));
     }
 
     /**
@@ -74,7 +72,7 @@ record OutdatedDisks(Way way, boolean mend) {
                         && !volume.at("/spec/persistentVolumeReclaimPolicy")
                                 .asText()
                                 .equals("Delete");
-        return free && mend
+        return free && correctsDrift
                 ? new Step.Discard(volume.at("/metadata/resourceVersion").asText())
                 : new Step.Nothing();
     }

@@ -14,7 +14,7 @@ import java.util.Set;
 
 /**
  * Decides whether the object at the standby site may be overwritten with its source. The active
- * site is the source of truth, but no edit is lost for it: only drift in a copy is reverted.
+ * site is the source of truth, but user edits are never lost: only drift in a copy is reverted.
  *
  * @param source the object at the active site
  * @param found the object of the same name at the standby site

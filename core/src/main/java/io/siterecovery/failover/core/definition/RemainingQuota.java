@@ -10,14 +10,16 @@ import java.util.Map;
  */
 public record RemainingQuota(List<Bound> bounds) {
 
-    /** Number of VMs, where sizes have bytes of memory and thousandths of a processor. */
+    /**
+     * The quota resource that limits the number of VMs. Memory is in bytes and CPU in millicores.
+     */
     public static final String VMS = "pods";
 
     /**
      * @param from for users, such as {@code ResourceQuota compute of shop on west}
      * @param resource as in the sizes of VMs, or {@link #VMS}
      * @param left 0 also if more is used than a quota allows since it was changed
-     * @param each whether it holds for each VM, and not for all together
+     * @param each whether the limit applies to each VM rather than to their sum
      */
     public record Bound(String from, String resource, long left, boolean each) {
 
@@ -28,7 +30,7 @@ public record RemainingQuota(List<Bound> bounds) {
         private String shown(long amount) {
             return switch (resource) {
                 case "memory" -> (amount >> 20) + " MiB of memory";
-                case "cpu" -> amount + "m of cpu";
+                case "cpu" -> amount + "m of CPU";
                 case VMS -> amount + " pods";
                 default -> amount + " of " + resource;
             };
@@ -54,7 +56,7 @@ public record RemainingQuota(List<Bound> bounds) {
                 all += needed;
                 if (bound.each() && needed > bound.left()) {
                     exceeded.add(
-                            "VM %s needs %s, and %s allows %s"
+                            "VM %s needs %s, but %s allows only %s"
                                     .formatted(
                                             vm.getKey(),
                                             bound.shown(needed),
@@ -64,7 +66,7 @@ public record RemainingQuota(List<Bound> bounds) {
             }
             if (!bound.each() && all > bound.left()) {
                 exceeded.add(
-                        "the group's VMs need %s, and %s leaves %s"
+                        "the group's VMs need %s, but %s has only %s available"
                                 .formatted(
                                         bound.shown(all), bound.from(), bound.shown(bound.left())));
             }

@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A VM that runs at the site of its copy, so that the original now follows the copy. The original
- * is not overwritten if a user changed it, too, since it was copied, for example while its site was
- * cut off.
+ * Handles a VM that runs as the copy after a failover, so that the original is now the sync target.
+ * The original is not overwritten if a user has also edited it, for example while its site was
+ * disconnected.
  *
- * @param source the VM at the site that holds the group
- * @param found the VM at the other site
+ * @param source the VM at the active site
+ * @param found the VM at the standby site
  */
 record ReversedCopy(JsonNode source, JsonNode found) {
 

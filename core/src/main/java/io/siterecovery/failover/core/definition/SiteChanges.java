@@ -11,9 +11,8 @@ import io.siterecovery.model.definition.Difference;
 import java.util.Optional;
 
 /**
- * A change that a site itself makes in the copy of a VM, for example by a webhook that adds a node
- * selector. It belongs to that site, so it is noted on the copy, and is not carried to the original
- * when the VM runs there.
+ * Changes that a site makes to its copy of a VM, such as a node selector added by a webhook. They
+ * are recorded on the copy and are not synced back to the original after a failover.
  */
 record SiteChanges(String text, JsonNode copy, JsonNode source) {
 
@@ -32,7 +31,10 @@ record SiteChanges(String text, JsonNode copy, JsonNode source) {
                 : new SiteChanges(Difference.patch(form, wanted).toString(), found, source);
     }
 
-    /** Notes hold until the source changes, because the site may then change the copy otherwise. */
+    /**
+     * The record is valid only until the source changes, because the site may then mutate the copy
+     * differently.
+     */
     boolean areNoted() {
         return !text.isEmpty()
                 && text.equals(DefinitionPolicy.annotation(copy, ApiGroups.SITE_CHANGES))
@@ -40,7 +42,7 @@ record SiteChanges(String text, JsonNode copy, JsonNode source) {
                         .equals(DefinitionPolicy.annotation(copy, ApiGroups.COPIED_SPEC));
     }
 
-    /** The merge patch that notes the changes on the copy, if they are not noted yet. */
+    /** The merge patch that records the changes on the copy; empty if they are already recorded. */
     Optional<ObjectNode> toNote() {
         if (text.isEmpty() || areNoted()) {
             return Optional.empty();

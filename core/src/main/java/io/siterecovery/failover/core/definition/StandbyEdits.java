@@ -1,6 +1,6 @@
 package io.siterecovery.failover.core.definition;
 
-/** What this instance has observed of the object at the standby site since the group last moved. */
+/** What this instance has observed of the object at the standby site since the last failover. */
 public enum StandbyEdits {
     /** It has not changed since it agreed with its source. */
     NONE,

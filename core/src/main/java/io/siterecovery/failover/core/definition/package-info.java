@@ -1,5 +1,6 @@
 /**
- * Decides which objects have to exist at the other site before a failover, and compares them. Pure.
+ * Decides which resources must be synced to the standby site before a failover, and detects drift.
+ * Free of side effects.
  */
 @NullMarked
 package io.siterecovery.failover.core.definition;

@@ -1,21 +1,21 @@
 package io.siterecovery.failover.core.deletion;
 
 /**
- * All reasons for which the control plane deletes an object. None of them is that the standby site
- * lacks something. docs/safety.md holds each of them against the rule.
+ * All reasons for which the control plane deletes an object. An object missing at the standby site
+ * is never one of them. docs/safety.md checks each against the deletion rule.
  */
 public enum DeletionReason {
     MEMBER_REMOVED("it was a copy for a VM that is no longer in its group"),
-    COPY_REPLACED("it was a copy that cannot be updated in place, and is created again"),
+    COPY_REPLACED("it was a copy that cannot be updated in place, and is being recreated"),
     DISK_REPLACED("it was a copy for a disk that the VM no longer uses"),
     GROUP_COPY_ORPHANED("it was a copy of a ProtectionGroup that was deleted or released"),
     GROUP_RELEASED("its group was deleted, and all VMs are released"),
-    LOCK_RELEASED("its Failover has ended"),
+    LOCK_RELEASED("its Failover has finished"),
     ALIAS_DELETED("the same object was deleted under its other API group"),
-    FAILOVER_RETRIED("it moved nothing, and a new Failover has its name"),
+    FAILOVER_RETRIED("it changed nothing, and a new Failover reuses its name"),
     PROTECTION_REMOVED("its ProtectionRequest was deleted or rolled back"),
-    MIRROR_ORPHANED("it showed a DRBDVolume that no longer exists"),
-    HISTORY_LIMIT("it has ended, and is older than the history that is kept"),
+    MIRROR_ORPHANED("it mirrored a DRBDVolume that no longer exists"),
+    HISTORY_LIMIT("it has finished and exceeds the history limit"),
     GUEST_FROZEN("its guest is frozen, and its group sets shutdown: Quiesce"),
     TEST_ENDED("its test failover is being cleaned up");
 

@@ -11,16 +11,16 @@ import java.util.function.UnaryOperator;
  * annotations, so the proof is a seal: an annotation that names the object's own uid, which the API
  * server gives to no other object.
  *
- * <p>The uid is not known before the object exists. Until it is sealed, a new object is recognised
- * by a seal that names its place, and a copy of an earlier release by naming the uid of the object
- * of the same name that it was made from.
+ * <p>The uid is not known before the object exists. Until it is sealed, a new object is recognized
+ * by a pending seal with its namespace and name. A copy from an earlier release is recognized by
+ * the uid of its source, the object of the same name.
  */
 public enum Provenance {
     /** Created by the control plane, and sealed. */
     CREATED,
     /** Created by the control plane, and not sealed yet. */
     UNSEALED,
-    /** Follows its source, but a user may have created it. It is never deleted. */
+    /** Synced from its source, but a user may have created it. It is never deleted. */
     ADOPTED,
     /**
      * Has no seal, and names an unknown source. It is a copy of an earlier release whose source was
@@ -86,7 +86,7 @@ public enum Provenance {
         return "pending:" + namespace + "/" + name;
     }
 
-    /** The seal of an object that follows its source and is never deleted. */
+    /** The seal of an object that is synced from its source and never deleted. */
     public static String adoptedSeal(String uid) {
         return ADOPTED_PREFIX + uid;
     }
@@ -102,7 +102,7 @@ public enum Provenance {
     /**
      * The seal that the object still needs.
      *
-     * @param equalsSource whether it has the content of its source, so that following it loses
+     * @param equalsSource whether it has the content of its source, so that syncing it loses
      *     nothing
      */
     public Optional<String> missingSeal(String uid, boolean equalsSource) {

@@ -2,7 +2,7 @@ package io.siterecovery.failover.core.diagnosis;
 
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.ownership.Holder;
+import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.proof.EmergencyProof;
 import io.siterecovery.failover.core.proof.EmergencyProof.Situation;
@@ -17,40 +17,40 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides whether a group fails over automatically. Its site must be confirmed as lost, and a delay
- * must have passed in which a person can decide better. Only VMs move for whose volumes DRBD's
- * quorum proves that no other node writes. Pure.
+ * Decides whether a group fails over automatically. Its site must be confirmed to be down, and a
+ * delay must have passed in which an operator can intervene. Only VMs for whose volumes DRBD's
+ * quorum rules out other writers fail over. Pure.
  */
 public final class AutomaticResponse {
 
     /**
-     * Time for DRBD to confirm the data of more disks, so that all VMs can move together. After it,
-     * the group moves without VMs whose data is not proven.
+     * Time for DRBD to confirm the data of more disks, so that all VMs can fail over together.
+     * After that, the group fails over without the unverified VMs.
      */
     private static final Duration TO_SETTLE = Duration.ofSeconds(30);
 
     /** The decision for a group. */
-    public sealed interface Answer {
-        record Nothing() implements Answer {}
+    public sealed interface Result {
+        record Nothing() implements Result {}
 
-        /** Judge the group again at this time. */
-        record LookAgain(Instant at) implements Answer {}
+        /** Evaluate the group again at this time. */
+        record Requeue(Instant at) implements Result {}
 
         /**
          * Create a Failover.
          *
-         * @param name consists of group and epoch, so that all instances and all repetitions create
+         * @param name derived from the group and epoch, so that all instances and retries create
          *     the same Failover
          */
-        record Order(String name, ClusterId target, String reason) implements Answer {}
+        record StartFailover(String name, ClusterId target, String reason) implements Result {}
     }
 
     /**
-     * @param source diagnosis of the site that holds the group
+     * @param source diagnosis of the active site
      * @param target diagnosis of the other site
      * @param delay minimum time between the loss of the site and the Failover
      */
-    public record Seen(
+    public record Observed(
             GroupId group,
             Ownership ownership,
             ClusterId other,
@@ -60,54 +60,59 @@ public final class AutomaticResponse {
             Duration delay,
             Instant now) {}
 
-    public static Answer judge(Seen seen) {
-        if (seen.ownership().lock().isPresent()
-                || !(seen.ownership().holder() instanceof Holder.At(ClusterId holder))
-                || !is(seen.source(), Verdict.SITE_DOWN)
-                || !is(seen.target(), Verdict.HEALTHY)) {
-            return new Answer.Nothing();
+    public static Result evaluate(Observed observed) {
+        if (observed.ownership().lock().isPresent()
+                || !(observed.ownership().owner() instanceof Owner.At(ClusterId holder))
+                || !is(observed.source(), SiteHealth.SITE_DOWN)
+                || !is(observed.target(), SiteHealth.HEALTHY)) {
+            return new Result.Nothing();
         }
-        Diagnosis lost = seen.source().orElseThrow();
-        Instant due = lost.since().plus(seen.delay());
-        if (!lost.confirmed() || due.isAfter(seen.now())) {
-            return new Answer.LookAgain(due.isAfter(seen.now()) ? due : seen.now().plusSeconds(1));
+        Diagnosis lost = observed.source().orElseThrow();
+        Instant due = lost.since().plus(observed.delay());
+        if (!lost.confirmed() || due.isAfter(observed.now())) {
+            return new Result.Requeue(
+                    due.isAfter(observed.now()) ? due : observed.now().plusSeconds(1));
         }
-        boolean late = due.plus(TO_SETTLE).isBefore(seen.now());
-        if (!isProven(seen, holder, seen.replication()) && !(late && anyIsProven(seen, holder))) {
-            return new Answer.LookAgain(seen.now().plusSeconds(5));
+        boolean late = due.plus(TO_SETTLE).isBefore(observed.now());
+        if (!isVerified(observed, holder, observed.replication())
+                && !(late && anyIsVerified(observed, holder))) {
+            return new Result.Requeue(observed.now().plusSeconds(5));
         }
-        return new Answer.Order(
-                name(seen.group(), seen.ownership().epoch()), seen.other(), lost.described());
+        return new Result.StartFailover(
+                name(observed.group(), observed.ownership().epoch()),
+                observed.other(),
+                lost.described());
     }
 
     /**
-     * Whether the proof holds for at least one VM. The Failover leaves the other VMs behind, as an
-     * emergency ordered by a person does.
+     * Whether at least one VM passes verification. Like a manual emergency failover, the Failover
+     * does not recover the others.
      */
-    private static boolean anyIsProven(Seen seen, ClusterId holder) {
-        return seen.replication().volumes().stream()
+    private static boolean anyIsVerified(Observed observed, ClusterId holder) {
+        return observed.replication().volumes().stream()
                 .map(GroupVolume::vm)
                 .distinct()
-                .anyMatch(vm -> isProven(seen, holder, seen.replication().of(Set.of(vm))));
+                .anyMatch(
+                        vm -> isVerified(observed, holder, observed.replication().of(Set.of(vm))));
     }
 
-    private static boolean isProven(Seen seen, ClusterId holder, Replication disks) {
+    private static boolean isVerified(Observed observed, ClusterId holder, Replication disks) {
         Evidence evidence =
-                EmergencyProof.judge(
+                EmergencyProof.evaluate(
                         new Situation(
                                 disks,
                                 holder,
-                                seen.other(),
+                                observed.other(),
                                 Optional.empty(),
                                 false,
                                 Optional.empty(),
                                 false,
-                                seen.now()));
+                                observed.now()));
         return evidence.rule() == Rule.Q && evidence.holds();
     }
 
-    private static boolean is(Optional<Diagnosis> diagnosis, Verdict verdict) {
-        return diagnosis.filter(d -> d.verdict() == verdict).isPresent();
+    private static boolean is(Optional<Diagnosis> diagnosis, SiteHealth verdict) {
+        return diagnosis.filter(d -> d.health() == verdict).isPresent();
     }
 
     static String name(GroupId group, long epoch) {

@@ -1,6 +1,6 @@
 package io.siterecovery.failover.core.diagnosis;
 
-import io.siterecovery.failover.core.diagnosis.WitnessReports.Links;
+import io.siterecovery.failover.core.diagnosis.HealthChecks.Links;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.proof.Freshness;
 import java.time.Duration;
@@ -11,142 +11,158 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A verdict on a site, with the statements of its witnesses. Pure.
+ * The status of a site, with the results of its health checks. Pure.
  *
- * @param confirmed whether the last witness that fell silent has been silent for {@link
- *     #TO_CONFIRM}; before that, the verdict is only suspected
- * @param since when the verdict began, as far as the witnesses know
- * @param toldFrom the verdict is reported from this time on; until then the previous verdict stays.
- *     If the API server of the site answers, reports of node agents at either site may only be
- *     late, so their silence counts only if it lasts
- * @param witnesses the statement of each witness, as text for users; a statement changes only when
- *     the state of the witness changes
- * @param unread why the control plane does not know all objects of the site, although its API
- *     server answers; empty if it does. Until then no VM is started or stopped there
+ * @param confirmed whether the most recently failed health check has been failing for {@link
+ *     #TO_CONFIRM}; until then the status is only suspected
+ * @param since when the status began, as far as the health checks show
+ * @param reportedFrom the status is reported from this time on, and the previous one until then. If
+ *     the site's API server is reachable, reports of node agents at either site may only be late,
+ *     so their absence counts only if it lasts
+ * @param healthChecks the result of each health check, as text that changes only with the check's
+ *     state
+ * @param readError why the control plane cannot read all objects of the site, although its API
+ *     server is reachable; empty if it can. Until then no VM is started or stopped there
  * @param outage why the site cannot be observed, if the cause is not at the site
  */
 public record Diagnosis(
         ClusterId site,
-        Verdict verdict,
+        SiteHealth health,
         boolean confirmed,
         Instant since,
-        Instant toldFrom,
-        List<String> witnesses,
-        String unread,
+        Instant reportedFrom,
+        List<String> healthChecks,
+        String readError,
         Optional<Outage> outage) {
     public static final Duration TO_CONFIRM = Duration.ofSeconds(3);
 
     public Diagnosis {
-        witnesses = List.copyOf(witnesses);
+        healthChecks = List.copyOf(healthChecks);
     }
 
     public Diagnosis(
             ClusterId site,
-            Verdict verdict,
+            SiteHealth health,
             boolean confirmed,
             Instant since,
-            Instant toldFrom,
-            List<String> witnesses) {
-        this(site, verdict, confirmed, since, toldFrom, witnesses, "");
+            Instant reportedFrom,
+            List<String> healthChecks) {
+        this(site, health, confirmed, since, reportedFrom, healthChecks, "");
     }
 
     public Diagnosis(
             ClusterId site,
-            Verdict verdict,
+            SiteHealth health,
             boolean confirmed,
             Instant since,
-            Instant toldFrom,
-            List<String> witnesses,
-            String unread) {
-        this(site, verdict, confirmed, since, toldFrom, witnesses, unread, Optional.empty());
+            Instant reportedFrom,
+            List<String> healthChecks,
+            String readError) {
+        this(
+                site,
+                health,
+                confirmed,
+                since,
+                reportedFrom,
+                healthChecks,
+                readError,
+                Optional.empty());
     }
 
     /**
-     * @param other reports about the deployment's other site: if neither site answers, the control
-     *     plane itself may be cut off
+     * @param other health checks of the deployment's other site: if neither site is reachable, the
+     *     control plane itself may be cut off
      */
-    public static Diagnosis of(WitnessReports signs, WitnessReports other, Instant now) {
-        boolean agentsHeard = heard(signs, now);
-        Verdict apparent = verdict(signs, agentsHeard, other, heard(other, now));
-        Optional<Outage> outage = signs.outage().filter(o -> explains(o, apparent, agentsHeard));
-        Instant since = lastToFallSilent(signs, agentsHeard).orElse(signs.api().since());
+    public static Diagnosis of(HealthChecks checks, HealthChecks other, Instant now) {
+        boolean agentsReporting = agentsReporting(checks, now);
+        SiteHealth apparent = health(checks, agentsReporting, other, agentsReporting(other, now));
+        Optional<Outage> outage =
+                checks.outage().filter(o -> explains(o, apparent, agentsReporting));
+        Instant since = lastCheckFailure(checks, agentsReporting).orElse(checks.api().since());
         return new Diagnosis(
-                signs.site(),
-                outage.isPresent() ? Verdict.UNKNOWN : apparent,
+                checks.site(),
+                outage.isPresent() ? SiteHealth.UNKNOWN : apparent,
                 !since.plus(TO_CONFIRM).isAfter(now),
                 since,
-                toldFrom(signs, agentsHeard).orElse(since),
-                witnesses(signs, agentsHeard, outage),
-                signs.api().unread(),
+                reportedFrom(checks, agentsReporting).orElse(since),
+                healthChecks(checks, agentsReporting, outage),
+                checks.api().readError(),
                 outage);
     }
 
     /**
-     * Kafka works while agents are heard, also those of the other site that show a site as down.
+     * Kafka is working if any agents are reporting, including those that show the other site as
+     * down.
      */
-    private static boolean explains(Outage outage, Verdict apparent, boolean agentsHeard) {
+    private static boolean explains(Outage outage, SiteHealth apparent, boolean agentsReporting) {
         return switch (outage) {
             case Outage.Credential _ -> true;
             case Outage.Kafka _ ->
-                    !agentsHeard
-                            && (apparent == Verdict.AGENTS_DOWN || apparent == Verdict.UNKNOWN);
+                    !agentsReporting
+                            && (apparent == SiteHealth.AGENTS_DOWN
+                                    || apparent == SiteHealth.UNKNOWN);
         };
     }
 
-    private static Optional<Instant> toldFrom(WitnessReports signs, boolean agentsHeard) {
+    private static Optional<Instant> reportedFrom(HealthChecks checks, boolean agentsReporting) {
         return Stream.of(
-                        agentsHeard ? Optional.<Instant>empty() : signs.agents(),
-                        signs.links() instanceof Links.Unknown(var heard)
+                        agentsReporting ? Optional.<Instant>empty() : checks.agents(),
+                        checks.links() instanceof Links.Unknown(var heard)
                                 ? heard
                                 : Optional.<Instant>empty())
                 .flatMap(Optional::stream)
-                .filter(_ -> signs.api().answers())
+                .filter(_ -> checks.api().reachable())
                 .max(Instant::compareTo)
                 .map(at -> Freshness.PROOF.until(at).plus(TO_CONFIRM));
     }
 
-    /** The next time at which the verdict may change without any new report. */
-    public static Optional<Instant> lookAgain(WitnessReports signs, Instant now) {
+    /** The next time at which the status may change without a new report. */
+    public static Optional<Instant> requeueAt(HealthChecks checks, Instant now) {
         return Stream.of(
-                        signs.agents().map(Freshness.PROOF::until),
-                        lastToFallSilent(signs, heard(signs, now)).map(at -> at.plus(TO_CONFIRM)))
+                        checks.agents().map(Freshness.PROOF::until),
+                        lastCheckFailure(checks, agentsReporting(checks, now))
+                                .map(at -> at.plus(TO_CONFIRM)))
                 .flatMap(Optional::stream)
                 .filter(at -> at.isAfter(now))
                 .min(Instant::compareTo);
     }
 
-    private static boolean heard(WitnessReports signs, Instant now) {
-        return signs.agents().filter(at -> Freshness.PROOF.isAlive(at, now)).isPresent();
+    private static boolean agentsReporting(HealthChecks checks, Instant now) {
+        return checks.agents().filter(at -> Freshness.PROOF.isAlive(at, now)).isPresent();
     }
 
-    private static Verdict verdict(
-            WitnessReports signs, boolean agentsHeard, WitnessReports other, boolean otherHeard) {
-        if (signs.api().answers()) {
-            if (!agentsHeard) {
-                return Verdict.AGENTS_DOWN;
+    private static SiteHealth health(
+            HealthChecks checks,
+            boolean agentsReporting,
+            HealthChecks other,
+            boolean otherReporting) {
+        if (checks.api().reachable()) {
+            if (!agentsReporting) {
+                return SiteHealth.AGENTS_DOWN;
             }
-            return signs.links() instanceof Links.Cut && other.api().answers()
-                    ? Verdict.LINK_DOWN
-                    : Verdict.HEALTHY;
+            return checks.links() instanceof Links.Cut && other.api().reachable()
+                    ? SiteHealth.LINK_DOWN
+                    : SiteHealth.HEALTHY;
         }
-        // If neither site answers, the control plane's own network is more likely cut off than both
-        // sites are lost at once.
-        if (!other.api().answers() && !otherHeard) {
-            return Verdict.UNKNOWN;
+        // If neither site is reachable, it is more likely that the control plane is cut off than
+        // that both sites are down.
+        if (!other.api().reachable() && !otherReporting) {
+            return SiteHealth.UNKNOWN;
         }
-        return switch (signs.links()) {
-            case Links.Connected(boolean primary) when primary -> Verdict.API_ONLY_DOWN;
-            case Links.Cut _ when !agentsHeard -> Verdict.SITE_DOWN;
-            case Links.Connected _, Links.Cut _, Links.Unknown _ -> Verdict.UNKNOWN;
+        return switch (checks.links()) {
+            case Links.Connected(boolean primary) when primary -> SiteHealth.API_ONLY_DOWN;
+            case Links.Cut _ when !agentsReporting -> SiteHealth.SITE_DOWN;
+            case Links.Connected _, Links.Cut _, Links.Unknown _ -> SiteHealth.UNKNOWN;
         };
     }
 
-    private static Optional<Instant> lastToFallSilent(WitnessReports signs, boolean agentsHeard) {
+    private static Optional<Instant> lastCheckFailure(
+            HealthChecks checks, boolean agentsReporting) {
         Optional<Instant> api =
-                signs.api().answers() ? Optional.empty() : Optional.of(signs.api().since());
-        Optional<Instant> agents = agentsHeard ? Optional.empty() : signs.agents();
+                checks.api().reachable() ? Optional.empty() : Optional.of(checks.api().since());
+        Optional<Instant> agents = agentsReporting ? Optional.empty() : checks.agents();
         Optional<Instant> links =
-                signs.links() instanceof Links.Cut(Instant since)
+                checks.links() instanceof Links.Cut(Instant since)
                         ? Optional.of(since)
                         : Optional.empty();
         return Stream.of(api, agents, links).flatMap(Optional::stream).max(Instant::compareTo);
@@ -157,17 +173,22 @@ public record Diagnosis(
         return at.truncatedTo(ChronoUnit.SECONDS);
     }
 
-    private static List<String> witnesses(
-            WitnessReports signs, boolean agentsHeard, Optional<Outage> outage) {
+    private static List<String> healthChecks(
+            HealthChecks checks, boolean agentsReporting, Optional<Outage> outage) {
+        // The result of the probes arrives through Kafka, too.
+        boolean stale =
+                outage.filter(o -> o instanceof Outage.Kafka kafka && !kafka.ended()).isPresent();
         String api =
-                signs.api().answers()
-                        ? "API answers"
-                        : "API silent since " + shown(signs.api().since());
+                stale
+                        ? "the state of the API server is unknown"
+                        : checks.api().reachable()
+                                ? "API server reachable"
+                                : "API server unreachable since " + shown(checks.api().since());
         String agents =
-                agentsHeard
-                        ? "agents speak" + withoutDrbd(signs)
-                        : signs.agents()
-                                .map(at -> "agents silent since " + shown(at))
+                agentsReporting
+                        ? "node agents reporting" + withoutDrbd(checks)
+                        : checks.agents()
+                                .map(at -> "node agents not reporting since " + shown(at))
                                 .orElse("no report from any node agent");
         return List.of(
                 outage.filter(Outage.Credential.class::isInstance)
@@ -176,35 +197,33 @@ public record Diagnosis(
                 outage.filter(Outage.Kafka.class::isInstance)
                         .map(Outage::description)
                         .orElse(agents),
-                switch (signs.links()) {
+                switch (checks.links()) {
                     case Links.Connected(boolean primary) ->
                             primary
-                                    ? "DRBD is connected to it, and a peer there is Primary"
-                                    : "DRBD is connected to it";
-                    case Links.Cut _ -> "no DRBD connection to it";
-                    case Links.Unknown _ -> "the state of DRBD connections to it is unknown";
+                                    ? "DRBD connected, with a Primary at the site"
+                                    : "DRBD connected";
+                    case Links.Cut _ -> "DRBD disconnected";
+                    case Links.Unknown _ -> "DRBD connection state unknown";
                 });
     }
 
-    private static String withoutDrbd(WitnessReports signs) {
-        return signs.withoutDrbd().isEmpty()
+    private static String withoutDrbd(HealthChecks checks) {
+        return checks.withoutDrbd().isEmpty()
                 ? ""
-                : ", and DRBD's module is not loaded on "
-                        + String.join(", ", signs.withoutDrbd().stream().sorted().toList());
+                : ", but the DRBD kernel module is not loaded on "
+                        + String.join(", ", checks.withoutDrbd().stream().sorted().toList());
     }
 
-    /** Whether the site is confirmed as lost. */
+    /** Whether the site is confirmed to be down. */
     public boolean isLost() {
-        return confirmed && verdict == Verdict.SITE_DOWN;
+        return confirmed && health == SiteHealth.SITE_DOWN;
     }
 
-    /** For example "cluster1 is SiteDown: API silent since …; agents …; …". */
+    /** For example "cluster1 is down: API server unreachable since …; node agents …; …". */
     public String described() {
-        return site
-                + " is "
-                + verdict.word()
-                + (confirmed || verdict == Verdict.HEALTHY ? "" : " (suspected)")
+        return health.describe(site.name())
+                + (confirmed || health == SiteHealth.HEALTHY ? "" : " (suspected)")
                 + ": "
-                + String.join("; ", witnesses);
+                + String.join("; ", healthChecks);
     }
 }

@@ -7,7 +7,7 @@ public final class EventRate {
 
     /**
      * Bytes per second. A smaller rate is shown as 0: the write that reports it would cause events
-     * at about the same rate, which would have to be reported again, for ever.
+     * at about the same rate, which would have to be reported again, forever.
      */
     private static final int NOTHING = 1_000;
 

@@ -1,6 +1,11 @@
 package io.siterecovery.failover.core.diagnosis;
 
+import io.siterecovery.failover.core.messages.OutageMessages;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.refusal.OutageCause;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * A fault that keeps the control plane from observing a site. It says nothing about the site
@@ -10,41 +15,52 @@ public sealed interface Outage {
     /** What happened and why. */
     String description();
 
-    /** The next step. A command ends the text. */
-    String remedy(String deployment);
+    /** The refusal that this outage causes. */
+    OutageCause cause(String deployment);
+
+    /** The confirmed outage of Kafka that hides all sites. While there is one, facts are stale. */
+    static Optional<Outage> ofAllSites(Collection<Optional<Diagnosis>> sites) {
+        List<Outage> outages =
+                sites.stream()
+                        .flatMap(
+                                site ->
+                                        site
+                                                .filter(Diagnosis::confirmed)
+                                                .flatMap(Diagnosis::outage)
+                                                .stream())
+                        .toList();
+        return outages.size() < sites.size()
+                ? Optional.empty()
+                : outages.stream().filter(Kafka.class::isInstance).findFirst();
+    }
 
     /** The site's API server responds, and rejects the control plane's credential. */
     record Credential(ClusterId site, String how) implements Outage {
         @Override
         public String description() {
-            return "%s rejects the control plane's credential (%s)".formatted(site, how);
+            return OutageMessages.credentialRejected(site, how);
         }
 
         @Override
-        public String remedy(String deployment) {
-            return "replace the credential: pgctl deployment replace-credential %s --site %s"
-                    .formatted(deployment, site);
+        public OutageCause cause(String deployment) {
+            return new OutageCause.CredentialRejected(deployment, site, how);
         }
     }
 
     /**
-     * Reports of node agents cannot arrive.
+     * Neither facts nor reports of node agents can arrive.
      *
      * @param ended Kafka is back, and the agents may still be reconnecting
      */
     record Kafka(String why, boolean ended) implements Outage {
         @Override
         public String description() {
-            return ended
-                    ? "Kafka is back after an outage, and node agents have not reconnected yet"
-                    : "Kafka is unavailable (%s), so node agents cannot report".formatted(why);
+            return OutageMessages.kafkaUnavailable(why, ended);
         }
 
         @Override
-        public String remedy(String deployment) {
-            return ended
-                    ? "wait a minute for the agents"
-                    : "restore Kafka; its data is not needed. See: pgctl explain kafka";
+        public OutageCause cause(String deployment) {
+            return new OutageCause.KafkaUnavailable(why, ended);
         }
     }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class RiskRecord {
 
     private static final Duration KEPT = Duration.ofDays(1);
-    private static final int MOST_OF_ZONE = 200;
+    private static final int MAX_OF_ZONE = 200;
 
     /**
      * The greatest recent value.
@@ -45,7 +45,7 @@ public final class RiskRecord {
     /** The zone's history with the present value; null if there has never been data at risk. */
     public static @Nullable List<RiskStatus> with(
             @Nullable List<RiskStatus> past, long bytes, boolean unknown, Instant now) {
-        return with(past, new RiskStatus(now, bytes, unknown ? true : null), MOST_OF_ZONE);
+        return with(past, new RiskStatus(now, bytes, unknown ? true : null), MAX_OF_ZONE);
     }
 
     /** A group's history with the present value, which is absent while it has no active site. */

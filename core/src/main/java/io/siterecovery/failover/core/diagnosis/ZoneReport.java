@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.diagnosis;
 
+import io.siterecovery.failover.core.messages.Message;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.ProtectionZoneStatus;
@@ -17,13 +18,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Composes the status of a ProtectionZone from the verdicts on the deployment's sites. Suspected
- * verdicts are left out: most of them pass, and each would cause a write.
+ * Builds the status of a ProtectionZone from the diagnoses of the deployment's sites. Suspected
+ * statuses are omitted, because most are transient and each would cause a write.
  */
 public final class ZoneReport {
 
     static final String CONDITION = "SitesHealthy";
-    static final String GIVEN_BACK = "NamespacesGivenBack";
+    static final String NAMESPACES_RELEASED = "NamespacesGivenBack";
 
     /** The new status; equal to the present one if nothing has changed. */
     public static ProtectionZoneStatus of(
@@ -33,7 +34,8 @@ public final class ZoneReport {
             Instant now) {
         List<SiteStatus> sites = new ArrayList<>();
         diagnoses.forEach(
-                (site, diagnosis) -> siteStatus(before, site, diagnosis).ifPresent(sites::add));
+                (site, diagnosis) ->
+                        siteStatus(before, site, diagnosis, now).ifPresent(sites::add));
         List<Condition> conditions =
                 new ArrayList<>(before.conditions() == null ? List.of() : before.conditions());
         Optional<Condition> old =
@@ -54,10 +56,10 @@ public final class ZoneReport {
     }
 
     /**
-     * Adds the reasons why the deployment cannot give back namespaces that its ProtectionZone no
+     * Adds the reasons why the deployment cannot release namespaces that its ProtectionZone no
      * longer lists.
      */
-    public static ProtectionZoneStatus givingBack(
+    public static ProtectionZoneStatus withNamespaceRelease(
             ProtectionZoneStatus status,
             Collection<String> blockers,
             long generation,
@@ -65,19 +67,19 @@ public final class ZoneReport {
         List<Condition> conditions =
                 new ArrayList<>(Objects.requireNonNullElse(status.conditions(), List.of()));
         Optional<Condition> old =
-                conditions.stream().filter(c -> c.type().equals(GIVEN_BACK)).findFirst();
+                conditions.stream().filter(c -> c.type().equals(NAMESPACES_RELEASED)).findFirst();
         if (old.isEmpty() && blockers.isEmpty()) {
             return status;
         }
-        conditions.removeIf(c -> c.type().equals(GIVEN_BACK));
+        conditions.removeIf(c -> c.type().equals(NAMESPACES_RELEASED));
         if (!blockers.isEmpty()) {
             conditions.add(
                     new Condition(
-                            GIVEN_BACK,
+                            NAMESPACES_RELEASED,
                             "False",
                             "InUse",
-                            "spec.namespaces does not list all namespaces that the deployment has,"
-                                    + " and it keeps them for now: "
+                            "some namespaces are no longer in spec.namespaces, but cannot be"
+                                    + " released yet: "
                                     + String.join("; ", blockers),
                             old.map(Condition::lastTransitionTime).orElse(now),
                             generation));
@@ -141,9 +143,7 @@ public final class ZoneReport {
                                                     type,
                                                     "False",
                                                     reason(o),
-                                                    o.description()
-                                                            + "\nNext: "
-                                                            + o.remedy(deployment),
+                                                    Message.of(o.cause(deployment)).text(),
                                                     old.map(Condition::lastTransitionTime)
                                                             .orElse(now),
                                                     generation))
@@ -161,14 +161,14 @@ public final class ZoneReport {
     }
 
     private static String verdicts(Collection<SiteStatus> sites) {
-        return sites.stream().allMatch(s -> s.verdict().equals(Verdict.HEALTHY.word()))
-                ? Verdict.HEALTHY.word()
+        return sites.stream().allMatch(s -> s.verdict().equals(SiteHealth.HEALTHY.value()))
+                ? SiteHealth.HEALTHY.value()
                 : sites.stream()
                         .map(s -> s.name() + " " + s.verdict())
                         .collect(Collectors.joining(", "));
     }
 
-    /** Sites whose verdict has changed. */
+    /** Sites whose status has changed. */
     public static List<SiteStatus> changedSites(
             ProtectionZoneStatus before, ProtectionZoneStatus after) {
         return sites(after)
@@ -184,27 +184,45 @@ public final class ZoneReport {
     }
 
     private static Optional<SiteStatus> siteStatus(
-            ProtectionZoneStatus before, ClusterId site, Optional<Diagnosis> diagnosis) {
+            ProtectionZoneStatus before,
+            ClusterId site,
+            Optional<Diagnosis> diagnosis,
+            Instant at) {
         Optional<SiteStatus> old =
                 sites(before).filter(s -> s.name().equals(site.name())).findFirst();
         if (diagnosis.isEmpty()) {
             return old;
         }
         Diagnosis now = diagnosis.get();
-        if (now.verdict() != Verdict.HEALTHY && !now.confirmed()) {
+        if (now.health() != SiteHealth.HEALTHY && !now.confirmed()) {
             return old;
         }
-        boolean same = old.filter(o -> o.verdict().equals(now.verdict().word())).isPresent();
-        Instant since =
-                same ? Objects.requireNonNullElse(old.get().since(), now.since()) : now.since();
+        Instant since = old.map(previous -> since(previous, now, at)).orElse(now.since());
         return Optional.of(
-                new SiteStatus(site.name(), now.verdict().word(), since, now.witnesses()));
+                new SiteStatus(site.name(), now.health().value(), since, now.healthChecks()));
+    }
+
+    /**
+     * When the site entered its current status. The health checks only record when something was
+     * lost, so after a recovery or a reclassification their timestamp belongs to an earlier status.
+     */
+    private static Instant since(SiteStatus previous, Diagnosis current, Instant now) {
+        Instant before = previous.since();
+        if (before == null) {
+            return current.since();
+        }
+        if (previous.verdict().equals(current.health().value())) {
+            return before;
+        }
+        return current.since().isAfter(before) ? current.since() : now;
     }
 
     private static Condition condition(
             List<SiteStatus> sites, long generation, Optional<Condition> old, Instant now) {
         Collection<SiteStatus> unhealthy =
-                sites.stream().filter(s -> !s.verdict().equals(Verdict.HEALTHY.word())).toList();
+                sites.stream()
+                        .filter(s -> !s.verdict().equals(SiteHealth.HEALTHY.value()))
+                        .toList();
         String status = unhealthy.isEmpty() ? "True" : "False";
         Instant since =
                 old.filter(c -> c.status().equals(status))
@@ -216,17 +234,15 @@ public final class ZoneReport {
                 unhealthy.stream()
                         .map(SiteStatus::verdict)
                         .findFirst()
-                        .orElse(Verdict.HEALTHY.word()),
+                        .orElse(SiteHealth.HEALTHY.value()),
                 unhealthy.stream().map(ZoneReport::described).collect(Collectors.joining(". ")),
                 since,
                 generation);
     }
 
-    /** For example "cluster1 is SiteDown: API silent since …; agents …". */
+    /** For example "cluster1 is down: API server unreachable since …; node agents …". */
     public static String described(SiteStatus site) {
-        return site.name()
-                + " is "
-                + site.verdict()
+        return SiteHealth.parse(site.verdict()).describe(site.name())
                 + ": "
                 + String.join(
                         "; ", Objects.requireNonNullElse(site.witnesses(), List.<String>of()));

@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.failover;
 
+import io.siterecovery.failover.core.diagnosis.Outage;
 import io.siterecovery.failover.core.failover.FailoverState.Active;
 import io.siterecovery.failover.core.failover.FailoverState.AwaitingOperator;
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
@@ -14,62 +15,80 @@ import io.siterecovery.failover.core.failover.FailoverState.StoppingVms;
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.failover.Observation.Vm;
+import io.siterecovery.failover.core.messages.Message;
+import io.siterecovery.failover.core.messages.VmMessages;
 import io.siterecovery.failover.core.proof.DrbdCommands;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Says in words why a failover stays in its present step: the reason for which it would fail if its
- * deadline had passed. Empty if the step itself says enough.
+ * Explains why a failover is still in its current step, by finding the reason it would fail with if
+ * its deadline had passed. Empty if the step needs no explanation.
  */
 public final class BlockingReason {
 
-    private static final int MOST_NAMES = 5;
+    private static final int MAX_NAMES = 5;
 
-    public static String of(FailoverOrder order, Preflight.Seen seen) {
-        FailoverState atTheDeadline = Preflight.judge(new Pending(Instant.MIN), order, seen);
+    public static String of(FailoverRequest request, Preflight.Observed observed) {
+        Optional<Outage> outage = Outage.ofAllSites(observed.clusters().values());
+        if (outage.isPresent()) {
+            return of(outage.get());
+        }
+        FailoverState atTheDeadline =
+                Preflight.evaluate(new Pending(Instant.MIN), request, observed);
         Optional<String> why =
                 atTheDeadline instanceof Failed failed
-                        ? Optional.of(failed.why().soFar())
-                        : seen.leaving().or(seen::crowded);
+                        ? Optional.of(soFar(failed.why()))
+                        : observed.lockReleasePending().or(observed::queueReason);
         return why.map(w -> "waiting: " + w).orElse("");
     }
 
-    public static String of(Active state, Observation seen, String deployment) {
+    public static String of(Outage outage) {
+        return "waiting: " + outage.description();
+    }
+
+    public static String of(Active state, Observation observed, String deployment) {
         return switch (state) {
             case StoppingVms s ->
-                    namesOfVmsNot(Power.DOWN, seen.source())
-                            + PendingCommands.frozenSource(s.plan(), StepScope.of(s, seen));
+                    namesOfVmsNot(Power.DOWN, observed.source())
+                            + VmMessages.hint(
+                                    PendingCommands.frozenSource(
+                                            s.plan(), StepScope.of(s, observed)));
             case StartingVms s ->
-                    namesOfVmsNot(Power.UP, seen.target())
-                            + manualAction(PendingCommands.toStart(s, seen))
-                            + NextStep.onAnotherHost(s.plan(), seen)
-                            + NextStep.closedNode(seen.target());
-            case RollingBack _ -> namesOfVmsNot(Power.UP, seen.source());
+                    namesOfVmsNot(Power.UP, observed.target())
+                            + manualAction(PendingCommands.toStart(s, observed))
+                            + VmMessages.hint(AfterTransfer.obstacles(s.plan(), observed));
+            case RollingBack _ -> namesOfVmsNot(Power.UP, observed.source());
             case Proving s -> {
                 Proving late = new Proving(s.plan(), s.proofFrom(), Instant.MIN);
-                yield late(s, FailoverPolicy.decide(late, seen, deployment).next());
+                yield late(s, FailoverPolicy.decide(late, observed, deployment).next());
             }
-            case AwaitingOperator s -> besidesCommands(s, seen, deployment);
+            case AwaitingOperator s -> besidesCommands(s, observed, deployment);
             case Closing _, Granting _, RemovingTaints _ -> "";
         };
     }
 
-    /** Says why the commands are manual, or what is still missing after they were run. */
-    private static String besidesCommands(AwaitingOperator s, Observation seen, String deployment) {
+    /** Explains why the commands are manual, or what is still missing after they have run. */
+    private static String besidesCommands(
+            AwaitingOperator s, Observation observed, String deployment) {
         Optional<PendingCommands> pending =
-                FailoverPolicy.pending(s, seen, deployment).filter(p -> !p.all().isEmpty());
+                FailoverPolicy.pending(s, observed, deployment).filter(p -> !p.all().isEmpty());
         if (pending.isPresent()) {
             return pending.get().awaitsAgents()
                     ? ""
-                    : "no node agent runs them: " + pending.get().whyManual();
+                    : "node agents cannot run these commands: " + pending.get().whyManual();
         }
         AwaitingOperator late =
                 new AwaitingOperator(s.plan(), s.proofFrom(), s.commands(), Instant.MIN);
-        return FailoverPolicy.decide(late, seen, deployment).next() instanceof RollingBack undone
-                ? "waiting: " + undone.why().soFar()
+        return FailoverPolicy.decide(late, observed, deployment).next()
+                        instanceof RollingBack undone
+                ? "waiting: " + soFar(undone.why())
                 : "";
+    }
+
+    private static String soFar(Refusal refusal) {
+        return Message.of(refusal.cause()).textWhileWaiting();
     }
 
     private static String manualAction(PendingCommands pending) {
@@ -78,13 +97,13 @@ public final class BlockingReason {
 
     private static String late(Proving now, FailoverState then) {
         return switch (then) {
-            case RollingBack undone -> "waiting: " + undone.why().soFar();
-            case Failed failed -> "waiting: " + failed.why().soFar();
+            case RollingBack undone -> "waiting: " + soFar(undone.why());
+            case Failed failed -> "waiting: " + soFar(failed.why());
             case Granting(var plan, _, _, _, _) when !plan.equals(now.plan()) ->
                     "waiting: "
-                            + LeftBehind.shown(
-                                    plan.leftBehind().stream()
-                                            .filter(l -> !now.plan().leftBehind().contains(l))
+                            + NotRecovered.describe(
+                                    plan.notRecovered().stream()
+                                            .filter(l -> !now.plan().notRecovered().contains(l))
                                             .toList());
             default -> "";
         };
@@ -92,16 +111,18 @@ public final class BlockingReason {
 
     private static String namesOfVmsNot(Power end, Side side) {
         if (!side.reachable()) {
-            return "its API does not answer";
+            return VmMessages.API_UNREACHABLE;
         }
         List<String> names =
                 side.vms().stream().filter(vm -> vm.power() != end).map(Vm::name).toList();
         if (names.isEmpty()) {
             return "";
         }
-        String shown = String.join(", ", names.subList(0, Math.min(MOST_NAMES, names.size())));
-        int more = names.size() - MOST_NAMES;
-        return "not yet: " + shown + (more > 0 ? " and " + more + " more" : "");
+        String shown = String.join(", ", names.subList(0, Math.min(MAX_NAMES, names.size())));
+        int more = names.size() - MAX_NAMES;
+        return (end == Power.UP ? "not running yet: " : "not stopped yet: ")
+                + shown
+                + (more > 0 ? " and " + more + " more" : "");
     }
 
     private BlockingReason() {}

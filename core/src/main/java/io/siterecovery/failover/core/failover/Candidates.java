@@ -1,66 +1,73 @@
 package io.siterecovery.failover.core.failover;
 
 import io.siterecovery.failover.core.failover.Observation.Vm;
-import io.siterecovery.failover.core.failover.PartialMove.Answer;
-import io.siterecovery.failover.core.failover.Preflight.Seen;
+import io.siterecovery.failover.core.failover.PartialFailover.Result;
+import io.siterecovery.failover.core.failover.Preflight.Observed;
 import io.siterecovery.failover.core.failover.Preflight.Subject;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.proof.EmergencyProof;
 import io.siterecovery.failover.core.proof.EmergencyProof.Situation;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
+import io.siterecovery.failover.core.refusal.ReadinessCause;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Decides which VMs an order can take from one site to another, before anything is changed. */
+/** Decides which VMs a request can fail over, before anything is changed. */
 record Candidates(
-        FailoverOrder order, Seen seen, Subject.Known group, ClusterId source, ClusterId target) {
+        FailoverRequest request,
+        Observed observed,
+        Subject.Known group,
+        ClusterId source,
+        ClusterId target) {
 
     /**
-     * @param over the deadline has passed, so missing facts are not waited for any more
+     * @param over the deadline has passed, so missing facts are no longer awaited
      */
-    Answer toMove(boolean over) {
-        Set<String> leftBefore = new TreeSet<>(ownership().leftBehindAt(source));
+    Result toFailOver(boolean over) {
+        Set<String> leftBefore = new TreeSet<>(ownership().notRecoveredAt(source));
         Set<String> moving = members();
         moving.removeAll(leftBefore);
         Optional<Refusal> lost =
                 group.parts().of(moving).stuck().onLostHosts(group.group(), source, target);
-        if (order.isEmergency() && !order.isForced() && lost.isPresent()) {
-            // The VMs on the lost hosts are the reason for the order: moving only the others would
-            // leave them down.
-            return new PartialMove.Stays(
-                    group.seen().stuck().hostsStayAway()
-                            ? new MoveCheck.Wrong(lost.get())
-                            : new MoveCheck.NotYet(lost.get()));
+        if (request.isEmergency() && !request.isForced() && lost.isPresent()) {
+            // The VMs on the lost nodes are the reason for the request. Failing over only the
+            // others
+            // would leave them down.
+            return new PartialFailover.Blocked(
+                    group.observed().stuck().hostsConfirmedLost()
+                            ? new FailoverCheck.Refused(lost.get())
+                            : new FailoverCheck.NotYet(lost.get()));
         }
-        PartialMove parting = new PartialMove(this::all, this::judge, target);
-        Answer answer = order.mayPart() ? parting.each(moving, over) : whole(parting, moving, over);
+        PartialFailover parting = new PartialFailover(this::all, this::evaluate, target);
+        Result answer =
+                request.allowsPartial() ? parting.each(moving, over) : whole(parting, moving, over);
         leftBefore.retainAll(members());
-        return leftBefore.isEmpty() ? answer : answer.and(unfit(leftBefore));
+        return leftBefore.isEmpty() ? answer : answer.and(unableToStart(leftBefore));
     }
 
-    /**
-     * Moves all VMs or none. If only some could go, the refusal says so and names what keeps the
-     * others.
-     */
-    private static Answer whole(PartialMove parting, Set<String> vms, boolean over) {
-        Answer whole = parting.whole(vms);
-        return whole instanceof PartialMove.Stays(MoveCheck.Wrong(var why))
-                        && parting.each(vms, over) instanceof PartialMove.Goes(var left)
-                ? new PartialMove.Stays(new MoveCheck.Wrong(PreflightRefusals.orWithout(why, left)))
+    /** Fails over all VMs or none. If only some are ready, the refusal names the others. */
+    private static Result whole(PartialFailover parting, Set<String> vms, boolean over) {
+        Result whole = parting.whole(vms);
+        return whole instanceof PartialFailover.Blocked(FailoverCheck.Refused(var why))
+                        && parting.each(vms, over) instanceof PartialFailover.Ready(var left)
+                ? new PartialFailover.Blocked(
+                        new FailoverCheck.Refused(
+                                new ReadinessCause.OnlySomeVms(
+                                        why.cause(), NotRecovered.names(left))))
                 : whole;
     }
 
-    /** Decides which VMs that were left behind can follow now. */
-    Answer toRecall(Set<String> behind, boolean over) {
-        return new PartialMove(this::all, this::judge, target).each(behind, over);
+    /** Decides which of the VMs that an earlier failover did not recover can be recovered now. */
+    Result toRecall(Set<String> behind, boolean over) {
+        return new PartialFailover(this::all, this::evaluate, target).each(behind, over);
     }
 
-    /** VMs that lack a definition or a node at the target, so that they cannot start there. */
-    List<LeftBehind> unfit(Set<String> vms) {
+    /** VMs that cannot start at the target, because a resource or a suitable node is missing. */
+    List<NotRecovered> unableToStart(Set<String> vms) {
         return vms.stream()
                 .flatMap(
                         vm -> {
@@ -69,7 +76,7 @@ record Candidates(
                             return lacks.isEmpty()
                                     ? Stream.of()
                                     : Stream.of(
-                                            new LeftBehind(
+                                            new NotRecovered(
                                                     vm, MissingPrerequisite.remedy(lacks, target)));
                         })
                 .toList();
@@ -77,78 +84,79 @@ record Candidates(
 
     Set<String> members() {
         Set<String> names = new TreeSet<>();
-        group.seen().sides().values().stream()
+        group.observed().sides().values().stream()
                 .flatMap(side -> side.vms().stream())
                 .map(Vm::name)
                 .forEach(names::add);
         return names;
     }
 
-    private GroupSeen all(Set<String> vms) {
-        return vms.containsAll(members()) ? group.seen() : group.parts().of(vms);
+    private ObservedGroup all(Set<String> vms) {
+        return vms.containsAll(members()) ? group.observed() : group.parts().of(vms);
     }
 
     private Ownership ownership() {
-        return group.seen().ownership().orElseThrow();
+        return group.observed().ownership().orElseThrow();
     }
 
-    private MoveCheck judge(GroupSeen part) {
-        return order.isEmergency() ? emergency(part) : planned(part);
+    private FailoverCheck evaluate(ObservedGroup part) {
+        return request.isEmergency() ? emergency(part) : planned(part);
     }
 
-    private MoveCheck planned(GroupSeen part) {
+    private FailoverCheck planned(ObservedGroup part) {
         Readiness readiness = Readiness.of(group.group(), part, source, target);
-        if (!readiness.wrong().isEmpty()) {
-            return new MoveCheck.Wrong(Readiness.together(readiness.wrong()));
+        if (!readiness.blockers().isEmpty()) {
+            return new FailoverCheck.Refused(Readiness.combine(readiness.blockers()));
         }
         return readiness.notYet().isEmpty()
-                ? new MoveCheck.Sound(Rule.P)
-                : new MoveCheck.NotYet(Readiness.together(readiness.notYet()));
+                ? new FailoverCheck.Passed(Rule.P)
+                : new FailoverCheck.NotYet(Readiness.combine(readiness.notYet()));
     }
 
     /**
-     * In an emergency the source may be silent, the group may be Failed, and the replication may be
-     * interrupted: none of these alone prevents the move.
+     * In an emergency the source may be unreachable, the group may be Failed, and replication may
+     * be interrupted. None of these alone blocks the failover.
      */
-    private MoveCheck emergency(GroupSeen part) {
-        if (!Readiness.answers(part, target)) {
-            return new MoveCheck.NotYet(PreflightRefusals.targetSilent(target, seen.clusters()));
+    private FailoverCheck emergency(ObservedGroup part) {
+        if (!Readiness.isReachable(part, target)) {
+            return new FailoverCheck.NotYet(
+                    Readiness.targetUnavailable(target, observed.clusters()));
         }
         if (!part.missingAtTarget().isEmpty()) {
-            Refusal lacks =
-                    Readiness.definitionsMissing(group.group(), target, part.missingAtTarget());
+            Refusal missing =
+                    Readiness.resourcesMissing(group.group(), target, part.missingAtTarget());
             boolean mayCome =
-                    part.copying()
+                    part.syncing()
                             && !part.missingAtTarget().stream()
                                     .allMatch(MissingPrerequisite::nowhere);
-            return mayCome ? new MoveCheck.NotYet(lacks) : new MoveCheck.Wrong(lacks);
+            return mayCome ? new FailoverCheck.NotYet(missing) : new FailoverCheck.Refused(missing);
         }
         Optional<Refusal> attached = part.stuck().attached(group.group(), source);
-        if (attached.isPresent() && Readiness.answers(part, source)) {
-            return new MoveCheck.NotYet(attached.get());
+        if (attached.isPresent() && Readiness.isReachable(part, source)) {
+            return new FailoverCheck.NotYet(attached.get());
         }
-        return EmergencyPreflight.judge(
+        return EmergencyPreflight.evaluate(
                 group.group(),
                 situation(part),
-                seen.clusters().getOrDefault(source, Optional.empty()));
+                observed.clusters().getOrDefault(source, Optional.empty()));
     }
 
-    /** Flaws of target hosts that an emergency with {@code force: true} ignores. */
-    List<String> passedOver() {
-        return order.isEmergency()
-                ? EmergencyProof.judge(situation(group.seen())).passedOver()
+    /** Problems on target nodes that an emergency failover with {@code force: true} skips. */
+    List<String> overridden() {
+        return request.isEmergency()
+                ? EmergencyProof.evaluate(situation(group.observed())).overridden()
                 : List.of();
     }
 
-    private Situation situation(GroupSeen part) {
+    private Situation situation(ObservedGroup part) {
         return new Situation(
                 part.replication(),
                 source,
                 target,
                 Optional.empty(),
-                Readiness.answers(part, source),
+                Readiness.isReachable(part, source),
                 Optional.empty(),
-                order.isForced(),
-                seen.now());
+                request.isForced(),
+                observed.now());
     }
 }

@@ -1,14 +1,39 @@
 package io.siterecovery.failover.core.failover;
 
+import io.siterecovery.failover.core.failover.FailoverState.AwaitingOperator;
+import io.siterecovery.failover.core.failover.FailoverState.Closing;
+import io.siterecovery.failover.core.failover.FailoverState.Finished;
+import io.siterecovery.failover.core.failover.FailoverState.Granting;
+import io.siterecovery.failover.core.failover.FailoverState.Pending;
+import io.siterecovery.failover.core.failover.FailoverState.Proving;
+import io.siterecovery.failover.core.failover.FailoverState.RemovingTaints;
+import io.siterecovery.failover.core.failover.FailoverState.RollingBack;
+import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
+import io.siterecovery.failover.core.failover.FailoverState.StoppingVms;
 import java.util.List;
 
-/**
- * The next state, which is stored first, and the effects to carry out. Effects that come with a new
- * state only read, so they may run while that state is being stored.
- */
+/** The next state. A transition is stored and has no effects; an unchanged state may have some. */
 public record Decision(FailoverState next, List<Effect> effects) {
 
     static Decision of(FailoverState next, Effect... effects) {
         return new Decision(next, List.of(effects));
+    }
+
+    /** Whether the next heartbeats of the node agents may change this decision. */
+    public boolean awaitsHeartbeats(Observation observed) {
+        boolean readsAgents =
+                switch (next) {
+                    case Proving _, AwaitingOperator _, Granting _ -> true;
+                    // An emergency failover depends on which agents of the source are still
+                    // reporting.
+                    case StoppingVms s -> s.plan().isEmergency();
+                    case RollingBack s -> s.plan().isEmergency();
+                    case Pending _, Closing _, RemovingTaints _, StartingVms _, Finished _ -> false;
+                };
+        return readsAgents
+                || effects.stream().anyMatch(Effect.RequestDrbdActions.class::isInstance)
+                || !observed.taints().isEmpty()
+                || !observed.source().reachable()
+                || !observed.target().reachable();
     }
 }

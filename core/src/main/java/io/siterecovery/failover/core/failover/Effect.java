@@ -1,29 +1,26 @@
 package io.siterecovery.failover.core.failover;
 
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
 import io.siterecovery.failover.core.proof.DrbdCommand;
 import io.siterecovery.failover.core.taint.NodeTaint;
 import io.siterecovery.failover.core.taint.TaintRemovalPlan;
 import java.util.List;
 
-/**
- * An action outside this process. Every effect must be safe to repeat, because effects are
- * repeated.
- */
+/** An action outside this process. Effects are retried, so each must be idempotent. */
 public sealed interface Effect {
 
     /**
-     * Write the GroupOwnership if it still is the version that was seen: if two instances write,
-     * one of them fails.
+     * Write the GroupOwnership if its resourceVersion is unchanged, so that only one of two
+     * concurrent writers succeeds.
      */
-    record WriteOwnership(OwnershipSeen seen, Ownership next) implements Effect {}
+    record WriteOwnership(ObservedOwnership observed, Ownership next) implements Effect {}
 
-    /** Start a VM at the source in a dry run: the fence must refuse it. */
+    /** Dry-run a VM start at the source, which the fence must reject. */
     record TryFence(ClusterId cluster) implements Effect {}
 
-    /** Read where the agents' topics end now: earlier records prove nothing. */
+    /** Read the end offsets of the agents' topics. Earlier records prove nothing. */
     record ReadTopicEnds() implements Effect {}
 
     /**
@@ -33,8 +30,8 @@ public sealed interface Effect {
     record SetDesiredState(ClusterId cluster, boolean running) implements Effect {}
 
     /**
-     * Remove taints from nodes, if the site's API server says right before that no VMs are affected
-     * except those that {@code stored} records.
+     * Remove taints from nodes, after checking with the site's API server that only the groups
+     * recorded in {@code stored} are affected.
      */
     record RemoveTaints(ClusterId cluster, List<NodeTaint> taints, TaintRemovalPlan stored)
             implements Effect {}
@@ -42,6 +39,6 @@ public sealed interface Effect {
     /** Have node agents run DRBD commands that the user has confirmed. */
     record RequestDrbdActions(List<DrbdCommand> commands) implements Effect {}
 
-    /** Ask the source's API server directly what still runs there. */
+    /** Query the source's API server directly for what is still running there. */
     record InspectSource(ClusterId cluster) implements Effect {}
 }

@@ -3,24 +3,25 @@ package io.siterecovery.failover.core.failover;
 import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.ownership.Ownership.HistoryEntry;
 import io.siterecovery.failover.core.ownership.Ownership.Lock;
-import io.siterecovery.failover.core.ownership.Ownership.Past;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The order as preflight accepted it. While the failover runs, only {@code leftBehind} can grow.
+ * The request as preflight accepted it. While the failover runs, only {@code notRecovered} can
+ * grow.
  *
  * @param uid of the Failover in {@code dr-<d>}: the lock and the correlation id
- * @param origin {@code <cluster>/<namespace>} where the user created the order
+ * @param origin {@code <cluster>/<namespace>} where the user created the request
  * @param originName its name there
- * @param kind type of the order, and whether a user has confirmed that the source is off
- * @param forced the removal of taints passes over other groups of this deployment
- * @param leftBehind VMs that do not move with the others
- * @param recalled VMs that an earlier failover left behind and that now follow to the target, which
- *     already holds the group. Empty if the failover is about the whole group
+ * @param kind type of the request, and whether a user has confirmed that the source is off
+ * @param forced taints are removed even if other groups of this deployment are affected
+ * @param notRecovered VMs that are not recovered with the others
+ * @param recalled VMs that an earlier failover did not recover, and that this one recovers at the
+ *     target, which already owns the group. Empty if the failover covers the whole group
  */
 public record FailoverPlan(
         String uid,
@@ -34,11 +35,11 @@ public record FailoverPlan(
         boolean forced,
         Instant startedAt,
         Limits limits,
-        List<LeftBehind> leftBehind,
+        List<NotRecovered> notRecovered,
         Set<String> recalled) {
 
     public FailoverPlan {
-        leftBehind = List.copyOf(leftBehind);
+        notRecovered = List.copyOf(notRecovered);
         recalled = Set.copyOf(recalled);
     }
 
@@ -72,35 +73,35 @@ public record FailoverPlan(
 
     public enum Kind {
         PLANNED,
-        /** Planned, and VMs that cannot move are left behind. */
+        /** Planned, and proceeds without VMs that cannot be recovered. */
         PARTIAL,
         EMERGENCY,
-        /** A user has confirmed that the source runs nothing of the group. */
+        /** A user has confirmed that no VM of the group is running at the source. */
         CONFIRMED_EMERGENCY;
 
-        static Kind of(FailoverOrder order) {
-            if (!order.isEmergency()) {
-                return order.mayPart() ? PARTIAL : PLANNED;
+        static Kind of(FailoverRequest request) {
+            if (!request.isEmergency()) {
+                return request.allowsPartial() ? PARTIAL : PLANNED;
             }
-            return order.isForced() ? CONFIRMED_EMERGENCY : EMERGENCY;
+            return request.isForced() ? CONFIRMED_EMERGENCY : EMERGENCY;
         }
     }
 
-    public FailoverPlan leaving(List<LeftBehind> vms) {
+    public FailoverPlan withNotRecovered(List<NotRecovered> vms) {
         return with(vms, recalled);
     }
 
-    FailoverPlan leavingAlso(List<LeftBehind> more) {
+    FailoverPlan withMoreNotRecovered(List<NotRecovered> more) {
         return more.isEmpty()
                 ? this
-                : leaving(Stream.concat(leftBehind.stream(), more.stream()).toList());
+                : withNotRecovered(Stream.concat(notRecovered.stream(), more.stream()).toList());
     }
 
     FailoverPlan recalling(Set<String> vms) {
-        return with(leftBehind, vms);
+        return with(notRecovered, vms);
     }
 
-    private FailoverPlan with(List<LeftBehind> left, Set<String> recall) {
+    private FailoverPlan with(List<NotRecovered> left, Set<String> recall) {
         return new FailoverPlan(
                 uid,
                 name,
@@ -118,15 +119,15 @@ public record FailoverPlan(
     }
 
     /**
-     * Whether this failover only fetches VMs that were left behind. The others run at the target
-     * already.
+     * Whether this failover only recovers VMs that an earlier one did not. The others already run
+     * at the target.
      */
     public boolean isRecall() {
         return !recalled.isEmpty();
     }
 
-    /** Whether VMs that cannot move are left behind while the others move. */
-    boolean mayPart() {
+    /** Whether the failover may proceed without VMs that cannot be recovered. */
+    boolean allowsPartial() {
         return kind != Kind.PLANNED || isRecall();
     }
 
@@ -140,8 +141,8 @@ public record FailoverPlan(
     }
 
     /**
-     * Whether this is a planned failover that has lost its source. It ends then: it needs the
-     * source, and an emergency that a user orders now needs the lock.
+     * Whether this is a planned failover whose source is down. It then ends, because it needs the
+     * source and an emergency failover will need the lock.
      */
     boolean hasLost(Side sourceSeen) {
         return !isEmergency() && sourceSeen.lost();
@@ -152,18 +153,18 @@ public record FailoverPlan(
     }
 
     /**
-     * Whether the target already holds the group, and this failover only starts VMs that do not run
-     * there.
+     * Whether the target already owns the group, so this failover only starts VMs that are not
+     * running.
      */
     public boolean isRetry() {
         return source.equals(target);
     }
 
     /**
-     * Whether the VMs in {@code leftBehind} are held stopped on both sites. In a retry they are
-     * not: a VM that is not defined at the target yet starts as soon as it is.
+     * Whether the VMs in {@code notRecovered} are kept stopped at both sites. In a retry they are
+     * not: a VM that is missing at the target starts as soon as it is synced.
      */
-    public boolean holdsLeftBehind() {
+    public boolean keepsNotRecoveredStopped() {
         return !isRetry();
     }
 
@@ -171,7 +172,7 @@ public record FailoverPlan(
         return new Lock(uid, name);
     }
 
-    public Past record() {
-        return new Past(origin, originName, uid);
+    public HistoryEntry historyEntry() {
+        return new HistoryEntry(origin, originName, uid);
     }
 }

@@ -16,11 +16,17 @@ import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
 import io.siterecovery.failover.core.failover.FailoverState.StoppingVms;
 import io.siterecovery.failover.core.failover.Observation.Fence;
 import io.siterecovery.failover.core.failover.Observation.Power;
-import io.siterecovery.failover.core.ownership.Holder;
+import io.siterecovery.failover.core.messages.VmMessages;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
+import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.proof.Freshness;
+import io.siterecovery.failover.core.refusal.Cause;
+import io.siterecovery.failover.core.refusal.FailureCause;
+import io.siterecovery.failover.core.refusal.ReadinessCause;
+import io.siterecovery.failover.core.refusal.ReplicaIssue;
+import io.siterecovery.failover.core.refusal.RequestCause;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,130 +37,144 @@ import java.util.function.Supplier;
 /**
  * Decides the next step of one failover. Pure: no clock, no network, no log.
  *
- * <p>Safety: Close comes before the stop, and Grant needs a proof of which every part was observed
- * after Close. Only the GroupOwnership decides which site holds the group, never the state stored
- * here.
+ * <p>Safety: the source is fenced (Close) before its VMs are stopped. Ownership is transferred
+ * (Grant) only after replication is verified (Prove), entirely from observations made after Close.
+ * Only the GroupOwnership decides which site owns the group, never the state stored here.
  *
- * <p>Progress: a state transition has no effects that change anything. While a failover stays in a
- * state, its effects are repeated, so an effect lost in a crash is carried out later.
+ * <p>Progress: a state transition has no effects. While a failover stays in a state, its effects
+ * are repeated, so an effect lost in a crash is retried.
+ *
+ * <p>No effect of this class fences, stops or starts a VM. {@link
+ * io.siterecovery.failover.core.group.GroupPolicy} does that for every group, with or without a
+ * failover, from the GroupOwnership and the stored step. This class writes both, and waits:
+ *
+ * <ul>
+ *   <li>after Close, until the source is fenced ({@link #awaitFence});
+ *   <li>after storing a step that {@linkplain FailoverStep#stopsSourceVms stops the source's VMs},
+ *       until they are down ({@link #awaitStop});
+ *   <li>after Grant or a rollback, until the VMs run at the site that owns the group.
+ * </ul>
  */
 public final class FailoverPolicy {
 
-    public static Decision decide(Active state, Observation seen, String deployment) {
-        return new FailoverPolicy(state.plan(), StepScope.of(state, seen), deployment)
+    public static Decision decide(Active state, Observation observed, String deployment) {
+        return new FailoverPolicy(state.plan(), StepScope.of(state, observed), deployment)
                 .decide(state);
     }
 
     /** The DRBD commands that the step waits for. */
     static Optional<PendingCommands> pending(
-            AwaitingOperator state, Observation seen, String deployment) {
-        ProofSteps steps =
-                new FailoverPolicy(state.plan(), StepScope.of(state, seen), deployment).proofSteps;
-        return seen.ownership().map(current -> steps.pending(state, current.ownership()));
+            AwaitingOperator state, Observation observed, String deployment) {
+        VerificationSteps steps =
+                new FailoverPolicy(state.plan(), StepScope.of(state, observed), deployment)
+                        .verificationSteps;
+        return observed.ownership().map(current -> steps.pending(state, current.ownership()));
     }
 
     private final FailoverPlan plan;
-    private final Observation seen;
+    private final Observation observed;
     private final String deployment;
-    private final FailureRefusals refusals;
-    private final AfterGrant afterGrant;
+    private final AfterTransfer afterTransfer;
     private final Rollback rollback;
-    private final ProofSteps proofSteps;
+    private final VerificationSteps verificationSteps;
 
-    private FailoverPolicy(FailoverPlan plan, Observation seen, String deployment) {
+    private FailoverPolicy(FailoverPlan plan, Observation observed, String deployment) {
         this.plan = plan;
-        this.seen = seen;
+        this.observed = observed;
         this.deployment = deployment;
-        this.refusals = new FailureRefusals(plan, deployment);
-        this.afterGrant = new AfterGrant(plan, seen);
-        this.rollback = new Rollback(plan, seen, refusals, afterGrant);
-        this.proofSteps = new ProofSteps(plan, seen, deployment, refusals, rollback, afterGrant);
+        this.afterTransfer = new AfterTransfer(plan, observed);
+        this.rollback = new Rollback(plan, observed, deployment, afterTransfer);
+        this.verificationSteps =
+                new VerificationSteps(plan, observed, deployment, rollback, afterTransfer);
     }
 
     private Decision decide(Active state) {
-        if (seen.ownership().isEmpty()) {
-            return moveTo(new Failed(refusals.ownershipGone(), false));
+        if (observed.ownership().isEmpty()) {
+            return fail(new FailureCause.OwnershipDeleted(plan.group()));
         }
-        OwnershipSeen current = seen.ownership().get();
+        ObservedOwnership current = observed.ownership().get();
         Ownership ownership = current.ownership();
         boolean lockedByUs = ownership.isLockedBy(plan.uid());
         if (!lockedByUs && !mayTakeLock(state, ownership)) {
-            return moveTo(new Failed(refusals.lockLost(ownership), false));
+            return fail(lockLost(ownership));
         }
-        if (seen.frozen().isPresent()) {
-            return seen.isPast(state.deadline())
-                    ? moveTo(
-                            new Failed(
-                                    FailureRefusals.frozen(plan.group(), seen.frozen().get()),
-                                    false))
+        if (observed.frozen().isPresent()) {
+            return observed.isPast(state.deadline())
+                    ? fail(new ReadinessCause.Frozen(plan.group(), observed.frozen().get()))
                     : stay(state);
         }
-        if (lockedByUs && !ownership.actsFor(seen.instanceId())) {
+        if (lockedByUs && !ownership.actsFor(observed.instanceId())) {
             Active renewed = withRenewedDeadline(state);
             return renewed.equals(state)
-                    ? stay(state, new WriteOwnership(current, ownership.takenBy(seen.instanceId())))
+                    ? stay(
+                            state,
+                            new WriteOwnership(current, ownership.takenBy(observed.instanceId())))
                     : moveTo(renewed);
         }
         return switch (state) {
-            case Proving s when proofSteps.isGrantedEarly(ownership) ->
+            case Proving s when verificationSteps.isGrantedEarly(ownership) ->
                     moveTo(new Granting(plan, s.proofFrom(), Rule.P, s.deadline()));
-            case Closing _ when !lockedByUs && seen.cancelled() ->
-                    moveTo(new Failed(FailureRefusals.CANCELLED_BEFORE, false));
+            case Closing _ when !lockedByUs && observed.cancelled() ->
+                    fail(new RequestCause.CancelledBeforeStart());
             case Closing s when !lockedByUs -> close(s, current);
-            case Closing _, StoppingVms _, Proving _, AwaitingOperator _ when seen.cancelled() ->
-                    rollback.begin(FailureRefusals.CANCELLED);
             case Closing _, StoppingVms _, Proving _, AwaitingOperator _
-                    when plan.hasLost(seen.source()) ->
-                    rollback.begin(refusals.sourceLost());
-            case Closing s -> fence(s, ownership);
-            case StoppingVms s -> stop(s);
+                    when observed.cancelled() ->
+                    rollback.begin(new FailureCause.Cancelled());
+            case Closing _, StoppingVms _, Proving _, AwaitingOperator _
+                    when plan.hasLost(observed.source()) ->
+                    rollback.begin(
+                            new FailureCause.SourceLost(
+                                    plan.group(), plan.source(), plan.target()));
+            case Closing s -> awaitFence(s, ownership);
+            case StoppingVms s -> awaitStop(s);
             case Proving s ->
-                    inCurrentTopics(s, s.proofFrom(), () -> proofSteps.prove(s, ownership));
+                    inCurrentTopics(s, s.proofFrom(), () -> verificationSteps.verify(s, ownership));
             case AwaitingOperator s ->
-                    inCurrentTopics(s, s.proofFrom(), () -> proofSteps.awaitOperator(s, ownership));
-            case Granting s -> proofSteps.grant(s, current);
-            case RemovingTaints s -> afterGrant.removeTaints(s);
+                    inCurrentTopics(
+                            s, s.proofFrom(), () -> verificationSteps.awaitOperator(s, ownership));
+            case Granting s -> verificationSteps.grant(s, current);
+            case RemovingTaints s -> afterTransfer.removeTaints(s);
             case StartingVms s when !lockedByUs -> takeLock(s, current);
-            case StartingVms s -> afterGrant.start(s);
+            case StartingVms s -> afterTransfer.start(s);
             case RollingBack s -> rollback.next(s, current);
         };
     }
 
     /**
-     * After Kafka has lost a topic, its offsets begin at 0 again, and no report would ever reach
-     * the stored end. Any end that is read after Close serves as well.
+     * If Kafka loses a topic, its offsets restart at 0 and no report would ever reach the stored
+     * end offset. Any end offset read after Close works equally well.
      */
     private Decision inCurrentTopics(
             Active state, Map<String, Long> stored, Supplier<Decision> step) {
-        if (seen.topicEnds().isEmpty()) {
+        if (observed.topicEnds().isEmpty()) {
             boolean behind =
-                    seen.replication().reports().stream()
+                    observed.replication().reports().stream()
                             .anyMatch(
                                     r ->
-                                            r.countsAt(seen.now(), Freshness.PROOF)
-                                                    && r.seenThrough()
+                                            r.isCurrentAt(observed.now(), Freshness.PROOF)
+                                                    && r.acknowledgedOffset()
                                                             < stored.getOrDefault(r.siteId(), 0L));
-            return behind && !seen.isPast(state.deadline())
+            return behind && !observed.isPast(state.deadline())
                     ? stay(state, new ReadTopicEnds())
                     : step.get();
         }
-        Map<String, Long> ends = seen.topicEnds().get();
+        Map<String, Long> ends = observed.topicEnds().get();
         boolean recreated =
                 ends.entrySet().stream()
                         .anyMatch(end -> end.getValue() < stored.getOrDefault(end.getKey(), 0L));
         return recreated
-                ? moveTo(new Proving(plan, ends, seen.now().plus(plan.limits().data())))
+                ? moveTo(new Proving(plan, ends, observed.now().plus(plan.limits().data())))
                 : step.get();
     }
 
     /**
-     * Whether this state may begin without the lock. A move takes the lock with Close, and a retry
-     * when it begins to start VMs. All other states need the lock.
+     * Whether this state may begin without the lock. A failover takes the lock with Close, and a
+     * retry when it starts VMs. All other states need the lock.
      */
     private boolean mayTakeLock(Active state, Ownership ownership) {
         return switch (state) {
             case Closing _ -> true;
-            case StartingVms _ -> plan.isRetry() && !ownership.hasCarriedOut(plan.uid());
+            case StartingVms _ -> plan.isRetry() && !ownership.hasRun(plan.uid());
             case StoppingVms _,
                     Proving _,
                     AwaitingOperator _,
@@ -165,25 +185,26 @@ public final class FailoverPolicy {
         };
     }
 
-    private Decision takeLock(StartingVms s, OwnershipSeen current) {
+    private Decision takeLock(StartingVms s, ObservedOwnership current) {
         Ownership ownership = current.ownership();
-        if (seen.cancelled()) {
-            return moveTo(new Failed(FailureRefusals.CANCELLED_BEFORE, false));
+        if (observed.cancelled()) {
+            return fail(new RequestCause.CancelledBeforeStart());
         }
         if (ownership.lock().isPresent()) {
-            return moveTo(new Failed(FailureRefusals.lockHeld(plan.group(), ownership), false));
+            return fail(Preflight.lockHeld(plan.group(), ownership));
         }
-        if (!ownership.holder().isAt(plan.target())) {
-            return moveTo(new Failed(refusals.sourceLostTheGroup(ownership), false));
+        if (!ownership.owner().isAt(plan.target())) {
+            return fail(activeSiteChanged(ownership));
         }
-        if (seen.isPast(s.deadline())) {
-            return moveTo(new Failed(refusals.tooLate("lock " + plan.group()), false));
+        if (observed.isPast(s.deadline())) {
+            return fail(new FailureCause.LockTimedOut(plan.group(), plan.limits().failover()));
         }
-        return ownership.actsFor(seen.instanceId())
+        return ownership.actsFor(observed.instanceId())
                 ? stay(
                         s,
-                        new WriteOwnership(current, ownership.lockedBy(plan.lock(), plan.record())))
-                : stay(s, new WriteOwnership(current, ownership.takenBy(seen.instanceId())));
+                        new WriteOwnership(
+                                current, ownership.lockedBy(plan.lock(), plan.historyEntry())))
+                : stay(s, new WriteOwnership(current, ownership.takenBy(observed.instanceId())));
     }
 
     /**
@@ -191,158 +212,171 @@ public final class FailoverPolicy {
      * observes the clusters before the step fails.
      */
     private Active withRenewedDeadline(Active state) {
-        if (!seen.isPast(state.deadline())) {
+        if (!observed.isPast(state.deadline())) {
             return state;
         }
-        Instant data = Limits.earlier(seen.now().plus(plan.limits().data()), plan.deadline());
+        Instant data = Limits.earlier(observed.now().plus(plan.limits().data()), plan.deadline());
         return switch (state) {
             case Closing _, StoppingVms _, AwaitingOperator _ -> state;
-            case Proving s when seen.isPast(data) -> s;
+            case Proving s when observed.isPast(data) -> s;
             case Proving s -> new Proving(plan, s.proofFrom(), data);
-            case Granting s when seen.isPast(data) -> s;
-            case Granting s -> new Granting(plan, s.proofFrom(), s.by(), s.passedOver(), data);
-            case RemovingTaints s -> new RemovingTaints(plan, afterGrant.withNewWindow(s.work()));
+            case Granting s when observed.isPast(data) -> s;
+            case Granting s -> new Granting(plan, s.proofFrom(), s.by(), s.overridden(), data);
+            case RemovingTaints s ->
+                    new RemovingTaints(plan, afterTransfer.withNewWindow(s.work()));
             case StartingVms s ->
                     new StartingVms(
                             plan,
-                            s.work().map(afterGrant::withNewWindow),
+                            s.work().map(afterTransfer::withNewWindow),
                             s.waiting(),
-                            seen.stepEnds(seen.target(), plan.limits()));
+                            observed.stepEnds(observed.target(), plan.limits()));
             case RollingBack s -> new RollingBack(plan, s.why(), s.waiting(), rollback.deadline());
         };
     }
 
-    private Decision close(Closing s, OwnershipSeen current) {
+    private Decision close(Closing s, ObservedOwnership current) {
         Ownership ownership = current.ownership();
         if (ownership.lock().isPresent()) {
-            return moveTo(new Failed(FailureRefusals.lockHeld(plan.group(), ownership), false));
+            return fail(Preflight.lockHeld(plan.group(), ownership));
         }
-        if (ownership.hasCarriedOut(plan.uid())) {
-            return moveTo(new Failed(refusals.closedBefore(), false));
+        if (ownership.hasRun(plan.uid())) {
+            return fail(new FailureCause.AlreadyRan(plan.group()));
         }
         if (!isAtSource(ownership)) {
-            return moveTo(new Failed(refusals.sourceLostTheGroup(ownership), false));
+            return fail(activeSiteChanged(ownership));
         }
-        if (seen.isPast(s.deadline())) {
-            return moveTo(
-                    new Failed(refusals.tooLate("take the group from " + plan.source()), false));
+        if (observed.isPast(s.deadline())) {
+            return fail(new FailureCause.LockTimedOut(plan.group(), plan.limits().failover()));
         }
-        if (!ownership.actsFor(seen.instanceId())) {
-            return stay(s, new WriteOwnership(current, ownership.takenBy(seen.instanceId())));
+        if (!ownership.actsFor(observed.instanceId())) {
+            return stay(s, new WriteOwnership(current, ownership.takenBy(observed.instanceId())));
         }
         Ownership closed =
                 plan.isRecall()
-                        ? ownership.recall(plan.lock(), plan.record(), plan.recalled())
+                        ? ownership.recall(plan.lock(), plan.historyEntry(), plan.recalled())
                         : ownership.close(
                                 plan.source(),
                                 plan.target(),
                                 plan.lock(),
-                                plan.record(),
-                                seen.source().meant());
+                                plan.historyEntry(),
+                                observed.source().desired());
         return stay(s, new WriteOwnership(current, closed));
     }
 
     /**
-     * Whether the group is still where this failover takes it from. An emergency may also begin
-     * with a group that an earlier operation left between the sites.
+     * Whether the source still owns the group. An emergency failover may also take over a group
+     * that an earlier operation left without an active site.
      */
     private boolean isAtSource(Ownership ownership) {
-        return switch (ownership.holder()) {
-            case Holder.At(var at) -> at.equals(plan.isRecall() ? plan.target() : plan.source());
-            case Holder.Moving(var from, _) ->
+        return switch (ownership.owner()) {
+            case Owner.At(var at) -> at.equals(plan.isRecall() ? plan.target() : plan.source());
+            case Owner.Moving(var from, _) ->
                     plan.isEmergency() && !plan.isRecall() && from.equals(plan.source());
-            case Holder.Unclaimed _ -> false;
+            case Owner.Unclaimed _ -> false;
         };
     }
 
-    private Decision fence(Closing s, Ownership ownership) {
-        if (!(ownership.holder() instanceof Holder.Moving || plan.isRecall())) {
-            return moveTo(new Failed(refusals.sourceLostTheGroup(ownership), false));
+    private Decision awaitFence(Closing s, Ownership ownership) {
+        if (!(ownership.owner() instanceof Owner.Moving || plan.isRecall())) {
+            return fail(activeSiteChanged(ownership));
         }
-        if (seen.isPast(s.deadline())) {
+        if (observed.isPast(s.deadline())) {
             return rollback.begin(
-                    Refusal.of(
-                            "SourceNotFenced",
-                            "%s did not accept the fence and the claims of %s within %d s",
-                            plan.source(),
-                            plan.group(),
-                            plan.limits().failover().toSeconds()));
+                    new FailureCause.SourceNotFenced(
+                            plan.group(), plan.source(), plan.limits().failover()));
         }
-        if (plan.isEmergency() && !seen.source().reachable()) {
-            // The control plane cannot fence or stop VMs at a silent site: DRBD or a user has to
-            // prove that they do not write.
-            return seen.topicEnds().isEmpty()
+        if (plan.isEmergency() && !observed.source().reachable()) {
+            // The control plane cannot fence or stop VMs at an unreachable site. DRBD or a user has
+            // to confirm that they are not writing.
+            return observed.topicEnds().isEmpty()
                     ? stay(s, new ReadTopicEnds())
-                    : proofSteps.begin(seen.topicEnds().get());
+                    : verificationSteps.begin(observed.topicEnds().get());
         }
-        if (!seen.source().heldUnder(ownership.claim(deployment, plan.group()))) {
+        if (!observed.source().isFencedWith(ownership.fencingToken(deployment, plan.group()))) {
             return stay(s);
         }
-        return seen.fence() == Fence.UNTRIED
+        return observed.fence() == Fence.UNTRIED
                 ? stay(s, new TryFence(plan.source()))
-                : new Decision(
-                        new StoppingVms(plan, stopDeadline(s.deadline())),
-                        List.of(new ReadTopicEnds()));
+                : moveTo(new StoppingVms(plan, stopDeadline(s.deadline())));
     }
 
-    /**
-     * If VMs that do not stop may be left behind, the stop ends early enough to prove the others.
-     */
+    /** A partial failover stops waiting for VMs early enough to verify those that have stopped. */
     private Instant stopDeadline(Instant deadline) {
         Instant early = deadline.minus(plan.limits().data());
-        return plan.mayPart() && seen.now().isBefore(early) ? early : deadline;
+        return plan.allowsPartial() && observed.now().isBefore(early) ? early : deadline;
     }
 
-    private Decision stop(StoppingVms s) {
+    /** GroupPolicy stops the VMs, because this step is stored. */
+    private Decision awaitStop(StoppingVms s) {
         boolean down =
-                seen.source().allStopped() || (plan.isEmergency() && !seen.source().reachable());
-        if (down && seen.topicEnds().isPresent()) {
-            return proofSteps.begin(seen.topicEnds().get());
+                observed.source().allStopped()
+                        || (plan.isEmergency() && !observed.source().reachable());
+        if (down && observed.topicEnds().isPresent()) {
+            return verificationSteps.begin(observed.topicEnds().get());
         }
-        if (seen.isPast(s.deadline()) && down) {
+        if (observed.isPast(s.deadline()) && down) {
             return rollback.begin(
-                    refusals.notProven(List.of("Kafka does not say where the agents' topics end")));
+                    new FailureCause.DataNotVerified(
+                            plan.group(),
+                            plan.target(),
+                            List.of(new ReplicaIssue.KafkaOffsetsUnavailable()),
+                            List.of()));
         }
-        if (seen.isPast(s.deadline()) && plan.mayPart() && seen.source().anyIs(Power.DOWN)) {
-            return moveTo(new StoppingVms(plan.leavingAlso(notStopped()), plan.deadline()));
+        if (observed.isPast(s.deadline())
+                && plan.allowsPartial()
+                && observed.source().anyIs(Power.DOWN)) {
+            return moveTo(
+                    new StoppingVms(plan.withMoreNotRecovered(notStopped()), plan.deadline()));
         }
-        if (seen.isPast(s.deadline())) {
+        if (observed.isPast(s.deadline())) {
             return rollback.begin(
-                    Refusal.of(
-                            "SourceDidNotStop",
-                            "not all VMs stopped on %s: %s%s",
+                    new FailureCause.SourceDidNotStop(
                             plan.source(),
-                            seen.source().stillUp(plan.group()),
-                            PendingCommands.frozenSource(plan, seen)));
+                            observed.source().stillUp(plan.group()),
+                            PendingCommands.frozenSource(plan, observed)));
         }
         List<Effect> effects = new ArrayList<>();
-        if (seen.topicEnds().isEmpty()) {
+        if (observed.topicEnds().isEmpty()) {
             effects.add(new ReadTopicEnds());
         }
         // VMs are stopped first. The group's desiredState follows, for users and tools that read
         // it.
-        boolean writesDesiredState = !seen.desiredStateShown() && !plan.isRecall();
-        if (!down && writesDesiredState && !seen.source().allAre(Power.UP)) {
+        boolean writesDesiredState = !observed.desiredStateWritten() && !plan.isRecall();
+        if (!down && writesDesiredState && !observed.source().allAre(Power.UP)) {
             effects.add(new SetDesiredState(plan.source(), false));
         }
         return new Decision(s, effects);
     }
 
-    private List<LeftBehind> notStopped() {
-        return seen.source().vms().stream()
+    private List<NotRecovered> notStopped() {
+        return observed.source().vms().stream()
                 .filter(vm -> vm.power() != Power.DOWN)
+                .map(Observation.Vm::name)
                 .map(
                         vm ->
-                                new LeftBehind(
-                                        vm.name(),
-                                        ("it did not stop on %s: see kubectl describe vmi %s -n %s there;"
-                                                        + " when it is gone, order again to %s")
-                                                .formatted(
-                                                        plan.source(),
-                                                        vm.name(),
-                                                        plan.group().namespace(),
-                                                        plan.target())))
+                                new NotRecovered(
+                                        vm,
+                                        VmMessages.didNotStop(
+                                                vm,
+                                                plan.group().namespace(),
+                                                plan.source(),
+                                                plan.target())))
                 .toList();
+    }
+
+    private Cause lockLost(Ownership ownership) {
+        return ownership.lock().isEmpty()
+                ? new FailureCause.OwnershipDeleted(plan.group())
+                : new FailureCause.LockLost(
+                        plan.group(), ownership.owner(), ownership.lock().get().failover());
+    }
+
+    private Cause activeSiteChanged(Ownership ownership) {
+        return new FailureCause.ActiveSiteChanged(plan.group(), plan.source(), ownership.owner());
+    }
+
+    private static Decision fail(Cause cause) {
+        return moveTo(new Failed(cause));
     }
 
     private static Decision moveTo(FailoverState next) {

@@ -2,6 +2,7 @@ package io.siterecovery.failover.core.failover;
 
 import io.siterecovery.failover.core.proof.Evidence;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
+import io.siterecovery.failover.core.refusal.Cause;
 import io.siterecovery.failover.core.taint.TaintRemovalPlan;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,13 +13,29 @@ import java.util.TreeSet;
 
 /**
  * The state of one failover. It is stored in the {@code status} of the Failover in {@code dr-<d>}
- * before any effect of it is carried out.
+ * before any of its effects run.
  */
 public sealed interface FailoverState {
 
+    default FailoverStep step() {
+        return switch (this) {
+            case Pending _ -> FailoverStep.CHECKING_SAFETY;
+            case Closing _ -> FailoverStep.CLOSING;
+            case StoppingVms _ -> FailoverStep.STOPPING_VMS;
+            case Proving _ -> FailoverStep.PROVING;
+            case AwaitingOperator _ -> FailoverStep.AWAITING_OPERATOR;
+            case Granting _ -> FailoverStep.GRANTING;
+            case RemovingTaints _ -> FailoverStep.REMOVING_TAINTS;
+            case StartingVms _ -> FailoverStep.STARTING_VMS;
+            case RollingBack _ -> FailoverStep.ROLLING_BACK;
+            case Completed _, DryRunPassed _ -> FailoverStep.COMPLETED;
+            case Failed _ -> FailoverStep.FAILED;
+        };
+    }
+
     /**
-     * Steps until the VMs run, if nothing delays them. Finished failovers come last: clearing up
-     * after them waits for all others.
+     * The number of steps until the VMs run, if nothing delays them. Finished failovers rank last,
+     * so their cleanup waits for all others.
      */
     default int stepsLeft() {
         return switch (this) {
@@ -36,61 +53,61 @@ public sealed interface FailoverState {
     sealed interface Active extends FailoverState {
         FailoverPlan plan();
 
-        /** The moment at which this step fails. */
+        /** When this step times out. */
         Instant deadline();
     }
 
     sealed interface Finished extends FailoverState {}
 
     /**
-     * Ordered, and neither accepted nor refused yet. Nothing has been changed.
+     * Requested, but not yet accepted or refused. Nothing has been changed.
      *
-     * @param queued the order can be accepted, and waits until other failovers have ended, however
-     *     long that takes. Each look extends the deadline, so it passes only if no instance looks
+     * @param queued the request is valid and waits, without a time limit, for other failovers to
+     *     finish. Each reconcile extends the deadline, so it passes only if no instance is running
      */
     record Pending(Instant deadline, boolean queued) implements FailoverState {
 
-        private static final Duration PUT_OFF_BY = Duration.ofMinutes(5);
+        private static final Duration DEADLINE_EXTENSION = Duration.ofMinutes(5);
 
         /**
-         * The least time before the deadline when the order's turn comes. In that time preflight
-         * can wait for facts that are still missing.
+         * The minimum time left until the deadline when the request leaves the queue, so that
+         * preflight can wait for missing facts.
          */
-        private static final Duration LEAST_LEFT = Duration.ofSeconds(30);
+        private static final Duration MIN_TIME_LEFT = Duration.ofSeconds(30);
 
         public Pending(Instant deadline) {
             this(deadline, false);
         }
 
         Pending queuedAt(Instant now) {
-            return queued && now.isBefore(deadline.minus(LEAST_LEFT))
+            return queued && now.isBefore(deadline.minus(MIN_TIME_LEFT))
                     ? this
-                    : new Pending(now.plus(PUT_OFF_BY), true);
+                    : new Pending(now.plus(DEADLINE_EXTENSION), true);
         }
 
-        /** Whether no instance looked at the order when its turn or its deadline came. */
-        boolean wasForgottenAt(Instant now) {
-            return queued && now.isAfter(deadline.plus(LEAST_LEFT));
+        /** Whether no instance reconciled the queued request around its deadline. */
+        boolean wasAbandonedAt(Instant now) {
+            return queued && now.isAfter(deadline.plus(MIN_TIME_LEFT));
         }
 
-        /** The moment at which there is something to decide, even if no event arrives before. */
-        public Instant lookAgainAt(Instant now) {
-            Instant putOff = deadline.minus(LEAST_LEFT);
+        /** When to reconcile again if no event arrives first. */
+        public Instant requeueAt(Instant now) {
+            Instant putOff = deadline.minus(MIN_TIME_LEFT);
             return queued && now.isBefore(putOff) ? putOff : deadline.plusMillis(1);
         }
     }
 
-    /** The source loses the group, and the fence there refuses every start of the group's VMs. */
+    /** The source loses ownership and is fenced, so none of the group's VMs can start there. */
     record Closing(FailoverPlan plan, Instant deadline) implements Active {}
 
     /**
-     * The source's VMs are being stopped, and the present end offsets of the agents' topics are
-     * read.
+     * GroupPolicy stops the source's VMs once this state is stored. Meanwhile the end offsets of
+     * the agents' topics are read.
      */
     record StoppingVms(FailoverPlan plan, Instant deadline) implements Active {}
 
     /**
-     * The failover waits for the proof that nothing runs at the source and that the target has all
+     * Verifying replication: nothing may be running at the source, and the target must have all
      * data.
      *
      * @param proofFrom per site id, the offset in {@code site-<id>.drbd} from which records prove
@@ -110,40 +127,40 @@ public sealed interface FailoverState {
             implements Active {}
 
     /**
-     * The proof is complete, and the target becomes the holder. After Grant there is no undo.
+     * Verification has passed, and ownership is being transferred to the target. Once transferred,
+     * it cannot be rolled back.
      *
-     * @param by the rule of the proof. It is stored before Grant, so that a user's confirmation is
-     *     on record
-     * @param passedOver flaws of hosts that the order's {@code force} ignored; also stored before
-     *     Grant
+     * @param by the rule that applied. It is stored before the transfer, so that a user's
+     *     confirmation is on record
+     * @param overridden node problems that {@code force} skipped; also stored before the transfer
      */
     record Granting(
             FailoverPlan plan,
             Map<String, Long> proofFrom,
             Rule by,
-            List<String> passedOver,
+            List<String> overridden,
             Instant deadline)
             implements Active {
 
         public Granting {
-            passedOver = List.copyOf(passedOver);
+            overridden = List.copyOf(overridden);
         }
 
         public Granting(FailoverPlan plan, Map<String, Long> proofFrom, Rule by, Instant deadline) {
             this(plan, proofFrom, by, List.of(), deadline);
         }
 
-        /** Adds what is accepted by now only because a user confirmed it. */
+        /** Records anything further that is accepted only on a user's confirmation. */
         Granting recording(Evidence evidence) {
-            TreeSet<String> all = new TreeSet<>(passedOver);
-            all.addAll(evidence.passedOver());
+            TreeSet<String> all = new TreeSet<>(overridden);
+            all.addAll(evidence.overridden());
             Rule weakest = evidence.rule() == Rule.F ? Rule.F : by;
             return new Granting(plan, proofFrom, weakest, List.copyOf(all), deadline);
         }
     }
 
     /**
-     * The target holds the group, but DRBD's taints keep VMs from its nodes. No VM is started yet.
+     * The target owns the group, but DRBD's taints keep VMs off its nodes. No VM is started yet.
      *
      * @param work taints and affected groups that are on record, and the end of the window
      */
@@ -155,9 +172,9 @@ public sealed interface FailoverState {
     }
 
     /**
-     * @param work empty if no taint was ever in the way
-     * @param waiting VMs whose turn in the boot order had not come when the deadline was set; empty
-     *     if no VM has waited
+     * @param work empty if no taint has blocked a VM
+     * @param waiting VMs that were waiting in the boot order when the deadline was set; empty if no
+     *     VM has waited
      */
     record StartingVms(
             FailoverPlan plan,
@@ -175,7 +192,7 @@ public sealed interface FailoverState {
     }
 
     /**
-     * The source becomes the holder again, and its VMs start there.
+     * Ownership returns to the source, and the VMs restart there.
      *
      * @param waiting as in {@link StartingVms}
      */
@@ -190,17 +207,21 @@ public sealed interface FailoverState {
     record Completed(FailoverPlan plan) implements Finished {}
 
     /**
-     * A dry run found no reason against the failover. Nothing was changed.
+     * A dry run passed. Nothing was changed.
      *
-     * @param remarks in words: taints that would be removed, groups that would be passed over for
-     *     that, and how long the failover may take
+     * @param remarks messages about taints that would be removed, the groups this would affect, and
+     *     the estimated duration
      */
-    record Rehearsed(FailoverPlan plan, List<String> remarks) implements Finished {
-        public Rehearsed {
+    record DryRunPassed(FailoverPlan plan, List<String> remarks) implements Finished {
+        public DryRunPassed {
             remarks = List.copyOf(remarks);
         }
     }
 
-    /** Ended without success; {@code undone} if the group was given back to the source. */
-    record Failed(Refusal why, boolean undone) implements Finished {}
+    /** Ended without success; {@code undone} if the group was rolled back to the source. */
+    record Failed(Refusal why, boolean rolledBack) implements Finished {
+        public Failed(Cause cause) {
+            this(new Refusal(cause), false);
+        }
+    }
 }

@@ -7,13 +7,13 @@ import java.util.List;
 /**
  * How long each part of a failover may take.
  *
- * @param failover FAILOVER_TIMEOUT: from the start until Grant
- * @param data DRBD_WAIT_TIME: until DRBD reports all disks as released and complete; also until VMs
- *     that an emergency gives back run again, before another emergency may be ordered
+ * @param failover FAILOVER_TIMEOUT: from the start until ownership is transferred
+ * @param data DRBD_WAIT_TIME: until DRBD reports all disks as released and complete. It also limits
+ *     the rollback of an emergency failover, which blocks the next one
  * @param start VM_START_TIMEOUT: until the VMs run, at the target or again at the source; for each
  *     step of the boot order
  * @param taints TAINT_REMOVAL_WINDOW: until DRBD's taints are gone from the target's nodes
- * @param operator OPERATOR_TIMEOUT: until a user has typed the commands that only a user may give
+ * @param operator OPERATOR_TIMEOUT: until an administrator has run the manual commands
  */
 public record Limits(
         Duration failover, Duration data, Duration start, Duration taints, Duration operator) {

@@ -3,30 +3,30 @@ package io.siterecovery.failover.core.failover;
 import io.siterecovery.failover.core.failover.Effect.SetDesiredState;
 import io.siterecovery.failover.core.failover.Effect.WriteOwnership;
 import io.siterecovery.failover.core.failover.Observation.Side;
-import io.siterecovery.failover.core.ownership.Holder;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
+import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.ownership.Ownership.Meant;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
+import io.siterecovery.failover.core.ownership.Ownership.DesiredPower;
 import java.util.List;
 
 /**
- * Clears up after operations that have ended, from the GroupOwnership alone. In the end one site
- * holds the group, and the lock is free.
+ * Cleans up after finished operations, using only the GroupOwnership. Afterwards one site owns the
+ * group and the lock is free.
  */
 public final class LockRelease {
 
     /**
-     * Decides the remaining effects of a failover that has ended. If the source answers, a group
-     * that was never granted is given back; then the lock is released.
+     * Decides the remaining effects of a finished failover. If ownership was never transferred and
+     * the source is reachable, the group is rolled back. Then the lock is released.
      *
-     * <p>A silent site does not keep the lock: a power state that could not be written there stays
-     * in the GroupOwnership.
+     * <p>An unreachable site does not block the release: a desired state that could not be written
+     * there stays pending in the GroupOwnership.
      *
-     * @param siteAnswers the site that holds the group, or that the group has left, answers
+     * @param siteAnswers the active site, or the site that the group has left, is reachable
      */
     public static List<Effect> releaseLock(
             Ownership ownership,
-            OwnershipSeen current,
+            ObservedOwnership current,
             String uid,
             boolean siteAnswers,
             boolean desiredStateShown) {
@@ -37,24 +37,24 @@ public final class LockRelease {
             return List.of(new WriteOwnership(current, ownership.release()));
         }
         WriteOwnership settled = new WriteOwnership(current, ownership.release().settled());
-        return switch (ownership.holder()) {
-            case Holder.Moving(var from, _) ->
+        return switch (ownership.owner()) {
+            case Owner.Moving(var from, _) ->
                     List.of(new WriteOwnership(current, ownership.grant(from)));
-            case Holder.At(var cluster)
-                    when !desiredStateShown && !ownership.isMeant(Meant.STOPPED) ->
+            case Owner.At(var cluster)
+                    when !desiredStateShown && !ownership.hasPendingState(DesiredPower.STOPPED) ->
                     List.of(new SetDesiredState(cluster, true), settled);
-            case Holder.At _, Holder.Unclaimed _ -> List.of(settled);
+            case Owner.At _, Owner.Unclaimed _ -> List.of(settled);
         };
     }
 
     /**
-     * Gives back a group that an ended operation left between two sites. It was never granted, so
-     * its source becomes the holder as soon as it answers, unless a VM is seen at the target.
+     * Rolls back a group that a finished operation left without an active site. Ownership returns
+     * to the source as soon as it is reachable, unless a VM is observed at the target.
      */
-    public static List<Effect> giveBack(OwnershipSeen current, Side source, Side target) {
+    public static List<Effect> rollBack(ObservedOwnership current, Side source, Side target) {
         Ownership ownership = current.ownership();
         boolean targetRuns = target.reachable() && !target.allStopped();
-        return ownership.holder() instanceof Holder.Moving(var from, _)
+        return ownership.owner() instanceof Owner.Moving(var from, _)
                         && ownership.lock().isEmpty()
                         && source.reachable()
                         && !targetRuns

@@ -1,17 +1,17 @@
 package io.siterecovery.failover.core.failover;
 
+import io.siterecovery.failover.core.messages.VmMessages;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * A definition or a node that a site needs to run a group, and does not have.
+ * A resource or a node that a site needs to run a group, and does not have.
  *
- * @param vm the VM that cannot start without it; empty if {@code what} is a finding about a
- *     definition
- * @param nowhere the VM itself exists on no site, so it cannot be copied
- * @param isNode no definition is missing, but a node that takes the VM
+ * @param vm the VM that cannot start without it; empty if {@code what} is a sync error
+ * @param nowhere the VM itself exists at neither site, so it cannot be synced
+ * @param isNode what is missing is a node on which the VM can be scheduled
  */
 public record MissingPrerequisite(
         Optional<String> vm, String what, boolean nowhere, boolean isNode) {
@@ -24,16 +24,14 @@ public record MissingPrerequisite(
         this(Optional.empty(), what, false);
     }
 
-    /** The action by which a user can let the VM start at the site. */
+    /** Why the VM cannot start at the site, and how to fix that. */
     public static String remedy(Collection<MissingPrerequisite> all, ClusterId site) {
         return all.stream().anyMatch(MissingPrerequisite::nowhere)
-                ? "no site has a VM of this name; correct the name in the group, or take it out"
-                : "%s lacks %s; once that is there, order again to %s"
-                        .formatted(site, shown(all), site);
+                ? VmMessages.notFound()
+                : VmMessages.resourcesMissing(site, names(all));
     }
 
-    static String shown(Collection<MissingPrerequisite> all) {
-        List<String> each = all.stream().map(MissingPrerequisite::what).distinct().toList();
-        return String.join(", ", each);
+    static List<String> names(Collection<MissingPrerequisite> all) {
+        return all.stream().map(MissingPrerequisite::what).distinct().toList();
     }
 }

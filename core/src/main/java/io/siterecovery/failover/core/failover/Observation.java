@@ -1,13 +1,14 @@
 package io.siterecovery.failover.core.failover;
 
-import io.siterecovery.failover.core.ownership.Claim;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.ownership.Ownership.Meant;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
+import io.siterecovery.failover.core.ownership.Ownership.DesiredPower;
 import io.siterecovery.failover.core.proof.LostHosts;
 import io.siterecovery.failover.core.proof.Replication;
 import io.siterecovery.failover.core.proof.SourceInspection;
+import io.siterecovery.failover.core.refusal.PendingVms;
 import io.siterecovery.failover.core.taint.Taints;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,29 +22,29 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * All facts on which the decision about a running failover may depend, read at one moment, with the
+ * A snapshot of all facts that a decision about a running failover may depend on, including the
  * time.
  *
  * @param instanceId the control-plane instance that decides
  * @param fence result of the dry-run start at the source since Close
  * @param topicEnds end offsets of the agents' topics, read after Close
- * @param inspection the source's direct answer to what still runs there, asked after the stop
- * @param desiredStateShown this step has already written the group's {@code desiredState}
+ * @param inspection what is still running at the source, read from its API server after the stop
+ * @param desiredStateWritten this step has already written the group's {@code desiredState}
  * @param cancelled a user has cancelled or deleted the Failover
- * @param taints DRBD's taints that keep VMs from the target's nodes, if they are to be removed
- * @param frozen what shows that the GroupOwnership is outdated; empty if nothing does
+ * @param taints DRBD's taints that keep VMs off the target's nodes, if they are to be removed
+ * @param frozen evidence that the GroupOwnership is outdated; empty if there is none
  */
 public record Observation(
         Instant now,
         String instanceId,
-        Optional<OwnershipSeen> ownership,
+        Optional<ObservedOwnership> ownership,
         Side source,
         Side target,
         Replication replication,
         Fence fence,
         Optional<Map<String, Long>> topicEnds,
         Optional<SourceInspection> inspection,
-        boolean desiredStateShown,
+        boolean desiredStateWritten,
         boolean cancelled,
         Taints taints,
         Optional<String> frozen) {
@@ -51,37 +52,41 @@ public record Observation(
     /**
      * The VMs of the group at one site.
      *
-     * @param meant the {@code desiredState} of the group's object there
-     * @param lost neither the API server nor anything else at the site answers, for certain
-     * @param unproven VMs that the Grant does not cover, and that may run at the silent other site.
-     *     They are not started, and {@code vms} does not contain them
+     * @param desired the {@code desiredState} of the group's object there
+     * @param lost the whole site is confirmed to be down, not only its API server
+     * @param unverified VMs that the ownership transfer does not cover, and that may be running at
+     *     the unreachable other site. They are not started, and {@code vms} does not contain them
      * @param closedNodes nodes that take no new pods until their disks are released
      */
     public record Side(
             boolean reachable,
             List<Vm> vms,
-            Meant meant,
+            DesiredPower desired,
             boolean lost,
-            List<String> unproven,
+            List<String> unverified,
             Set<String> closedNodes) {
 
         public Side {
             vms = List.copyOf(vms);
-            unproven = List.copyOf(unproven);
+            unverified = List.copyOf(unverified);
             closedNodes = Set.copyOf(closedNodes);
         }
 
         public Side(
-                boolean reachable, List<Vm> vms, Meant meant, boolean lost, List<String> unproven) {
-            this(reachable, vms, meant, lost, unproven, Set.of());
+                boolean reachable,
+                List<Vm> vms,
+                DesiredPower desired,
+                boolean lost,
+                List<String> unverified) {
+            this(reachable, vms, desired, lost, unverified, Set.of());
         }
 
-        public Side(boolean reachable, List<Vm> vms, Meant meant, boolean lost) {
-            this(reachable, vms, meant, lost, List.of());
+        public Side(boolean reachable, List<Vm> vms, DesiredPower desired, boolean lost) {
+            this(reachable, vms, desired, lost, List.of());
         }
 
         public Side(boolean reachable, List<Vm> vms) {
-            this(reachable, vms, Meant.RUNNING, false);
+            this(reachable, vms, DesiredPower.RUNNING, false);
         }
 
         Side without(Set<String> names) {
@@ -90,9 +95,9 @@ public record Observation(
                     : new Side(
                             reachable,
                             vms.stream().filter(vm -> !names.contains(vm.name())).toList(),
-                            meant,
+                            desired,
                             lost,
-                            unproven.stream().filter(vm -> !names.contains(vm)).toList(),
+                            unverified.stream().filter(vm -> !names.contains(vm)).toList(),
                             closedNodes);
         }
 
@@ -100,13 +105,13 @@ public record Observation(
             return new Side(
                     reachable,
                     vms.stream().map(vm -> vm.without(hosts)).toList(),
-                    meant,
+                    desired,
                     lost,
-                    unproven,
+                    unverified,
                     closedNodes);
         }
 
-        /** VMs that have no definition at this site, as far as is known. */
+        /** VMs that are not known to exist at this site. */
         Set<String> missing() {
             return vms.stream()
                     .filter(vm -> !vm.exists())
@@ -116,7 +121,7 @@ public record Observation(
 
         /** The same site, marked as lost, so that no step waits for it. */
         public Side asLost() {
-            return new Side(reachable, vms, meant, true, unproven, closedNodes);
+            return new Side(reachable, vms, desired, true, unverified, closedNodes);
         }
 
         /**
@@ -124,7 +129,7 @@ public record Observation(
          * unreachable site is not known to run anything.
          */
         public boolean allRunning() {
-            return reachable && !vms.isEmpty() && vms.stream().allMatch(Vm::isAsMeant);
+            return reachable && !vms.isEmpty() && vms.stream().allMatch(Vm::isAsDesired);
         }
 
         /** Whether all VMs are down, and none is still stopping. */
@@ -132,9 +137,11 @@ public record Observation(
             return reachable && vms.stream().allMatch(v -> v.power() == Power.DOWN);
         }
 
-        /** Whether every existing VM has this claim, and the fence lists every VM with it. */
-        public boolean heldUnder(Claim claim) {
-            return reachable && vms.stream().allMatch(v -> v.heldUnder(claim));
+        /**
+         * Whether every existing VM has this fencing token, and the fence lists every VM with it.
+         */
+        public boolean isFencedWith(FencingToken claim) {
+            return reachable && vms.stream().allMatch(v -> v.isFencedWith(claim));
         }
 
         /** Whether all VMs run except those that cannot start before one of these hosts is back. */
@@ -152,30 +159,38 @@ public record Observation(
             return vms.stream().allMatch(vm -> vm.power() == power);
         }
 
-        String stillUp(GroupId group) {
-            return reachable
-                    ? shown(group, v -> v.power() == Power.DOWN)
-                    : "its API does not answer";
+        PendingVms stillUp(GroupId group) {
+            return pending(group, vm -> vm.power() != Power.DOWN);
         }
 
-        String notUp(GroupId group) {
-            return reachable ? shown(group, Vm::isAsMeant) : "its API does not answer";
+        PendingVms notUp(GroupId group) {
+            return pending(group, vm -> !vm.isAsDesired());
         }
 
-        private String shown(GroupId group, Predicate<Vm> not) {
-            return String.join(
-                    ", ", vms.stream().filter(not.negate()).map(vm -> vm.shown(group)).toList());
+        private PendingVms pending(GroupId group, Predicate<Vm> which) {
+            return new PendingVms(
+                    reachable,
+                    group.namespace(),
+                    vms.stream()
+                            .filter(which)
+                            .map(
+                                    vm ->
+                                            new PendingVms.Vm(
+                                                    vm.name(),
+                                                    vm.waitsFor(),
+                                                    vm.remains().problem()))
+                            .toList());
         }
 
         /**
-         * How long this step of the boot order may take: the longest start timeout of the VMs whose
-         * turn has come.
+         * How long this step of the boot order may take: the longest start timeout of the VMs that
+         * are starting.
          *
          * @param usual for VMs that have no timeout of their own
          */
-        Duration startTakes(Duration usual) {
+        Duration startTimeout(Duration usual) {
             return vms.stream()
-                    .filter(v -> !v.isAsMeant() && v.waitsFor().isEmpty())
+                    .filter(v -> !v.isAsDesired() && v.waitsFor().isEmpty())
                     .map(v -> v.startTimeout().orElse(usual))
                     .max(Duration::compareTo)
                     .orElse(usual);
@@ -185,12 +200,12 @@ public record Observation(
          * Whether a new step of the boot order begins, which has its own deadline. It begins only
          * when fewer VMs wait than before, so the number of steps is limited.
          */
-        boolean movesOn(Optional<List<String>> before) {
+        boolean beginsNextBootStep(Optional<List<String>> before) {
             int now = waiting().size();
             return reachable && before.map(b -> now < b.size()).orElse(now > 0);
         }
 
-        /** VMs whose turn in the boot order has not come. */
+        /** VMs that are waiting for others in the boot order. */
         public List<String> waiting() {
             return vms.stream().filter(v -> !v.waitsFor().isEmpty()).map(Vm::name).toList();
         }
@@ -199,24 +214,24 @@ public record Observation(
     /**
      * A VM on one site.
      *
-     * @param exists its definition exists there
-     * @param fencedBy the claim with which the fence lists the VM
-     * @param waitsFor VMs that come first in the boot order, in words; empty if it is the VM's turn
+     * @param exists the VirtualMachine exists there
+     * @param fencedBy the fencing token with which the fence lists the VM
+     * @param waitsFor VMs that come earlier in the boot order, as text; empty if the VM may start
      * @param startTimeout the VM's own timeout; empty: the deployment's
      * @param remains its VMI, pods and attachments, which could still write
-     * @param rests the owner keeps the VM off
-     * @param missingPvcs PVCs that its definition names, and that the site does not have
+     * @param keptOff the owner keeps the VM off
+     * @param missingPvcs PVCs that the VM references and the site does not have
      */
     public record Vm(
             String name,
             boolean exists,
             Power power,
-            Optional<Claim> claim,
-            Optional<Claim> fencedBy,
+            Optional<FencingToken> token,
+            Optional<FencingToken> fencedBy,
             String waitsFor,
             Optional<Duration> startTimeout,
             Remains remains,
-            boolean rests,
+            boolean keptOff,
             List<String> missingPvcs) {
 
         public Vm {
@@ -227,8 +242,8 @@ public record Observation(
                 String name,
                 boolean exists,
                 Power power,
-                Optional<Claim> claim,
-                Optional<Claim> fencedBy,
+                Optional<FencingToken> token,
+                Optional<FencingToken> fencedBy,
                 String waitsFor,
                 Optional<Duration> startTimeout,
                 Remains remains) {
@@ -236,7 +251,7 @@ public record Observation(
                     name,
                     exists,
                     power,
-                    claim,
+                    token,
                     fencedBy,
                     waitsFor,
                     startTimeout,
@@ -249,73 +264,63 @@ public record Observation(
                 String name,
                 boolean exists,
                 Power power,
-                Optional<Claim> claim,
-                Optional<Claim> fencedBy,
+                Optional<FencingToken> token,
+                Optional<FencingToken> fencedBy,
                 String waitsFor) {
-            this(name, exists, power, claim, fencedBy, waitsFor, Optional.empty(), Remains.NONE);
+            this(name, exists, power, token, fencedBy, waitsFor, Optional.empty(), Remains.NONE);
         }
 
         public Vm(
                 String name,
                 boolean exists,
                 Power power,
-                Optional<Claim> claim,
-                Optional<Claim> fencedBy) {
-            this(name, exists, power, claim, fencedBy, "");
+                Optional<FencingToken> token,
+                Optional<FencingToken> fencedBy) {
+            this(name, exists, power, token, fencedBy, "");
         }
 
         /**
-         * Counts the VM as stopped if it was told to stop and everything left of it is on these
+         * Counts the VM as stopped if its stop was requested and all that remains of it is on these
          * hosts, which are off.
          */
         Vm without(Set<String> hosts) {
-            return power == Power.BETWEEN && remains.toldToStop() && remains.areOn(hosts)
+            return power == Power.BETWEEN && remains.stopRequested() && remains.areOn(hosts)
                     ? new Vm(
                             name,
                             exists,
                             Power.DOWN,
-                            claim,
+                            token,
                             fencedBy,
                             waitsFor,
                             startTimeout,
                             Remains.NONE,
-                            rests,
+                            keptOff,
                             missingPvcs)
                     : this;
         }
 
-        /** Whether the VM is in the state that it should have where the group runs. */
-        boolean isAsMeant() {
-            return power == Power.UP || rests;
+        /** Whether the VM is in its desired state for the active site. */
+        boolean isAsDesired() {
+            return power == Power.UP || keptOff;
         }
 
-        private String shown(GroupId group) {
-            if (!waitsFor.isEmpty()) {
-                return name + " (waits for " + waitsFor + ")";
-            }
-            return remains.problem().isEmpty()
-                    ? name
-                    : "%s (KubeVirt: %s; see kubectl describe vmi %s -n %s)"
-                            .formatted(name, remains.problem(), name, group.namespace());
-        }
-
-        boolean heldUnder(Claim expected) {
+        boolean isFencedWith(FencingToken expected) {
             return fencedBy.filter(expected::equals).isPresent()
-                    && (!exists || claim.filter(expected::equals).isPresent());
+                    && (!exists || token.filter(expected::equals).isPresent());
         }
     }
 
     /**
      * The VMI, launcher pods and attachments of a running or stopping VM.
      *
-     * @param hosts their nodes; an empty name stands for a node that is not known
-     * @param toldToStop the cluster does not start the VM again
-     * @param problem KubeVirt's word for what keeps the VM from running; may be empty
+     * @param hosts their nodes; an empty name stands for an unknown node
+     * @param stopRequested the stop was requested, so the cluster does not restart the VM
+     * @param problem KubeVirt's status for what keeps the VM from running; may be empty
      */
-    public record Remains(Set<String> hosts, boolean toldToStop, String problem) {
+    public record Remains(Set<String> hosts, boolean stopRequested, String problem) {
 
-        public Remains(Set<String> hosts, boolean toldToStop) {
-            this(hosts, toldToStop, "");
+        public Remains(Set<String> hosts, boolean stopRequested) {
+            this(hosts, stopRequested, "");
         }
 
         public static final Remains NONE = new Remains(Set.of(), false);
@@ -339,7 +344,7 @@ public record Observation(
     /** The state of the fence at the source. */
     public enum Fence {
         UNTRIED,
-        /** The API server refused a dry-run start: the VMs cannot be started there. */
+        /** The API server rejected a dry-run start: the VMs cannot be started there. */
         HOLDS,
         /**
          * The cluster has no admission policy for the fence: a VM that is started there is stopped
@@ -361,15 +366,15 @@ public record Observation(
                         fence,
                         topicEnds,
                         inspection.map(i -> i.without(vms)),
-                        desiredStateShown,
+                        desiredStateWritten,
                         cancelled,
                         taints,
                         frozen);
     }
 
     /**
-     * Ignores what is left of stopping VMs on hosts of the source that are silent and not
-     * connected: a user has confirmed that these hosts are off.
+     * Ignores what remains of stopping VMs on source hosts that are unreachable and disconnected. A
+     * user has confirmed that these hosts are off.
      */
     Observation withoutLostHosts(ClusterId from, ClusterId to) {
         Set<String> lost = lostHosts(from, to);
@@ -385,7 +390,7 @@ public record Observation(
                         fence,
                         topicEnds,
                         inspection.map(i -> i.withoutHosts(lost)),
-                        desiredStateShown,
+                        desiredStateWritten,
                         cancelled,
                         taints,
                         frozen);
@@ -404,9 +409,9 @@ public record Observation(
     }
 
     /** VMs that do not start at the target, because their owners keep them off. */
-    Set<String> resting() {
+    Set<String> keptOff() {
         return target.vms().stream()
-                .filter(Vm::rests)
+                .filter(Vm::keptOff)
                 .map(Vm::name)
                 .collect(Collectors.toCollection(TreeSet::new));
     }
@@ -424,6 +429,6 @@ public record Observation(
 
     /** The deadline for VMs that begin to start now. */
     Instant stepEnds(Side side, Limits limits) {
-        return now.plus(side.startTakes(limits.start()));
+        return now.plus(side.startTimeout(limits.start()));
     }
 }

@@ -4,64 +4,66 @@ import io.siterecovery.failover.core.diagnosis.Diagnosis;
 import io.siterecovery.failover.core.diagnosis.Outage;
 import io.siterecovery.failover.core.failover.FailoverState.Failed;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
+import io.siterecovery.failover.core.refusal.Reason;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
 
 /**
- * Names a rejected credential or an outage of Kafka in place of the refusals that they cause. It
- * never accepts a request, and never refuses one that {@link Preflight} accepts.
+ * Reports a rejected credential or a Kafka outage instead of the refusals that they cause. It never
+ * accepts a request, and holds back one that {@link Preflight} accepts on stale facts.
  */
 public final class OutageRefusals {
     /** Reasons that missing observations can cause. */
-    private static final Set<String> SYMPTOMS =
+    private static final Set<Reason> SYMPTOMS =
             Set.of(
-                    "NotAnswering",
-                    "NotSilentForSure",
-                    "ApiOnlyDown",
-                    "ConfirmationNeeded",
-                    "DataNotProven",
-                    "NeverSafe",
-                    "HostLost",
-                    "ReplicationNotHealthy");
+                    Reason.NOT_ANSWERING,
+                    Reason.NOT_SILENT_FOR_SURE,
+                    Reason.API_ONLY_DOWN,
+                    Reason.CONFIRMATION_NEEDED,
+                    Reason.DATA_NOT_PROVEN,
+                    Reason.NEVER_SAFE,
+                    Reason.HOST_LOST,
+                    Reason.REPLICATION_NOT_HEALTHY);
 
     /**
-     * @param next the result of the preflight
+     * @param judged the result of the preflight
      */
     public static FailoverState explain(
-            FailoverState next, FailoverOrder order, Preflight.Seen seen, String deployment) {
-        return seen.clusters().values().stream()
+            Pending pending,
+            FailoverState judged,
+            FailoverRequest request,
+            Preflight.Observed observed,
+            String deployment) {
+        Optional<Outage> stale = Outage.ofAllSites(observed.clusters().values());
+        boolean heldBack =
+                stale.isPresent() && !(judged instanceof Failed || judged instanceof Pending);
+        if (heldBack && !pending.queued() && observed.now().isAfter(pending.deadline())) {
+            return new Failed(stale.get().cause(deployment));
+        }
+        FailoverState next =
+                !heldBack ? judged : pending.queued() ? pending.queuedAt(observed.now()) : pending;
+        return observed.clusters().values().stream()
                 .flatMap(Optional::stream)
                 .filter(Diagnosis::confirmed)
                 .flatMap(site -> site.outage().stream())
-                .filter(outage -> explains(outage, next, order))
+                .filter(outage -> explains(outage, next, request))
                 .min(Comparator.comparing(Outage.Kafka.class::isInstance))
-                .<FailoverState>map(outage -> new Failed(refusal(outage, deployment), false))
+                .<FailoverState>map(outage -> new Failed(outage.cause(deployment)))
                 .orElse(next);
     }
 
-    private static boolean explains(Outage outage, FailoverState next, FailoverOrder order) {
+    private static boolean explains(Outage outage, FailoverState next, FailoverRequest request) {
         if (next instanceof Failed failed) {
-            return SYMPTOMS.contains(failed.why().reason());
+            return Reason.parse(failed.why().reason()).filter(SYMPTOMS::contains).isPresent();
         }
         return next instanceof Pending pending
                 && !pending.queued()
                 && switch (outage) {
                     case Outage.Credential _ -> true;
                     // A real request waits until its deadline, to outlast a restart of the brokers.
-                    case Outage.Kafka kafka -> order.isDryRun() && !kafka.ended();
+                    case Outage.Kafka kafka -> request.isDryRun() && !kafka.ended();
                 };
-    }
-
-    private static Refusal refusal(Outage outage, String deployment) {
-        Refusal refusal =
-                switch (outage) {
-                    case Outage.Credential _ ->
-                            Refusal.of("CredentialRejected", "%s", outage.description());
-                    case Outage.Kafka _ ->
-                            Refusal.of("KafkaUnavailable", "%s", outage.description());
-                };
-        return refusal.next("%s", outage.remedy(deployment));
     }
 
     private OutageRefusals() {}

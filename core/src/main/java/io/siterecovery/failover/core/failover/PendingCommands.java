@@ -6,6 +6,7 @@ import io.siterecovery.failover.core.proof.DrbdCommand;
 import io.siterecovery.failover.core.proof.DrbdCommands;
 import io.siterecovery.failover.core.proof.EmergencyProof;
 import io.siterecovery.failover.core.proof.StuckReplicas;
+import io.siterecovery.failover.core.refusal.SuspendedIo;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -18,7 +19,7 @@ import java.util.Set;
  * <p>A failover requests only the forced promotion, and only with {@code force: true}. The other
  * actions need no confirmation, and are requested for the group by {@code DrbdRepairs}.
  *
- * @param overdue the agents have had their time, so administrators see all commands
+ * @param overdue the agents have timed out, so all commands are shown to administrators
  */
 record PendingCommands(FailoverPlan plan, List<DrbdCommand> all, boolean overdue) {
 
@@ -31,47 +32,46 @@ record PendingCommands(FailoverPlan plan, List<DrbdCommand> all, boolean overdue
     }
 
     /**
-     * DRBD refuses writes at a site that lost its quorum with the other site, even if the group was
-     * there all the time.
+     * DRBD refuses writes at a site that lost its quorum together with the other site, even if it
+     * has been the active site all along.
      */
-    static PendingCommands toStart(FailoverState.StartingVms step, Observation seen) {
+    static PendingCommands toStart(FailoverState.StartingVms step, Observation observed) {
         FailoverPlan plan = step.plan();
         List<DrbdCommand> all =
-                seen.target().vms().stream()
-                        .filter(_ -> plan.isConfirmed() && seen.target().reachable())
+                observed.target().vms().stream()
+                        .filter(_ -> plan.isConfirmed() && observed.target().reachable())
                         .filter(vm -> vm.power() != Power.UP)
                         .flatMap(
                                 vm ->
                                         EmergencyProof.commandsAt(
                                                 plan.target(),
-                                                seen.replication().of(Set.of(vm.name())),
+                                                observed.replication().of(Set.of(vm.name())),
                                                 vm.remains().hosts(),
-                                                seen.now())
+                                                observed.now())
                                                 .stream())
                         .toList();
-        Instant start = step.deadline().minus(seen.target().startTakes(plan.limits().start()));
-        return since(start, plan, all, seen.now());
+        Instant start =
+                step.deadline().minus(observed.target().startTimeout(plan.limits().start()));
+        return since(start, plan, all, observed.now());
     }
 
-    /** Names VMs that cannot stop at the source because DRBD has suspended their I/O. */
-    static String frozenSource(FailoverPlan plan, Observation seen) {
+    /** Present if VMs cannot stop at the source because DRBD has suspended their I/O. */
+    static Optional<SuspendedIo> frozenSource(FailoverPlan plan, Observation observed) {
         List<DrbdCommand> frozen =
-                new StuckReplicas(seen.replication(), seen.now()).frozenPrimaries(plan.source());
+                new StuckReplicas(observed.replication(), observed.now())
+                        .frozenPrimaries(plan.source());
         if (frozen.isEmpty()) {
-            return "";
-        }
-        String cause =
-                "; DRBD has lost quorum on %s and suspended I/O, so these VMs cannot stop"
-                        .formatted(plan.source());
-        if (!plan.isEmergency()) {
-            return cause
-                    + "; restore the replication link, or cancel and run an emergency failover";
+            return Optional.empty();
         }
         List<DrbdCommand> manual =
                 frozen.stream().filter(c -> !c.agentCanRun() || c.hasFailed()).toList();
-        return manual.isEmpty()
-                ? cause + " until the node agents have released their disks"
-                : cause + "; " + DrbdCommands.manualAction(manual);
+        return Optional.of(
+                new SuspendedIo(
+                        plan.source(),
+                        plan.isEmergency(),
+                        manual.isEmpty()
+                                ? Optional.empty()
+                                : Optional.of(DrbdCommands.manual(manual))));
     }
 
     /** Whether node agents are still expected to run some of the commands. */

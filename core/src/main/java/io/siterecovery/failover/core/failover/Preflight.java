@@ -1,31 +1,22 @@
 package io.siterecovery.failover.core.failover;
 
-import static io.siterecovery.failover.core.failover.PreflightRefusals.alreadyThere;
-import static io.siterecovery.failover.core.failover.PreflightRefusals.ambiguous;
-import static io.siterecovery.failover.core.failover.PreflightRefusals.betweenSites;
-import static io.siterecovery.failover.core.failover.PreflightRefusals.holderLost;
-import static io.siterecovery.failover.core.failover.PreflightRefusals.noHolder;
-import static io.siterecovery.failover.core.failover.PreflightRefusals.notFoundYet;
-import static io.siterecovery.failover.core.failover.PreflightRefusals.targetSilent;
-import static io.siterecovery.failover.core.failover.PreflightRefusals.unknownCluster;
-import static io.siterecovery.failover.core.failover.PreflightRefusals.unknownGroup;
-import static io.siterecovery.failover.core.failover.PreflightRefusals.unsafe;
-import static io.siterecovery.failover.core.failover.PreflightRefusals.whoseTaints;
-
 import io.siterecovery.failover.core.diagnosis.Diagnosis;
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
+import io.siterecovery.failover.core.failover.FailoverState.DryRunPassed;
 import io.siterecovery.failover.core.failover.FailoverState.Failed;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
-import io.siterecovery.failover.core.failover.FailoverState.Rehearsed;
 import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
 import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.ownership.Holder;
+import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.failover.core.refusal.Cause;
+import io.siterecovery.failover.core.refusal.ReadinessCause;
+import io.siterecovery.failover.core.refusal.RequestCause;
 import io.siterecovery.failover.core.taint.AffectedGroups;
 import io.siterecovery.failover.core.taint.Taints;
-import io.siterecovery.failover.core.taint.Taints.Asked;
+import io.siterecovery.failover.core.taint.Taints.Check;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,10 +26,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Accepts or refuses an order before anything is changed. Pure.
+ * Accepts or refuses a request before anything is changed. Pure.
  *
- * <p>Preflight waits for missing facts until the deadline, and refuses at once if a fact is known
- * to prevent the failover.
+ * <p>Preflight waits for missing facts until the deadline, and refuses immediately if a known fact
+ * blocks the failover.
  */
 public final class Preflight {
 
@@ -46,18 +37,18 @@ public final class Preflight {
      * DRBD's agents remove their taints from a node within seconds after its disks can be written
      * again.
      */
-    private static final Duration AGENTS_OPEN = Duration.ofSeconds(10);
+    private static final Duration TAINT_CLEAR_TIME = Duration.ofSeconds(10);
 
-    /** Gives the facts about some VMs of a group, as if they were the whole group. */
+    /** Returns the facts about some VMs of a group, as if they were the whole group. */
     @FunctionalInterface
     public interface Parts {
-        GroupSeen of(Set<String> vms);
+        ObservedGroup of(Set<String> vms);
     }
 
-    /** The group that the order names, as far as it is known. */
+    /** The result of looking up the group that the request names. */
     public sealed interface Subject {
         /**
-         * @param similar groups whose names differ only a little from the ordered name
+         * @param similar groups whose names are close to the requested one
          */
         record Unknown(List<GroupId> similar) implements Subject {
             public Unknown() {
@@ -74,39 +65,39 @@ public final class Preflight {
         record Invalid(GroupId object, String why) implements Subject {}
 
         /**
-         * @param parts gives the same facts for some of its VMs only
+         * @param parts the same facts for a subset of its VMs
          */
-        record Known(GroupId group, GroupSeen seen, Parts parts) implements Subject {
-            public Known(GroupId group, GroupSeen seen) {
-                this(group, seen, _ -> seen);
+        record Known(GroupId group, ObservedGroup observed, Parts parts) implements Subject {
+            public Known(GroupId group, ObservedGroup observed) {
+                this(group, observed, _ -> observed);
             }
         }
     }
 
     /**
-     * @param target the cluster that the order names; empty if the deployment has no such cluster
-     * @param worldKnown all clusters have listed their objects, so a group without an object does
-     *     not exist
+     * @param target the requested cluster; empty if the deployment has no such cluster
+     * @param allClustersListed all clusters have listed their objects, so a group without an object
+     *     does not exist
      * @param clusters of the deployment, each with its diagnosis, once that is known
-     * @param taints DRBD's taints that keep VMs from the target's nodes, if they are to be removed
-     * @param crowded why no more planned failovers begin now; an emergency never waits for that
-     * @param leaving names an ended failover that still has the group's lock. It releases the lock
-     *     as soon as the quorum cluster stores that
+     * @param taints DRBD's taints that keep VMs off the target's nodes, if they are to be removed
+     * @param queueReason why planned failovers are being queued; emergency failovers never are
+     * @param withNotRecovered names a finished failover that still holds the group's lock and is
+     *     about to release it
      */
-    public record Seen(
+    public record Observed(
             Instant now,
-            boolean worldKnown,
+            boolean allClustersListed,
             Subject subject,
             Optional<ClusterId> target,
             Map<ClusterId, Optional<Diagnosis>> clusters,
             Taints taints,
             Limits limits,
-            Optional<String> crowded,
-            Optional<String> leaving) {
+            Optional<String> queueReason,
+            Optional<String> lockReleasePending) {
 
-        public Seen(
+        public Observed(
                 Instant now,
-                boolean worldKnown,
+                boolean allClustersListed,
                 Subject subject,
                 Optional<ClusterId> target,
                 Map<ClusterId, Optional<Diagnosis>> clusters,
@@ -114,7 +105,7 @@ public final class Preflight {
                 Limits limits) {
             this(
                     now,
-                    worldKnown,
+                    allClustersListed,
                     subject,
                     target,
                     clusters,
@@ -124,359 +115,388 @@ public final class Preflight {
                     Optional.empty());
         }
 
-        /** The same, with the answer to which groups the removal of the taints would affect. */
-        public Seen asked(Optional<Asked> answer) {
-            return new Seen(
+        /** The same, with the groups that removing the taints would affect. */
+        public Observed withTaintCheck(Optional<Check> answer) {
+            return new Observed(
                     now,
-                    worldKnown,
+                    allClustersListed,
                     subject,
                     target,
                     clusters,
-                    taints.answered(answer),
+                    taints.withCheck(answer),
                     limits,
-                    crowded,
-                    leaving);
+                    queueReason,
+                    lockReleasePending);
         }
     }
 
-    public static FailoverState judge(Pending pending, FailoverOrder order, Seen seen) {
-        Optional<Refusal> refusal =
-                withdrawn(order).or(() -> restored(order)).or(() -> stale(pending, order, seen));
+    public static FailoverState evaluate(
+            Pending pending, FailoverRequest request, Observed observed) {
+        Optional<Cause> refusal =
+                cancelled(request)
+                        .or(() -> restored(request))
+                        .or(() -> stale(pending, request, observed));
         if (refusal.isPresent()) {
-            return failed(refusal.get());
+            return new Failed(refusal.get());
         }
-        if (seen.target().isEmpty()) {
-            return failed(unknownCluster(order, seen.clusters().keySet()));
+        if (observed.target().isEmpty()) {
+            return new Failed(
+                    new RequestCause.UnknownCluster(
+                            request.spec().targetCluster(),
+                            List.copyOf(observed.clusters().keySet())));
         }
-        ClusterId target = seen.target().get();
-        return switch (seen.subject()) {
-            case Subject.Unknown _ when !seen.worldKnown() ->
-                    waitOrFail(pending, seen, notFoundYet(order));
-            case Subject.Unknown(var similar) -> failed(unknownGroup(order, similar));
-            case Subject.Ambiguous(var candidates) -> failed(ambiguous(order, candidates));
+        ClusterId target = observed.target().get();
+        String name = request.spec().protectionGroup();
+        Optional<String> namespace = Optional.ofNullable(request.spec().protectionGroupNamespace());
+        return switch (observed.subject()) {
+            case Subject.Unknown _ when !observed.allClustersListed() ->
+                    waitOrFail(
+                            pending, observed, new RequestCause.GroupNotFoundYet(name, namespace));
+            case Subject.Unknown(var similar) ->
+                    new Failed(new RequestCause.UnknownGroup(name, namespace, similar));
+            case Subject.Ambiguous(var candidates) ->
+                    new Failed(new RequestCause.AmbiguousGroup(name, candidates));
             case Subject.Invalid(var object, var why) ->
-                    failed(PreflightRefusals.invalid(object, why));
-            case Subject.Known known -> judge(pending, order, seen, target, known);
+                    new Failed(new RequestCause.InvalidGroup(object, why));
+            case Subject.Known known -> evaluate(pending, request, observed, target, known);
         };
     }
 
     /**
-     * The first step of an order that has closed its group already: Close may be written before
-     * that step is stored, see {@link EarlyWrites}. Nothing is judged again, and a cancel undoes
-     * the move from there.
+     * The first step of a request that has already closed its group. Earlier releases wrote Close
+     * and that step at the same time, and may have been stopped in between. Nothing is validated
+     * again, and a cancel rolls back from there.
      */
     public static Optional<FailoverState> closedEarly(
-            FailoverOrder order, Seen seen, GroupId group, Ownership ownership) {
-        return ownership.isLockedBy(order.uid())
-                        && ownership.holder() instanceof Holder.Moving(var from, var to)
+            FailoverRequest request, Observed observed, GroupId group, Ownership ownership) {
+        return ownership.isLockedBy(request.uid())
+                        && ownership.owner() instanceof Owner.Moving(var from, var to)
                 ? Optional.of(
                         new Closing(
-                                plan(order, seen, group, from, to),
-                                seen.now().plus(seen.limits().failover())))
+                                plan(request, observed, group, from, to),
+                                observed.now().plus(observed.limits().failover())))
                 : Optional.empty();
     }
 
-    private static FailoverState judge(
+    private static FailoverState evaluate(
             Pending pending,
-            FailoverOrder order,
-            Seen seen,
+            FailoverRequest request,
+            Observed observed,
             ClusterId target,
             Subject.Known known) {
         GroupId group = known.group();
-        GroupSeen at = known.seen();
+        ObservedGroup at = known.observed();
         if (at.ownership().isEmpty()) {
-            return waitOrFail(pending, seen, noHolder(group, at));
+            return waitOrFail(
+                    pending, observed, new ReadinessCause.NoActiveSite(group, at.failure()));
         }
         Ownership ownership = at.ownership().get();
-        Optional<Refusal> refusal = carriedOutBefore(order, ownership);
+        Optional<Cause> refusal = nameAlreadyRun(request, ownership);
         if (refusal.isPresent()) {
-            return failed(refusal.get());
+            return new Failed(refusal.get());
         }
         if (at.frozen().isPresent()) {
-            return waitOrFail(pending, seen, FailureRefusals.frozen(group, at.frozen().get()));
+            return waitOrFail(
+                    pending, observed, new ReadinessCause.Frozen(group, at.frozen().get()));
         }
-        Optional<Refusal> held = lockHeld(order, group, ownership);
-        if (held.isPresent() && seen.leaving().isPresent()) {
-            return pending.queuedAt(seen.now());
+        Optional<Cause> held =
+                ownership.lock().isPresent() && !ownership.isLockedBy(request.uid())
+                        ? Optional.of(lockHeld(group, ownership))
+                        : Optional.empty();
+        if (held.isPresent() && observed.lockReleasePending().isPresent()) {
+            return pending.queuedAt(observed.now());
         }
         if (held.isPresent()) {
-            return order.isEmergency() && endsSoon(at, ownership)
-                    ? waitOrFail(pending, seen, held.get())
-                    : failed(held.get());
+            return request.isEmergency() && endsSoon(at, ownership)
+                    ? waitOrFail(pending, observed, held.get())
+                    : new Failed(held.get());
         }
-        if (order.isReprotect()) {
-            return Reprotection.judge(
-                    pending, order, known, plan(order, seen, group, target, target));
+        if (request.isReprotect()) {
+            return Reprotection.evaluate(
+                    pending, request, known, plan(request, observed, group, target, target));
         }
-        return switch (ownership.holder()) {
-            case Holder.Unclaimed() -> waitOrFail(pending, seen, noHolder(group, at));
-            case Holder.Moving(var from, _) when order.isEmergency() && !from.equals(target) ->
-                    move(pending, new Candidates(order, seen, known, from, target));
-            case Holder.Moving(var from, _) when isLost(from, seen) ->
-                    failed(betweenSites(group, ownership));
-            // The group is given back without an order as soon as its source answers.
-            case Holder.Moving _ -> waitOrFail(pending, seen, betweenSites(group, ownership));
-            case Holder.At(ClusterId source) when source.equals(target) ->
-                    startAgain(pending, order, seen, known, target);
-            case Holder.At(ClusterId source) ->
-                    move(pending, new Candidates(order, seen, known, source, target));
+        return switch (ownership.owner()) {
+            case Owner.Unclaimed() ->
+                    waitOrFail(
+                            pending,
+                            observed,
+                            new ReadinessCause.NoActiveSite(group, at.failure()));
+            case Owner.Moving(var from, _) when request.isEmergency() && !from.equals(target) ->
+                    move(pending, new Candidates(request, observed, known, from, target));
+            case Owner.Moving(var from, var to) when isLost(from, observed) ->
+                    new Failed(new ReadinessCause.BetweenSites(group, from, to));
+            // The group is rolled back automatically as soon as its source is reachable.
+            case Owner.Moving(var from, var to) ->
+                    waitOrFail(pending, observed, new ReadinessCause.BetweenSites(group, from, to));
+            case Owner.At(ClusterId source) when source.equals(target) ->
+                    startAgain(pending, request, observed, known, target);
+            case Owner.At(ClusterId source) ->
+                    move(pending, new Candidates(request, observed, known, source, target));
         };
     }
 
     private static FailoverState begin(
-            Pending pending, FailoverOrder order, Seen seen, FailoverPlan plan) {
-        if (!seen.taints().isEmpty()) {
-            if (seen.taints().asked().isEmpty()) {
-                return waitOrFail(pending, seen, whoseTaints(plan.target(), seen.taints()));
+            Pending pending, FailoverRequest request, Observed observed, FailoverPlan plan) {
+        if (!observed.taints().isEmpty()) {
+            if (observed.taints().check().isEmpty()) {
+                return waitOrFail(
+                        pending,
+                        observed,
+                        new ReadinessCause.TaintsNotChecked(
+                                plan.target(), observed.taints().described()));
             }
-            AffectedGroups whom = seen.taints().asked().get().whom();
-            if (!whom.unlessForced(order.isForced()).isEmpty()) {
-                Refusal unsafe = unsafe(plan, seen.taints(), whom);
+            AffectedGroups affected = observed.taints().check().get().affected();
+            if (!affected.unlessForced(request.isForced()).isEmpty()) {
+                Cause unsafe =
+                        new ReadinessCause.UnsafeTaints(
+                                plan.target(),
+                                observed.taints().described(),
+                                affected.described(plan.group().namespace()),
+                                affected.unlessForced(true).isEmpty());
                 boolean mayOpen =
-                        seen.taints().causeGone()
-                                && seen.now().isBefore(order.orderedAt().plus(AGENTS_OPEN));
-                return mayOpen ? waitOrFail(pending, seen, unsafe) : failed(unsafe);
+                        observed.taints().causeGone()
+                                && observed.now()
+                                        .isBefore(request.requestedAt().plus(TAINT_CLEAR_TIME));
+                return mayOpen ? waitOrFail(pending, observed, unsafe) : new Failed(unsafe);
             }
         }
-        if (order.isDryRun()) {
-            return new Rehearsed(plan, remarks(plan, seen));
+        if (request.isDryRun()) {
+            return new DryRunPassed(plan, remarks(plan, observed));
         }
         return plan.isRetry()
-                ? new StartingVms(plan, seen.now().plus(startTakes(plan, seen)))
-                : new Closing(plan, seen.now().plus(seen.limits().failover()));
+                ? new StartingVms(plan, observed.now().plus(startTakes(plan, observed)))
+                : new Closing(plan, observed.now().plus(observed.limits().failover()));
     }
 
-    private static Duration startTakes(FailoverPlan plan, Seen seen) {
-        Duration usual = seen.limits().start();
-        return seen.subject() instanceof Subject.Known(_, var group, _)
+    private static Duration startTakes(FailoverPlan plan, Observed observed) {
+        Duration usual = observed.limits().start();
+        return observed.subject() instanceof Subject.Known(_, var group, _)
                 ? Optional.ofNullable(group.sides().get(plan.target()))
-                        .map(side -> side.startTakes(usual))
+                        .map(side -> side.startTimeout(usual))
                         .orElse(usual)
                 : usual;
     }
 
-    private static List<String> remarks(FailoverPlan plan, Seen seen) {
+    private static List<String> remarks(FailoverPlan plan, Observed observed) {
         List<String> remarks = new ArrayList<>();
-        if (!plan.leftBehind().isEmpty()) {
+        if (!plan.notRecovered().isEmpty()) {
             remarks.add(
-                    "these would be left behind, stopped on both sites: "
-                            + LeftBehind.shown(plan.leftBehind()));
+                    "these VMs cannot be recovered and would stay stopped at both sites: "
+                            + NotRecovered.describe(plan.notRecovered()));
         }
-        if (!seen.taints().isEmpty()) {
-            remarks.add(rehearsedTaints(plan, seen.taints()));
+        if (!observed.taints().isEmpty()) {
+            remarks.add(dryRunTaints(plan, observed.taints()));
         }
-        if (!plan.isRetry() && seen.subject() instanceof Subject.Known(_, var group, _)) {
+        if (!plan.isRetry() && observed.subject() instanceof Subject.Known(_, var group, _)) {
             remarks.addAll(group.remarks());
         }
         return remarks;
     }
 
-    private static String rehearsedTaints(FailoverPlan plan, Taints taints) {
-        String passedOver =
-                taints.asked()
-                        .map(Asked::whom)
-                        .filter(whom -> !whom.isEmpty())
-                        .map(
-                                whom ->
-                                        ", although others have running VMs there: "
-                                                + whom.described(plan.group().namespace()))
+    private static String dryRunTaints(FailoverPlan plan, Taints taints) {
+        String overridden =
+                taints.check()
+                        .map(Check::affected)
+                        .filter(affected -> !affected.isEmpty())
+                        .map(affected -> affected.described(plan.group().namespace()))
+                        .map(", although other groups have running VMs there: "::concat)
                         .orElse("");
-        return taints.described() + " would be removed" + passedOver;
+        return taints.described() + " would be removed" + overridden;
     }
 
     private static FailoverState move(Pending pending, Candidates candidates) {
-        Seen seen = candidates.seen();
-        FailoverOrder order = candidates.order();
-        boolean queues = seen.crowded().isPresent() && !order.isEmergency() && !order.isDryRun();
+        Observed observed = candidates.observed();
+        FailoverRequest request = candidates.request();
+        boolean queues =
+                observed.queueReason().isPresent() && !request.isEmergency() && !request.isDryRun();
         boolean over =
-                isOver(pending, seen)
-                        || isLost(candidates.target(), seen)
-                        || (!order.isEmergency() && isLost(candidates.source(), seen));
-        return switch (candidates.toMove(over)) {
-            case PartialMove.Stays(var why) when over -> failed(why.refusal());
-            case PartialMove.Stays(var why) -> stay(pending, seen, why);
-            case PartialMove.Goes _ when queues -> pending.queuedAt(seen.now());
-            case PartialMove.Goes(var left) ->
-                    withPassedOverHosts(
-                            begin(pending, order, seen, plan(candidates).leaving(left)),
+                isOver(pending, observed)
+                        || isLost(candidates.target(), observed)
+                        || (!request.isEmergency() && isLost(candidates.source(), observed));
+        return switch (candidates.toFailOver(over)) {
+            case PartialFailover.Blocked(var why) when over -> new Failed(why.refusal(), false);
+            case PartialFailover.Blocked(var why) -> stay(pending, observed, why);
+            case PartialFailover.Ready _ when queues -> pending.queuedAt(observed.now());
+            case PartialFailover.Ready(var left) ->
+                    withOverriddenNodes(
+                            begin(
+                                    pending,
+                                    request,
+                                    observed,
+                                    plan(candidates).withNotRecovered(left)),
                             candidates);
         };
     }
 
-    /** Adds the hosts that the move would pass over to the result of a dry run. */
-    private static FailoverState withPassedOverHosts(FailoverState next, Candidates candidates) {
-        if (!(next instanceof Rehearsed(var plan, var remarks))) {
+    /** Adds the nodes that the failover would skip to the result of a dry run. */
+    private static FailoverState withOverriddenNodes(FailoverState next, Candidates candidates) {
+        if (!(next instanceof DryRunPassed(var plan, var remarks))) {
             return next;
         }
         List<String> all = new ArrayList<>(remarks);
-        List<String> passedOver = candidates.passedOver();
+        List<String> passedOver = candidates.overridden();
         if (!passedOver.isEmpty()) {
-            all.add("hosts would be passed over: " + String.join(", ", passedOver));
+            all.add("these node problems would be overridden: " + String.join(", ", passedOver));
         }
-        return new Rehearsed(plan, all);
+        return new DryRunPassed(plan, all);
     }
 
-    private static FailoverState stay(Pending pending, Seen seen, MoveCheck why) {
-        return why instanceof MoveCheck.NotYet
-                ? waitOrFail(pending, seen, why.refusal())
-                : failed(why.refusal());
+    private static FailoverState stay(Pending pending, Observed observed, FailoverCheck why) {
+        return why instanceof FailoverCheck.NotYet
+                ? waitOrFail(pending, observed, why.refusal().cause())
+                : new Failed(why.refusal(), false);
     }
 
     /**
-     * For a target that already holds the group: starts VMs that do not run there, and fetches VMs
-     * that were left behind if they can move now.
+     * For a target that already owns the group: starts VMs that are not running, and recovers VMs
+     * that an earlier failover did not, if that is possible now.
      */
     private static FailoverState startAgain(
             Pending pending,
-            FailoverOrder order,
-            Seen seen,
+            FailoverRequest request,
+            Observed observed,
             Subject.Known known,
             ClusterId target) {
-        GroupSeen at = known.seen();
-        if (isLost(target, seen)) {
-            return failed(holderLost(known.group(), target, seen.clusters().keySet()));
+        ObservedGroup at = known.observed();
+        if (isLost(target, observed)) {
+            Optional<ClusterId> other =
+                    observed.clusters().keySet().stream()
+                            .filter(site -> !site.equals(target))
+                            .findFirst();
+            return new Failed(new ReadinessCause.ActiveSiteDown(known.group(), target, other));
         }
-        if (!Readiness.answers(at, target)) {
-            return waitOrFail(pending, seen, targetSilent(target, seen.clusters()));
+        if (!Readiness.isReachable(at, target)) {
+            return waitOrFail(
+                    pending, observed, Readiness.targetUnavailable(target, observed.clusters()));
         }
-        Candidates here = new Candidates(order, seen, known, target, target);
+        Candidates here = new Candidates(request, observed, known, target, target);
         Set<String> behind = here.members();
-        behind.retainAll(at.ownership().orElseThrow().leftBehindAt(target));
+        behind.retainAll(at.ownership().orElseThrow().notRecoveredAt(target));
         Set<String> others = here.members();
         others.removeAll(behind);
-        List<LeftBehind> unfit = here.unfit(others);
+        List<NotRecovered> unfit = here.unableToStart(others);
         Optional<Candidates> followers =
                 at.sides().keySet().stream()
                         .filter(site -> !site.equals(target) && !behind.isEmpty())
                         .findFirst()
-                        .map(from -> new Candidates(order, seen, known, from, target));
-        Optional<PartialMove.Answer> answer =
-                followers.map(f -> f.toRecall(behind, isOver(pending, seen)));
-        if (answer.isPresent() && answer.get() instanceof PartialMove.Goes(var left)) {
-            behind.removeAll(LeftBehind.names(left));
+                        .map(from -> new Candidates(request, observed, known, from, target));
+        Optional<PartialFailover.Result> answer =
+                followers.map(f -> f.toRecall(behind, isOver(pending, observed)));
+        if (answer.isPresent() && answer.get() instanceof PartialFailover.Ready(var left)) {
+            behind.removeAll(NotRecovered.names(left));
             return begin(
                     pending,
-                    order,
-                    seen,
-                    plan(followers.get()).leaving(left).leavingAlso(unfit).recalling(behind));
+                    request,
+                    observed,
+                    plan(followers.get())
+                            .withNotRecovered(left)
+                            .withMoreNotRecovered(unfit)
+                            .recalling(behind));
         }
-        List<LeftBehind> out = new ArrayList<>(unfit);
-        if (answer.isPresent() && answer.get() instanceof PartialMove.Stays(var why)) {
-            behind.forEach(vm -> out.add(new LeftBehind(vm, why.refusal().message())));
+        List<NotRecovered> out = new ArrayList<>(unfit);
+        if (answer.isPresent() && answer.get() instanceof PartialFailover.Blocked(var why)) {
+            behind.forEach(vm -> out.add(new NotRecovered(vm, why.refusal().message())));
         }
         Side side = at.sides().get(target);
-        if (side == null || side.without(LeftBehind.names(out)).allRunning()) {
-            return answer.isPresent() && answer.get() instanceof PartialMove.Stays(var why)
-                    ? stay(pending, seen, why)
-                    : failed(alreadyThere(known.group(), target));
+        if (side == null || side.without(NotRecovered.names(out)).allRunning()) {
+            return answer.isPresent() && answer.get() instanceof PartialFailover.Blocked(var why)
+                    ? stay(pending, observed, why)
+                    : new Failed(new ReadinessCause.AlreadyThere(known.group(), target));
         }
-        return begin(pending, order, seen, plan(here).leaving(out));
+        return begin(pending, request, observed, plan(here).withNotRecovered(out));
     }
 
     private static FailoverPlan plan(Candidates of) {
-        return plan(of.order(), of.seen(), of.group().group(), of.source(), of.target());
+        return plan(of.request(), of.observed(), of.group().group(), of.source(), of.target());
     }
 
     private static FailoverPlan plan(
-            FailoverOrder order, Seen seen, GroupId group, ClusterId source, ClusterId target) {
+            FailoverRequest request,
+            Observed observed,
+            GroupId group,
+            ClusterId source,
+            ClusterId target) {
         return new FailoverPlan(
-                order.uid(),
-                order.name(),
-                order.origin(),
-                order.originName(),
+                request.uid(),
+                request.name(),
+                request.origin(),
+                request.originName(),
                 group,
                 source,
                 target,
-                order.kind(),
-                order.isForced(),
-                seen.now(),
-                seen.limits());
+                request.kind(),
+                request.isForced(),
+                observed.now(),
+                observed.limits());
     }
 
-    private static Optional<Refusal> withdrawn(FailoverOrder order) {
-        return order.isCancelled()
-                ? Optional.of(FailureRefusals.CANCELLED_BEFORE)
+    private static Optional<Cause> cancelled(FailoverRequest request) {
+        return request.isCancelled()
+                ? Optional.of(new RequestCause.CancelledBeforeStart())
                 : Optional.empty();
     }
 
     /** A restored object has neither its status nor its entry in the group's history. */
-    private static Optional<Refusal> restored(FailoverOrder order) {
-        return order.restored()
-                ? Optional.of(Refusal.of("Stale", "%s", FailoverOrder.RESTORED))
-                : Optional.empty();
+    private static Optional<Cause> restored(FailoverRequest request) {
+        return request.restored() ? Optional.of(new RequestCause.Restored()) : Optional.empty();
     }
 
-    private static Optional<Refusal> stale(Pending pending, FailoverOrder order, Seen seen) {
+    private static Optional<Cause> stale(
+            Pending pending, FailoverRequest request, Observed observed) {
         if (pending.queued()) {
-            return pending.wasForgottenAt(seen.now())
-                    ? Optional.of(
-                            Refusal.of(
-                                    "Stale",
-                                    "make a new Failover if this is still wanted: this one waited"
-                                            + " for its turn, and no control plane has looked at it since %s",
-                                    pending.deadline()))
+            return pending.wasAbandonedAt(observed.now())
+                    ? Optional.of(new RequestCause.Abandoned(pending.deadline()))
                     : Optional.empty();
         }
-        return order.orderedAt().plus(seen.limits().failover()).isBefore(seen.now())
+        return request.requestedAt().plus(observed.limits().failover()).isBefore(observed.now())
                 ? Optional.of(
-                        Refusal.of(
-                                "Stale",
-                                "make a new Failover if this is still wanted: this one was ordered"
-                                        + " at %s and seen more than %d s later",
-                                order.orderedAt(),
-                                seen.limits().failover().toSeconds()))
+                        new RequestCause.Expired(
+                                request.requestedAt(), observed.limits().failover()))
                 : Optional.empty();
     }
 
-    private static Optional<Refusal> carriedOutBefore(FailoverOrder order, Ownership ownership) {
+    private static Optional<Cause> nameAlreadyRun(FailoverRequest request, Ownership ownership) {
         return ownership.history().stream()
-                .filter(p -> p.origin().equals(order.origin()))
-                .filter(p -> p.name().equals(order.originName()))
-                .filter(p -> !p.uid().equals(order.uid()))
+                .filter(p -> p.origin().equals(request.origin()))
+                .filter(p -> p.name().equals(request.originName()))
+                .filter(p -> !p.uid().equals(request.uid()))
                 .findAny()
-                .map(
-                        p ->
-                                Refusal.of(
-                                        "NameUsed",
-                                        "use another name: a Failover named %s was carried out"
-                                                + " before (uid %s)",
-                                        p.name(),
-                                        p.uid()));
+                .map(p -> new RequestCause.NameAlreadyRun(p.name(), Optional.of(p.uid())));
     }
 
-    private static Optional<Refusal> lockHeld(
-            FailoverOrder order, GroupId group, Ownership ownership) {
-        return ownership.lock().isPresent() && !ownership.isLockedBy(order.uid())
-                ? Optional.of(FailureRefusals.lockHeld(group, ownership))
-                : Optional.empty();
+    /** For a group that is locked. */
+    static Cause lockHeld(GroupId group, Ownership ownership) {
+        return new RequestCause.LockHeld(
+                group, ownership.lock().orElseThrow(), ownership.locking());
     }
 
     /**
-     * Whether the operation with the lock ends within seconds, because the site that it works on
-     * does not answer.
+     * Whether the operation that holds the lock will end within seconds, because its site is
+     * unreachable.
      */
-    private static boolean endsSoon(GroupSeen at, Ownership ownership) {
-        return ownership.holder().home().filter(home -> !Readiness.answers(at, home)).isPresent();
+    private static boolean endsSoon(ObservedGroup at, Ownership ownership) {
+        return ownership
+                .owner()
+                .home()
+                .filter(home -> !Readiness.isReachable(at, home))
+                .isPresent();
     }
 
-    private static FailoverState waitOrFail(Pending pending, Seen seen, Refusal atTheDeadline) {
-        return isOver(pending, seen) ? failed(atTheDeadline) : pending;
+    private static FailoverState waitOrFail(
+            Pending pending, Observed observed, Cause atTheDeadline) {
+        return isOver(pending, observed) ? new Failed(atTheDeadline) : pending;
     }
 
-    /** Whether a site is confirmed as lost, so that no order has to wait for its answer. */
-    private static boolean isLost(ClusterId site, Seen seen) {
-        return seen.clusters()
+    /** Whether a site is confirmed to be down, so that no request has to wait for it. */
+    private static boolean isLost(ClusterId site, Observed observed) {
+        return observed.clusters()
                 .getOrDefault(site, Optional.empty())
                 .filter(Diagnosis::isLost)
                 .isPresent();
     }
 
-    private static boolean isOver(Pending pending, Seen seen) {
-        return seen.now().isAfter(pending.deadline());
-    }
-
-    private static FailoverState failed(Refusal why) {
-        return new Failed(why, false);
+    private static boolean isOver(Pending pending, Observed observed) {
+        return observed.now().isAfter(pending.deadline());
     }
 
     private Preflight() {}

@@ -1,59 +1,69 @@
 package io.siterecovery.failover.core.failover;
 
-import io.siterecovery.failover.core.failover.GroupSeen.Health.Verdict;
+import io.siterecovery.failover.core.diagnosis.Diagnosis;
 import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.failover.Observation.Vm;
+import io.siterecovery.failover.core.failover.ObservedGroup.Health.State;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.refusal.Cause;
+import io.siterecovery.failover.core.refusal.ReadinessCause;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The reasons against a planned failover of a group. Orders, dry runs and the condition
- * ReadyForFailover use the same reasons.
+ * What blocks a planned failover of a group. Requests, dry runs and the ReadyForFailover condition
+ * share this check.
  *
- * @param wrong all reasons, if at least one of them is known to be true; otherwise empty
- * @param notYet all reasons, if they are only unknown or about to pass
+ * @param blockers all refusals, if at least one of them is certain; otherwise empty
+ * @param notYet all refusals, if each is uncertain or transient
  */
-public record Readiness(List<Refusal> wrong, List<Refusal> notYet) {
+public record Readiness(List<Refusal> blockers, List<Refusal> notYet) {
 
     public Readiness {
-        wrong = List.copyOf(wrong);
+        blockers = List.copyOf(blockers);
         notYet = List.copyOf(notYet);
     }
 
-    public static Readiness of(GroupId group, GroupSeen at, ClusterId source, ClusterId target) {
+    public static Readiness of(
+            GroupId group, ObservedGroup at, ClusterId source, ClusterId target) {
         List<Refusal> wrong = new ArrayList<>();
         List<Refusal> notYet = new ArrayList<>();
         at.refused().ifPresent(wrong::add);
-        at.failure().ifPresent(failure -> wrong.add(groupFailed(group, failure)));
-        List<String> ofReplication =
+        at.failure()
+                .ifPresent(
+                        failure ->
+                                wrong.add(
+                                        new Refusal(
+                                                new ReadinessCause.GroupFailed(group, failure))));
+        List<String> replication =
                 Stream.of(at.health().reason()).filter(r -> !r.isEmpty()).toList();
         Stream.of(source, target)
-                .filter(site -> !answers(at, site))
-                .forEach(site -> notYet.add(notAnswering(group, site, target).seen(ofReplication)));
+                .filter(site -> !isReachable(at, site))
+                .map(site -> new ReadinessCause.SiteUnreachable(group, site, target, replication))
+                .forEach(cause -> notYet.add(new Refusal(cause)));
         at.stuck().locked(group, source).ifPresent(notYet::add);
         at.stuck().leftoverPrimaries(group).ifPresent(wrong::add);
-        // It is not known what a silent site lacks, and its replication may recover when it
-        // returns.
-        boolean silent = !answers(at, source) || !answers(at, target);
-        if (answers(at, target) && !at.missingAtTarget().isEmpty()) {
-            // Missing definitions are about to be copied, but no node comes by waiting.
+        // What an unreachable site is missing is unknown, and replication may recover with it.
+        boolean unreachable = !isReachable(at, source) || !isReachable(at, target);
+        if (isReachable(at, target) && !at.missingAtTarget().isEmpty()) {
+            // Missing resources are about to be synced, but waiting does not produce a node.
             boolean passes =
-                    at.copying()
+                    at.syncing()
                             && !at.missingAtTarget().stream().allMatch(MissingPrerequisite::isNode);
-            (passes || silent ? notYet : wrong)
-                    .add(definitionsMissing(group, target, at.missingAtTarget()));
+            (passes || unreachable ? notYet : wrong)
+                    .add(resourcesMissing(group, target, at.missingAtTarget()));
         }
-        // The replication to a silent site cannot be repaired, so it is only named as seen.
-        if (at.health().verdict() != Verdict.HEALTHY && !silent) {
-            (at.health().verdict() == Verdict.UNKNOWN ? notYet : wrong)
-                    .add(PreflightRefusals.replication(group, at.health()));
+        // Replication to an unreachable site cannot be repaired, so it is only listed as a detail.
+        if (at.health().state() != State.HEALTHY && !unreachable) {
+            (at.health().state() == State.UNKNOWN ? notYet : wrong)
+                    .add(new Refusal(notHealthy(group, at.health(), replication)));
         }
-        // Reasons that a user has to act on first are listed first.
+        // Problems that a user must act on first are listed first.
         List<Refusal> all =
                 Stream.of(
                                 at.stuck().onLostHosts(group, source, target),
@@ -62,79 +72,63 @@ public record Readiness(List<Refusal> wrong, List<Refusal> notYet) {
                         .collect(Collectors.toCollection(ArrayList::new));
         all.addAll(wrong);
         all.addAll(notYet);
-        boolean known = !wrong.isEmpty() || at.stuck().hostsStayAway();
+        boolean known = !wrong.isEmpty() || at.stuck().hostsConfirmedLost();
         return known ? new Readiness(all, List.of()) : new Readiness(List.of(), all);
     }
 
-    static boolean answers(GroupSeen at, ClusterId site) {
+    static boolean isReachable(ObservedGroup at, ClusterId site) {
         Side side = at.sides().get(site);
         return side != null && side.reachable();
     }
 
-    static List<Vm> vms(GroupSeen at, ClusterId site) {
+    static List<Vm> vms(ObservedGroup at, ClusterId site) {
         Side side = at.sides().get(site);
         return side == null ? List.of() : side.vms();
     }
 
-    private static Refusal notAnswering(GroupId group, ClusterId silent, ClusterId target) {
-        return Refusal.of(
-                        "NotAnswering",
-                        "%s did not answer, and a planned failover needs both sites",
-                        silent)
-                .next(
-                        silent.equals(target)
-                                ? "see whether its API server runs and can be reached"
-                                : "see whether it is lost. If so, order an emergency: %s",
-                        NextStep.emergency(group, target));
+    /** For a target on which no VM can be started now. */
+    static Cause targetUnavailable(ClusterId target, Map<ClusterId, Optional<Diagnosis>> sites) {
+        String error =
+                sites.getOrDefault(target, Optional.empty()).map(Diagnosis::readError).orElse("");
+        return error.isEmpty()
+                ? new ReadinessCause.TargetUnreachable(target)
+                : new ReadinessCause.TargetUnreadable(target, error);
     }
 
-    static Refusal groupFailed(GroupId group, String failure) {
-        return Refusal.of("GroupFailed", "%s is Failed", group)
-                .next("mend what %s lists", NextStep.describe(group))
-                .seen(List.of(failure));
+    private static Cause notHealthy(
+            GroupId group, ObservedGroup.Health health, List<String> details) {
+        return health.resync().isPresent()
+                ? new ReadinessCause.Resyncing(group, health.resync().get().described(), details)
+                : new ReadinessCause.ReplicationNotHealthy(
+                        group, health.state() == State.DEGRADED, details);
     }
 
-    static Refusal definitionsMissing(
+    static Refusal resourcesMissing(
             GroupId group, ClusterId target, List<MissingPrerequisite> missing) {
         if (missing.stream().allMatch(MissingPrerequisite::isNode)) {
-            return Refusal.of("NoFitNode", "no node of %s takes all VMs of %s", target, group)
-                    .next("change a node there, or what the VM asks of it")
-                    .seen(
-                            List.of(
-                                    "%s lacks %s"
-                                            .formatted(
-                                                    target, MissingPrerequisite.shown(missing))));
+            return new Refusal(
+                    new ReadinessCause.NoSuitableNode(
+                            group, target, MissingPrerequisite.names(missing)));
         }
-        List<String> unknown =
+        List<String> unknownVms =
                 missing.stream()
                         .filter(MissingPrerequisite::nowhere)
                         .flatMap(m -> m.vm().stream())
                         .distinct()
                         .toList();
-        Refusal cannotStart =
-                Refusal.of("DefinitionsMissing", "%s cannot start on %s", group, target);
-        return (unknown.isEmpty()
-                        ? cannotStart.next(
-                                "see why its definitions were not copied: condition Synced of %s",
-                                NextStep.describe(group))
-                        : cannotStart.next(
-                                "no site has a VM %s: correct the name with %s, or take it out",
-                                String.join(", ", unknown), NextStep.edit(group)))
-                .seen(missing.stream().map(m -> seen(target, m)).distinct().toList());
-    }
-
-    /**
-     * One sentence each, so that no command in it is cut. Findings that name no VM are sentences
-     * already.
-     */
-    private static String seen(ClusterId target, MissingPrerequisite missing) {
-        return missing.vm().isPresent()
-                ? "%s lacks %s".formatted(target, missing.what())
-                : missing.what();
+        return new Refusal(
+                new ReadinessCause.ResourcesMissing(
+                        group,
+                        target,
+                        unknownVms,
+                        MissingPrerequisite.names(
+                                missing.stream().filter(m -> m.vm().isPresent()).toList()),
+                        MissingPrerequisite.names(
+                                missing.stream().filter(m -> m.vm().isEmpty()).toList())));
     }
 
     /** Combines all reasons into one refusal. */
-    public static Refusal together(List<Refusal> findings) {
-        return Refusal.together(findings);
+    public static Refusal combine(List<Refusal> findings) {
+        return Refusal.combine(findings);
     }
 }

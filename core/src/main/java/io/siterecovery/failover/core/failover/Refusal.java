@@ -1,111 +1,50 @@
 package io.siterecovery.failover.core.failover;
 
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import io.siterecovery.failover.core.messages.Message;
+import io.siterecovery.failover.core.refusal.Cause;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/**
- * Why a failover was refused or has ended, in the order in which users need it: what is so, what to
- * do, then the observations.
- *
- * @param reason one word, for programs
- * @param says one sentence: what is so, or what to do
- * @param next what to do, with the command if there is one; empty if {@code says} contains it
- * @param seen the observations behind it, one fact each: the first few, and the number of the
- *     others
- */
-public record Refusal(String reason, String says, String next, List<String> seen) {
+/** Why a failover was refused or has failed: a structured cause, with access to its message. */
+public record Refusal(Cause cause) {
 
-    private static final int MOST_FACTS = 5;
-    private static final int LONGEST_FACT = 300;
-
-    public Refusal {
-        seen = bounded(seen);
+    /** A refusal that exists only as text. */
+    public Refusal(String reason, String summary, String next, List<String> details) {
+        this(new Cause.Text(reason, summary, next, List.copyOf(details)));
     }
 
-    public Refusal(String reason, String says) {
-        this(reason, says, "", List.of());
+    public Refusal(String reason, String summary) {
+        this(reason, summary, "", List.of());
     }
 
-    static Refusal of(String reason, String says, Object... args) {
-        return new Refusal(reason, says.formatted(args));
-    }
-
-    Refusal next(String step, Object... args) {
-        return new Refusal(reason, says, step.formatted(args), seen);
-    }
-
-    Refusal seen(List<String> facts) {
-        return new Refusal(reason, says, next, facts);
-    }
-
-    /** Combines refusals into one, under the reason of the first. */
-    static Refusal together(List<Refusal> refusals) {
+    /** Combines refusals under the reason of the first. */
+    static Refusal combine(List<Refusal> refusals) {
         return refusals.size() == 1
                 ? refusals.getFirst()
-                : new Refusal(
-                        refusals.getFirst().reason,
-                        refusals.stream().map(Refusal::says).collect(Collectors.joining("; ")),
-                        refusals.stream()
-                                .map(Refusal::next)
-                                .filter(step -> !step.isEmpty())
-                                .distinct()
-                                .collect(Collectors.joining("\nNext: ")),
-                        refusals.stream().flatMap(r -> r.seen.stream()).toList());
+                : new Refusal(new Cause.Several(refusals.stream().map(Refusal::cause).toList()));
     }
 
-    /** Refusals that say the same become one, with the observations of all. */
-    static List<Refusal> merged(List<Refusal> refusals) {
-        Map<Refusal, List<String>> facts = new LinkedHashMap<>();
-        for (Refusal r : refusals) {
-            facts.computeIfAbsent(r.seen(List.of()), _ -> new ArrayList<>()).addAll(r.seen);
-        }
-        return facts.entrySet().stream()
-                .map(e -> e.getKey().seen(e.getValue().stream().distinct().toList()))
-                .toList();
+    /** The condition reason. */
+    public String reason() {
+        return Message.of(cause).reason();
     }
 
-    /**
-     * The text for users, who may stop reading after any line. A command ends its line, so that it
-     * can be copied.
-     */
+    /** What happened and why. */
+    public String summary() {
+        return Message.of(cause).summary();
+    }
+
+    /** What to do; may be empty. */
+    public String next() {
+        return Message.of(cause).next();
+    }
+
+    /** The observations behind the refusal. */
+    public List<String> details() {
+        return Message.of(cause).details();
+    }
+
+    /** The complete text for users. */
     public String message() {
-        return says + (next.isEmpty() ? "" : "\nNext: " + next) + facts();
-    }
-
-    /**
-     * The text while the obstacle may still disappear by itself: there is no next step for the user
-     * yet.
-     */
-    String soFar() {
-        return says + facts();
-    }
-
-    private String facts() {
-        return seen.isEmpty() ? "" : "\nSeen: " + shown(seen);
-    }
-
-    static String shown(List<String> facts) {
-        return String.join("; ", bounded(facts));
-    }
-
-    /**
-     * Keeps the first facts and counts the others. A list that was shortened before stays as it is.
-     */
-    private static List<String> bounded(List<String> facts) {
-        if (facts.size() <= MOST_FACTS + 1) {
-            return facts.stream().map(Refusal::cut).toList();
-        }
-        return Stream.concat(
-                        facts.stream().limit(MOST_FACTS).map(Refusal::cut),
-                        Stream.of("and " + (facts.size() - MOST_FACTS) + " more"))
-                .toList();
-    }
-
-    private static String cut(String fact) {
-        return fact.length() <= LONGEST_FACT ? fact : fact.substring(0, LONGEST_FACT - 1) + "…";
+        return Message.of(cause).text();
     }
 }

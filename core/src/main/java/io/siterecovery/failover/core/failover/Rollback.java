@@ -4,92 +4,107 @@ import io.siterecovery.failover.core.failover.Effect.SetDesiredState;
 import io.siterecovery.failover.core.failover.Effect.WriteOwnership;
 import io.siterecovery.failover.core.failover.FailoverState.Failed;
 import io.siterecovery.failover.core.failover.FailoverState.RollingBack;
-import io.siterecovery.failover.core.ownership.Holder;
-import io.siterecovery.failover.core.ownership.Ownership.Meant;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
+import io.siterecovery.failover.core.ownership.Owner;
+import io.siterecovery.failover.core.ownership.Ownership.DesiredPower;
+import io.siterecovery.failover.core.refusal.Cause;
+import io.siterecovery.failover.core.refusal.FailureCause;
+import io.siterecovery.failover.core.refusal.PendingVms;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Undoes a failover before Grant: the source gets the group back and starts its VMs again. */
+/** Rolls back a failover before the transfer: the source regains ownership and restarts its VMs. */
 final class Rollback {
 
     private final FailoverPlan plan;
-    private final Observation seen;
-    private final FailureRefusals refusals;
-    private final AfterGrant afterGrant;
+    private final Observation observed;
+    private final String deployment;
+    private final AfterTransfer afterTransfer;
 
-    Rollback(FailoverPlan plan, Observation seen, FailureRefusals refusals, AfterGrant afterGrant) {
+    Rollback(
+            FailoverPlan plan,
+            Observation observed,
+            String deployment,
+            AfterTransfer afterTransfer) {
         this.plan = plan;
-        this.seen = seen;
-        this.refusals = refusals;
-        this.afterGrant = afterGrant;
+        this.observed = observed;
+        this.deployment = deployment;
+        this.afterTransfer = afterTransfer;
     }
 
     /**
-     * Gives the group back to the source. If only recalled VMs were to move, they stay stopped on
-     * both sites instead.
+     * Starts the rollback. If the failover only covered VMs that an earlier one did not recover,
+     * they stay stopped at both sites instead.
      */
-    Decision begin(Refusal why) {
+    Decision begin(Cause cause) {
         if (plan.isRecall()) {
-            return Decision.of(new Failed(refusals.stillBehind(why), false));
+            return Decision.of(
+                    new Failed(new FailureCause.StillNotRecovered(cause, plan.recalled())));
         }
-        return Decision.of(new RollingBack(plan, why, deadline()));
+        return Decision.of(new RollingBack(plan, new Refusal(cause), deadline()));
     }
 
     /**
-     * After an emergency this deadline is short: the user may have to order another one before VMs
-     * can run anywhere.
+     * The deadline is short after an emergency failover, because the user may have to start another
+     * one before VMs can run anywhere.
      */
     Instant deadline() {
-        Instant usual = seen.stepEnds(seen.source(), plan.limits());
+        Instant usual = observed.stepEnds(observed.source(), plan.limits());
         return plan.isEmergency()
-                ? Limits.earlier(usual, seen.now().plus(plan.limits().data()))
+                ? Limits.earlier(usual, observed.now().plus(plan.limits().data()))
                 : usual;
     }
 
-    Decision next(RollingBack s, OwnershipSeen current) {
-        Holder holder = current.ownership().holder();
+    Decision next(RollingBack s, ObservedOwnership current) {
+        Owner holder = current.ownership().owner();
         boolean over =
-                seen.isPast(s.deadline())
-                        || seen.source().lost()
-                        || seen.source().waitsOnlyFor(seen.lostHosts(plan.source(), plan.target()));
+                observed.isPast(s.deadline())
+                        || observed.source().lost()
+                        || observed.source()
+                                .waitsOnlyFor(observed.lostHosts(plan.source(), plan.target()));
         if (holder.isAt(plan.target())) {
-            // Grant was written before the undo began. The target holds the group, and that cannot
-            // be undone.
-            return Decision.of(afterGrant.starting(Optional.empty()));
+            // Ownership was transferred before the rollback began, and that cannot be undone.
+            return Decision.of(afterTransfer.starting(Optional.empty()));
         }
-        if (holder instanceof Holder.Moving && seen.source().reachable()) {
+        if (holder instanceof Owner.Moving && observed.source().reachable()) {
             return Decision.of(
                     s, new WriteOwnership(current, current.ownership().grant(plan.source())));
         }
-        if (holder instanceof Holder.Moving) {
+        if (holder instanceof Owner.Moving) {
             return over
-                    ? Decision.of(new Failed(refusals.notGivenBack(s.why()), false))
+                    ? Decision.of(
+                            new Failed(
+                                    new FailureCause.NotRolledBack(
+                                            s.why().cause(),
+                                            plan.group(),
+                                            plan.source(),
+                                            plan.target(),
+                                            deployment)))
                     : Decision.of(s);
         }
-        if (current.ownership().isMeant(Meant.STOPPED)) {
-            return Decision.of(
-                    new Failed(
-                            refusals.givenBack(s.why(), "where it stays stopped, as it was"),
-                            true));
+        if (current.ownership().hasPendingState(DesiredPower.STOPPED)) {
+            return rolledBack(s, Optional.empty());
         }
-        if (seen.source().allRunning()) {
-            return Decision.of(new Failed(refusals.givenBack(s.why(), "where all VMs run"), true));
+        if (observed.source().allRunning()) {
+            return rolledBack(s, Optional.of(observed.source().notUp(plan.group())));
         }
-        if (seen.source().movesOn(s.waiting())) {
+        if (observed.source().beginsNextBootStep(s.waiting())) {
             return Decision.of(
                     new RollingBack(
-                            plan, s.why(), Optional.of(seen.source().waiting()), deadline()));
+                            plan, s.why(), Optional.of(observed.source().waiting()), deadline()));
         }
         if (over) {
-            String notUp =
-                    seen.source().reachable()
-                            ? "where these do not run yet: " + seen.source().notUp(plan.group())
-                            : "where it starts as soon as that answers";
-            return Decision.of(new Failed(refusals.givenBack(s.why(), notUp), true));
+            return rolledBack(s, Optional.of(observed.source().notUp(plan.group())));
         }
-        return seen.desiredStateShown()
+        return observed.desiredStateWritten()
                 ? Decision.of(s)
                 : Decision.of(s, new SetDesiredState(plan.source(), true));
+    }
+
+    private Decision rolledBack(RollingBack s, Optional<PendingVms> notRunning) {
+        Cause cause =
+                new FailureCause.RolledBack(
+                        s.why().cause(), plan.group(), plan.source(), notRunning);
+        return Decision.of(new Failed(new Refusal(cause), true));
     }
 }

@@ -5,8 +5,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Joins texts of which the first line says what is so, and further lines what to type. A command
- * ends its line, so that users can copy it.
+ * Joins messages whose first line is a summary and whose other lines are next steps. A command ends
+ * its line, so that users can copy it.
  */
 public final class Sentences {
 
@@ -14,7 +14,7 @@ public final class Sentences {
         return joined(List.of(texts));
     }
 
-    /** Puts all first lines into one, and adds each further line once. */
+    /** Joins all first lines into one, and appends each distinct further line. */
     public static String joined(List<String> texts) {
         List<String> filled = texts.stream().filter(text -> !text.isEmpty()).toList();
         String first =

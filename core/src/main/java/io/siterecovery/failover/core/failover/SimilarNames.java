@@ -8,9 +8,9 @@ import java.util.function.Function;
 /** Finds existing names that are similar to a misspelled one. */
 public final class SimilarNames {
 
-    private static final int MOST = 3;
+    private static final int MAX = 3;
 
-    /** The nearest names first, without names that differ in more than a few letters. */
+    /** The closest names first, omitting those that differ in more than a few letters. */
     public static <T> List<T> to(String typed, Collection<T> all, Function<T, String> name) {
         int most = Math.max(1, typed.length() / 3);
         return all.stream()
@@ -18,7 +18,7 @@ public final class SimilarNames {
                 .sorted(
                         Comparator.comparingInt((T each) -> distance(typed, name.apply(each)))
                                 .thenComparing(name))
-                .limit(MOST)
+                .limit(MAX)
                 .toList();
     }
 

@@ -11,18 +11,18 @@ import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
 import io.siterecovery.failover.core.failover.FailoverState.StoppingVms;
 import java.util.Set;
 
-/** Selects the VMs that a step of a failover waits for, and for which it needs a proof. */
+/** Selects the VMs that a step of a failover waits for and has to verify. */
 public final class StepScope {
 
-    /** The same observation without VMs that the step does not concern. */
-    public static Observation of(Active state, Observation seen) {
+    /** The observation without the VMs that are out of the step's scope. */
+    public static Observation of(Active state, Observation observed) {
         FailoverPlan plan = state.plan();
         Observation scope =
                 switch (state) {
-                    case RollingBack _ -> seen.without(seen.source().missing());
+                    case RollingBack _ -> observed.without(observed.source().missing());
                     case Closing _, StoppingVms _, Proving _, AwaitingOperator _, Granting _
                             when plan.isRecall() ->
-                            seen.of(plan.recalled());
+                            observed.of(plan.recalled());
                     case Closing _,
                             StoppingVms _,
                             Proving _,
@@ -30,18 +30,18 @@ public final class StepScope {
                             Granting _,
                             RemovingTaints _,
                             StartingVms _ ->
-                            seen;
+                            observed;
                 };
-        Set<String> left = LeftBehind.names(plan.leftBehind());
-        // VMs that an earlier failover left behind are stopped on both sites already: this failover
-        // does not stop them, and needs no proof for them.
-        seen.ownership()
-                .map(o -> o.ownership().leftBehindAt(plan.source()))
+        Set<String> left = NotRecovered.names(plan.notRecovered());
+        // VMs that an earlier failover did not recover are already stopped at both sites, so this
+        // failover neither stops nor verifies them.
+        observed.ownership()
+                .map(o -> o.ownership().notRecoveredAt(plan.source()))
                 .ifPresent(left::addAll);
         if (state instanceof RollingBack) {
             return scope;
         }
-        // With force: true a user has confirmed that a silent host is off.
+        // With force: true a user has confirmed that an unreachable node is off.
         return plan.isConfirmed() && !plan.isRetry()
                 ? scope.without(left).withoutLostHosts(plan.source(), plan.target())
                 : scope.without(left);

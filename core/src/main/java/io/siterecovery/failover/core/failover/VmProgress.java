@@ -5,11 +5,11 @@ import io.siterecovery.failover.core.failover.FailoverState.Active;
 import io.siterecovery.failover.core.failover.FailoverState.AwaitingOperator;
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
 import io.siterecovery.failover.core.failover.FailoverState.Completed;
+import io.siterecovery.failover.core.failover.FailoverState.DryRunPassed;
 import io.siterecovery.failover.core.failover.FailoverState.Failed;
 import io.siterecovery.failover.core.failover.FailoverState.Granting;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.failover.FailoverState.Proving;
-import io.siterecovery.failover.core.failover.FailoverState.Rehearsed;
 import io.siterecovery.failover.core.failover.FailoverState.RemovingTaints;
 import io.siterecovery.failover.core.failover.FailoverState.RollingBack;
 import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
@@ -26,37 +26,35 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reports for each VM how far it has stopped at the source, or started where the group is to run.
- */
+/** Reports the progress of each VM as it stops at the source or starts at the active site. */
 public final class VmProgress {
 
     /** The site where VMs are stopped or started, and the power state that they are to reach. */
     private record Goal(ClusterId cluster, Power end) {}
 
     /**
-     * @param was the state to which {@code seen} belongs, which began at {@code since}
+     * @param was the state to which {@code observed} belongs, which began at {@code since}
      * @param next the state that is about to be stored; the same while the step lasts
      * @param before the stored progress: a VM that had reached its power state keeps its time
-     * @return empty if no VM was told to stop or to start yet
+     * @return empty if no VM has been asked to stop or start yet
      */
     public static List<MemberProgress> of(
             Active was,
             Instant since,
             FailoverState next,
-            Observation seen,
+            Observation observed,
             @Nullable List<MemberProgress> before) {
         Optional<Goal> old = goal(was);
         Optional<Goal> goal = goal(next).or(() -> old);
         if (goal.isEmpty()) {
             return List.of();
         }
-        Instant ordered = goal.equals(old) ? since : seen.now();
-        double seconds = Duration.between(ordered, seen.now()).toMillis() / 1000.0;
-        Observation scope = StepScope.of(next instanceof Active active ? active : was, seen);
+        Instant ordered = goal.equals(old) ? since : observed.now();
+        double seconds = Duration.between(ordered, observed.now()).toMillis() / 1000.0;
+        Observation scope = StepScope.of(next instanceof Active active ? active : was, observed);
         Side side =
                 goal.get().cluster().equals(was.plan().target()) ? scope.target() : scope.source();
-        List<LeftBehind> left = next instanceof RollingBack ? List.of() : leftBehind(was, next);
+        List<NotRecovered> left = next instanceof RollingBack ? List.of() : leftBehind(was, next);
         Indexed<MemberProgress> stored =
                 Indexed.by(MemberProgress::name, before == null ? List.of() : before);
         return Stream.concat(
@@ -73,20 +71,20 @@ public final class VmProgress {
                 .toList();
     }
 
-    private static List<LeftBehind> leftBehind(Active was, FailoverState next) {
+    private static List<NotRecovered> leftBehind(Active was, FailoverState next) {
         return switch (next) {
-            case Active active -> active.plan().leftBehind();
-            case Completed(var plan) -> plan.leftBehind();
-            case Pending _, Rehearsed _, Failed _ -> was.plan().leftBehind();
+            case Active active -> active.plan().notRecovered();
+            case Completed(var plan) -> plan.notRecovered();
+            case Pending _, DryRunPassed _, Failed _ -> was.plan().notRecovered();
         };
     }
 
-    /** The VMs that the plan leaves behind. */
+    /** The VMs that the plan does not recover. */
     public static List<MemberProgress> leftBehind(FailoverPlan plan) {
-        return plan.leftBehind().stream().map(l -> leftBehind(l, plan.target())).toList();
+        return plan.notRecovered().stream().map(l -> leftBehind(l, plan.target())).toList();
     }
 
-    private static MemberProgress leftBehind(LeftBehind left, ClusterId target) {
+    private static MemberProgress leftBehind(NotRecovered left, ClusterId target) {
         return new MemberProgress(left.vm(), target.name(), "LeftBehind", null, left.why());
     }
 
@@ -96,7 +94,7 @@ public final class VmProgress {
         if (!reachable) {
             return new MemberProgress(vm.name(), cluster, "Unknown", null);
         }
-        String state = word(vm, goal.end());
+        String state = state(vm, goal.end());
         if (vm.power() != goal.end()) {
             return new MemberProgress(vm.name(), cluster, state, null);
         }
@@ -107,7 +105,7 @@ public final class VmProgress {
                 .orElseGet(() -> new MemberProgress(vm.name(), cluster, state, seconds));
     }
 
-    private static String word(Vm vm, Power end) {
+    private static String state(Vm vm, Power end) {
         return switch (vm.power()) {
             case UP -> "Running";
             case DOWN -> end == Power.DOWN || vm.waitsFor().isEmpty() ? "Stopped" : "Waiting";
@@ -125,7 +123,7 @@ public final class VmProgress {
             case StartingVms s -> Optional.of(new Goal(s.plan().target(), Power.UP));
             case Completed s -> Optional.of(new Goal(s.plan().target(), Power.UP));
             case RollingBack s -> Optional.of(new Goal(s.plan().source(), Power.UP));
-            case Pending _, Closing _, Rehearsed _, Failed _ -> Optional.empty();
+            case Pending _, Closing _, DryRunPassed _, Failed _ -> Optional.empty();
         };
     }
 

@@ -1,62 +1,66 @@
 package io.siterecovery.failover.core.group;
 
-import io.siterecovery.failover.core.group.GroupEffect.DeleteCopy;
-import io.siterecovery.failover.core.group.GroupEffect.MakeCopy;
-import io.siterecovery.failover.core.group.GroupEffect.RecordOrigin;
-import io.siterecovery.failover.core.group.GroupEffect.Settle;
-import io.siterecovery.failover.core.group.GroupEffect.UpdateCopy;
-import io.siterecovery.failover.core.group.GroupObservation.Copy;
-import io.siterecovery.failover.core.group.GroupObservation.Definition;
-import io.siterecovery.failover.core.group.GroupObservation.Site;
-import io.siterecovery.failover.core.ownership.Holder;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
+import io.siterecovery.failover.core.group.membership.CopyOrigin;
+import io.siterecovery.failover.core.group.membership.QuorumEdits;
+import io.siterecovery.failover.core.group.membership.SpecReconciliation;
+import io.siterecovery.failover.core.group.model.GroupEffect;
+import io.siterecovery.failover.core.group.model.GroupEffect.DeleteCopy;
+import io.siterecovery.failover.core.group.model.GroupEffect.MakeCopy;
+import io.siterecovery.failover.core.group.model.GroupEffect.RecordOrigin;
+import io.siterecovery.failover.core.group.model.GroupEffect.Settle;
+import io.siterecovery.failover.core.group.model.GroupEffect.UpdateCopy;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
+import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
+import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.group.status.GroupReport;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
+import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.model.ProtectionGroupSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Creates, updates and deletes the copies of a group's object on the workload clusters where the
- * group was not defined.
- */
+/** Creates, updates and deletes the replicated copies of a ProtectionGroup on workload clusters. */
 final class GroupCopies {
 
-    private final GroupObservation seen;
+    private final GroupObservation observed;
     private final QuorumEdits quorumEdits;
     private final List<GroupEffect> actions = new ArrayList<>();
 
-    GroupCopies(GroupObservation seen) {
-        this.seen = seen;
-        this.quorumEdits = new QuorumEdits(seen);
+    GroupCopies(GroupObservation observed) {
+        this.observed = observed;
+        this.quorumEdits = new QuorumEdits(observed);
     }
 
     List<GroupEffect> actions(GroupReport report) {
         // Nothing is copied from an inherited copy until it is stored as the original.
-        Optional<RecordOrigin> promotion = CopyOrigin.promotion(seen);
+        Optional<RecordOrigin> promotion = CopyOrigin.promotion(observed);
         if (promotion.isPresent()) {
             return List.of(promotion.get());
         }
-        seen.definition().ifPresentOrElse(d -> keep(d, report), this::remove);
+        observed.definition().ifPresentOrElse(d -> reconcile(d, report), this::remove);
         return actions;
     }
 
-    private void keep(Definition definition, GroupReport report) {
-        // This comes first even if the group has no valid member: a change that a user made in the
-        // copy may correct exactly that, and has to reach the original.
-        SpecReconciliation.of(seen).ifPresent(accord -> settle(definition, accord));
-        quorumEdits.carriedHome().ifPresent(actions::add);
-        if (seen.ownership().filter(GroupCopies::claimed).isEmpty() && !report.hasFitMembers()) {
+    private void reconcile(Definition definition, GroupReport report) {
+        // Runs even if the group has no valid member: an edit of the copy may fix exactly that, and
+        // must reach the original.
+        SpecReconciliation.of(observed).ifPresent(accord -> reconcileSpec(definition, accord));
+        quorumEdits.writeBack().ifPresent(actions::add);
+        if (observed.ownership().filter(GroupCopies::claimed).isEmpty()
+                && !report.hasValidMembers()) {
             return;
         }
-        for (Site site : seen.sites()) {
+        for (Site site : observed.sites()) {
             if (!site.known() || isWrittenAt(site, definition)) {
                 continue;
             }
             ProtectionGroupSpec wanted = definition.spec();
             site.copy()
                     .ifPresentOrElse(
-                            copy -> follow(site, copy, definition),
+                            copy -> update(site, copy, definition),
                             () ->
                                     actions.add(
                                             new MakeCopy(
@@ -68,27 +72,29 @@ final class GroupCopies {
         }
     }
 
-    private void settle(Definition definition, SpecReconciliation accord) {
-        seen.sites().stream()
+    private void reconcileSpec(Definition definition, SpecReconciliation accord) {
+        observed.sites().stream()
                 .filter(Site::known)
                 .flatMap(
                         site ->
                                 (isWrittenAt(site, definition)
-                                                ? accord.carriedHome(definition.at(), "")
+                                                ? accord.writeBack(definition.at(), "")
                                                 : accord.marked(site.cluster()))
                                         .stream())
                 .forEach(actions::add);
     }
 
     /**
-     * Updates a copy. Its {@code desiredState} does not change during an operation, nor at a site
-     * that does not hold the group.
+     * Updates a copy. Its {@code desiredState} is left unchanged during a failover and at the
+     * standby site.
      */
-    private void follow(Site site, Copy copy, Definition definition) {
+    private void update(Site site, Copy copy, Definition definition) {
         boolean governed =
                 definition.at().isEmpty()
-                        && seen.holder().filter(site.cluster()::equals).isPresent()
-                        && seen.ownership().filter(o -> o.ownership().lock().isEmpty()).isPresent();
+                        && observed.activeSite().filter(site.cluster()::equals).isPresent()
+                        && observed.ownership()
+                                .filter(o -> o.ownership().lock().isEmpty())
+                                .isPresent();
         ProtectionGroupSpec next =
                 governed
                         ? definition.spec()
@@ -101,43 +107,45 @@ final class GroupCopies {
             return;
         }
         boolean unnoted =
-                SpecReconciliation.of(seen).filter(SpecReconciliation::isUnnoted).isPresent()
-                        || quorumEdits.isUnnoted(site);
-        if (copy.madeByUs() && (unnoted || !copy.spec().equals(next))) {
+                SpecReconciliation.of(observed).filter(SpecReconciliation::isUnrecorded).isPresent()
+                        || quorumEdits.isUnrecorded(site);
+        if (copy.isManagedCopy() && (unnoted || !copy.spec().equals(next))) {
             actions.add(new UpdateCopy(site.cluster(), copy.meta().resourceVersion(), next));
-        } else if (copy.madeByUs()) {
-            CopyOrigin.correction(seen, site, copy)
+        } else if (copy.isManagedCopy()) {
+            CopyOrigin.correction(observed, site, copy)
                     .ifPresentOrElse(
                             actions::add,
-                            () -> CopyOrigin.seal(seen, site, copy).ifPresent(actions::add));
+                            () -> CopyOrigin.seal(observed, site, copy).ifPresent(actions::add));
         }
     }
 
     private String firstState(Site site, Definition definition) {
         boolean holder =
-                seen.ownership()
-                        .filter(o -> o.ownership().holder().isAt(site.cluster()))
+                observed.ownership()
+                        .filter(o -> o.ownership().owner().isAt(site.cluster()))
                         .isPresent();
         boolean runsHere = definition.at().isEmpty() && site.anyRunning();
         return holder || runsHere ? "running" : "stopped";
     }
 
     /**
-     * Deletes our copies, because the definition was deleted. GroupOwnership, claims and fence
-     * stay.
+     * Deletes the copies of a deleted ProtectionGroup. The GroupOwnership, fencing tokens and fence
+     * remain.
      */
     private void remove() {
         boolean running =
-                seen.ownership().filter(o -> o.ownership().lock().isPresent()).isPresent();
-        if (running || !seen.hubComplete() || !seen.sites().stream().allMatch(Site::known)) {
+                observed.ownership().filter(o -> o.ownership().lock().isPresent()).isPresent();
+        if (running
+                || !observed.quorumClusterListed()
+                || !observed.sites().stream().allMatch(Site::known)) {
             return;
         }
-        boolean both = seen.sites().stream().allMatch(site -> site.copy().isPresent());
-        for (Site site : seen.sites()) {
-            // Of two copies without an original, that of the active site becomes the original.
-            boolean last = both && seen.holder().filter(site.cluster()::equals).isPresent();
+        boolean both = observed.sites().stream().allMatch(site -> site.copy().isPresent());
+        for (Site site : observed.sites()) {
+            // If both sites have a copy, the one at the active site becomes the original.
+            boolean last = both && observed.activeSite().filter(site.cluster()::equals).isPresent();
             site.copy()
-                    .filter(copy -> CopyOrigin.isDeletable(seen.group(), copy))
+                    .filter(copy -> CopyOrigin.isDeletable(observed.group(), copy))
                     .filter(copy -> !last || CopyOrigin.isOfQuorum(copy))
                     .ifPresent(
                             c ->
@@ -153,7 +161,7 @@ final class GroupCopies {
         return definition.at().filter(site.cluster()::equals).isPresent();
     }
 
-    private static boolean claimed(OwnershipSeen current) {
-        return !(current.ownership().holder() instanceof Holder.Unclaimed);
+    private static boolean claimed(ObservedOwnership current) {
+        return !(current.ownership().owner() instanceof Owner.Unclaimed);
     }
 }

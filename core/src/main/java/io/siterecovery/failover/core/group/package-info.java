@@ -1,4 +1,6 @@
-/** Decides what a group should look like at each site, and reports what is wrong with it. Pure. */
+/**
+ * Decides the desired state of a group at each site and computes its status. Free of side effects.
+ */
 @NullMarked
 package io.siterecovery.failover.core.group;
 

@@ -10,30 +10,30 @@ import java.util.Set;
  * The record that decides which site may run a group, which Failover has the lock, and which
  * instance acts for the group.
  *
- * <p>Each write carries the resourceVersion on which it was decided. So if two writers change the
- * record at once, one of them fails. Each change of the holder raises the epoch.
+ * <p>Each write carries the resourceVersion on which it was decided, so only one of two concurrent
+ * writers succeeds. Each change of owner raises the epoch.
  *
  * @param instance the control-plane instance that acts for the group
- * @param history the last {@value #HISTORY_LIMIT} Failovers that were carried out, oldest first
- * @param meant the power state that the VMs shall have at the holder, until the group's object on
- *     that cluster says the same. It is stored here because a silent site cannot be written to, and
- *     the operation must not keep the lock until that site answers
- * @param leftBehind VMs that did not come along when the group was last granted to another site.
- *     They stay stopped there: their latest data is at the other site, and nothing proves that they
- *     may run
+ * @param history the last {@value #HISTORY_LIMIT} Failovers that ran, oldest first
+ * @param pendingState the pending desired state of the VMs, until the ProtectionGroup at the active
+ *     site has it. It is stored here because an unreachable site cannot be written to, and the
+ *     operation must not hold the lock until that site is back
+ * @param notRecovered VMs that the last failover did not recover. They stay stopped at the active
+ *     site, because their latest data is at the other site and starting them is not known to be
+ *     safe
  */
 public record Ownership(
-        Holder holder,
+        Owner owner,
         long epoch,
         Optional<Lock> lock,
         Optional<Instance> instance,
-        List<Past> history,
-        Optional<Meant> meant,
-        Set<String> leftBehind) {
+        List<HistoryEntry> history,
+        Optional<DesiredPower> pendingState,
+        Set<String> notRecovered) {
 
     static final int HISTORY_LIMIT = 200;
 
-    public enum Meant {
+    public enum DesiredPower {
         RUNNING,
         STOPPED
     }
@@ -49,187 +49,200 @@ public record Ownership(
      */
     public record Instance(String id, long term) {}
 
-    /** A Failover that was carried out. Its name cannot be used again. */
-    public record Past(String origin, String name, String uid) {
+    /** A Failover that has run. Its name cannot be reused. */
+    public record HistoryEntry(String origin, String name, String uid) {
 
         /** {@code <namespace>/<name>} of the Failover that the user created. */
-        public String shown() {
+        public String displayName() {
             return origin.substring(origin.indexOf('/') + 1) + "/" + name;
         }
     }
 
     public Ownership {
         history = List.copyOf(history);
-        leftBehind = Set.copyOf(leftBehind);
+        notRecovered = Set.copyOf(notRecovered);
     }
 
     public Ownership(
-            Holder holder,
+            Owner owner,
             long epoch,
             Optional<Lock> lock,
             Optional<Instance> instance,
-            List<Past> history) {
-        this(holder, epoch, lock, instance, history, Optional.empty(), Set.of());
+            List<HistoryEntry> history) {
+        this(owner, epoch, lock, instance, history, Optional.empty(), Set.of());
     }
 
-    /** The first record of each group: no site holds the group. */
+    /** The initial record of each group: no site owns it. */
     public static Ownership unclaimed() {
         return new Ownership(
-                new Holder.Unclaimed(), 0, Optional.empty(), Optional.empty(), List.of());
+                new Owner.Unclaimed(), 0, Optional.empty(), Optional.empty(), List.of());
     }
 
     /**
-     * The group gets its first holder, after both sites were seen and VMs run on this cluster only.
+     * Sets the first active site, after both sites were observed and VMs run on this cluster only.
      */
-    public Ownership claimedBy(ClusterId cluster) {
-        return moveTo(new Holder.At(cluster), lock, history, Optional.empty(), Set.of());
+    public Ownership ownedBy(ClusterId cluster) {
+        return moveTo(new Owner.At(cluster), lock, history, Optional.empty(), Set.of());
     }
 
     /**
-     * Raises the epoch to the highest one that was seen in the claims of VMs. This is needed if the
-     * GroupOwnership was lost: new claims have to be higher than the old ones.
+     * Raises the epoch to the highest one in the VMs' fencing tokens. This is needed if the
+     * GroupOwnership was lost, because new tokens must be higher than the old ones.
      */
-    public Ownership notBefore(long seen) {
+    public Ownership notBefore(long observed) {
         return new Ownership(
-                holder, Math.max(epoch, seen), lock, instance, history, meant, leftBehind);
+                owner,
+                Math.max(epoch, observed),
+                lock,
+                instance,
+                history,
+                pendingState,
+                notRecovered);
     }
 
     /**
-     * The definition of the group was deleted. The history stays: if a Git tool or a restore brings
-     * back the group together with an old Failover, that Failover must not run again.
+     * The ProtectionGroup was deleted. The history stays: if a GitOps tool or a restore brings back
+     * the group together with an old Failover, that Failover must not run again.
      */
     public Ownership retired() {
-        return moveTo(new Holder.Unclaimed(), lock, history, Optional.empty(), Set.of());
+        return moveTo(new Owner.Unclaimed(), lock, history, Optional.empty(), Set.of());
     }
 
     /**
-     * Whether only the history is left. This is also true for a group that was defined again and
-     * has no holder yet.
+     * Whether only the history is left. This is also true for a group that was recreated and has no
+     * active site yet.
      */
     public boolean isRetired() {
-        return holder instanceof Holder.Unclaimed && lock.isEmpty() && !history.isEmpty();
+        return owner instanceof Owner.Unclaimed && lock.isEmpty() && !history.isEmpty();
     }
 
-    /** Close of a group whose VMs shall run. */
-    public Ownership close(ClusterId from, ClusterId to, Lock by, Past record) {
-        return close(from, to, by, record, Meant.RUNNING);
+    /** Close for a group whose VMs should run. */
+    public Ownership close(ClusterId from, ClusterId to, Lock by, HistoryEntry record) {
+        return close(from, to, by, record, DesiredPower.RUNNING);
     }
 
     /**
-     * Close: from now on no VM of the group is started at any site.
+     * Close, which fences the source: from now on no VM of the group is started at either site.
      *
-     * @param wish the power state that the group shall have now; a state in {@code meant} that the
-     *     holder's site has not received yet takes precedence
+     * @param desired the group's current desired state; a pending one in {@code meant} takes
+     *     precedence
      */
-    public Ownership close(ClusterId from, ClusterId to, Lock by, Past record, Meant wish) {
+    public Ownership close(
+            ClusterId from, ClusterId to, Lock by, HistoryEntry record, DesiredPower desired) {
         return moveTo(
-                new Holder.Moving(from, to),
+                new Owner.Moving(from, to),
                 Optional.of(by),
                 with(record),
-                Optional.of(meant.orElse(wish)),
-                leftBehind);
+                Optional.of(pendingState.orElse(desired)),
+                notRecovered);
     }
 
-    /** Gives the lock to an operation that does not move the group. */
-    public Ownership lockedBy(Lock by, Past record) {
+    /** Gives the lock to an operation that does not change the active site. */
+    public Ownership lockedBy(Lock by, HistoryEntry record) {
         return new Ownership(
-                holder,
+                owner,
                 epoch,
                 Optional.of(by),
                 instance,
                 with(record),
-                Optional.of(Meant.RUNNING),
-                leftBehind);
+                Optional.of(DesiredPower.RUNNING),
+                notRecovered);
     }
 
     /**
-     * Close for VMs that were left behind. All other VMs go on running. The new epoch renews the
-     * claims of the VMs, so that writes decided earlier fail.
+     * Close for VMs that an earlier failover did not recover. All other VMs keep running. The new
+     * epoch renews the fencing tokens, so that writes decided earlier fail.
      *
-     * @param vms VMs to fetch; they include VMs that joined the group after it moved here
+     * @param vms VMs to recover, including those that joined the group after it failed over
      */
-    public Ownership recall(Lock by, Past record, Set<String> vms) {
+    public Ownership recall(Lock by, HistoryEntry record, Set<String> vms) {
         return moveTo(
-                holder,
+                owner,
                 Optional.of(by),
                 with(record),
-                Optional.of(Meant.RUNNING),
-                leavingAlso(vms).leftBehind());
+                Optional.of(DesiredPower.RUNNING),
+                withMoreNotRecovered(vms).notRecovered());
     }
 
-    /** Adds VMs that are left behind: nothing proves that they may run at the holder's site. */
-    public Ownership leavingAlso(Set<String> vms) {
-        Set<String> all = new HashSet<>(leftBehind);
+    /**
+     * Marks more VMs as not recovered: starting them at the active site is not known to be safe.
+     */
+    public Ownership withMoreNotRecovered(Set<String> vms) {
+        Set<String> all = new HashSet<>(notRecovered);
         all.addAll(vms);
-        return new Ownership(holder, epoch, lock, instance, history, meant, all);
+        return new Ownership(owner, epoch, lock, instance, history, pendingState, all);
     }
 
-    /** Grant for VMs that were left behind, after a proof of their own. */
+    /** Grant for VMs that an earlier failover did not recover, once they are verified. */
     public Ownership recalled(Set<String> vms) {
-        Set<String> still = new HashSet<>(leftBehind);
+        Set<String> still = new HashSet<>(notRecovered);
         still.removeAll(vms);
-        return new Ownership(holder, epoch, lock, instance, history, meant, still);
+        return new Ownership(owner, epoch, lock, instance, history, pendingState, still);
     }
 
-    /** Grant of all VMs to the target, or back to the source as undo. */
+    /** Grant for all VMs: to the target, or to the source in a rollback. */
     public Ownership grant(ClusterId to) {
         return grant(to, Set.of());
     }
 
     /**
-     * Grant to the target when the proof is complete, or back to the source as undo. At the source
-     * the group gets the power state again that it had before the move.
+     * Grant, which transfers ownership: to the target after verification, or to the source in a
+     * rollback. A rollback restores the group's previous desired state.
      *
-     * @param without VMs that the proof does not cover; they are left behind. VMs that were left
-     *     behind earlier are free again, because the group returns to the site that has their
+     * @param without VMs that were not verified and are not recovered. VMs that an earlier failover
+     *     did not recover may run again, because the group returns to the site that has their
      *     latest data
      */
     public Ownership grant(ClusterId to, Set<String> without) {
-        boolean back = holder.home().filter(to::equals).isPresent();
+        boolean back = owner.home().filter(to::equals).isPresent();
         return back
-                ? moveTo(new Holder.At(to), lock, history, meant, leftBehind)
-                : moveTo(new Holder.At(to), lock, history, Optional.of(Meant.RUNNING), without);
+                ? moveTo(new Owner.At(to), lock, history, pendingState, notRecovered)
+                : moveTo(
+                        new Owner.At(to),
+                        lock,
+                        history,
+                        Optional.of(DesiredPower.RUNNING),
+                        without);
     }
 
     /** Release: the operation has ended. */
     public Ownership release() {
-        return new Ownership(holder, epoch, Optional.empty(), instance, history, meant, leftBehind);
+        return new Ownership(
+                owner, epoch, Optional.empty(), instance, history, pendingState, notRecovered);
     }
 
-    /**
-     * The group's object on the holder's cluster says the power state that was stored in {@code
-     * meant}, and decides again.
-     */
+    /** Clears the pending desired state, once the ProtectionGroup at the active site has it. */
     public Ownership settled() {
-        return new Ownership(holder, epoch, lock, instance, history, Optional.empty(), leftBehind);
+        return new Ownership(owner, epoch, lock, instance, history, Optional.empty(), notRecovered);
     }
 
-    public boolean isMeant(Meant what) {
-        return meant.filter(what::equals).isPresent();
+    public boolean hasPendingState(DesiredPower what) {
+        return pendingState.filter(what::equals).isPresent();
     }
 
     public Ownership takenBy(String instanceId) {
         return new Ownership(
-                holder,
+                owner,
                 epoch,
                 lock,
                 Optional.of(new Instance(instanceId, term() + 1)),
                 history,
-                meant,
-                leftBehind);
+                pendingState,
+                notRecovered);
     }
 
     /**
-     * The record as it is used to judge VMs that were left behind: as if their site still held the
-     * group. It is never written.
+     * The record as if this site still owned the group, for evaluating VMs that were not recovered.
+     * It is never written.
      */
-    public Ownership seenFrom(ClusterId home) {
-        return new Ownership(new Holder.At(home), epoch, lock, instance, history, meant, Set.of());
+    public Ownership asIfOwnedBy(ClusterId home) {
+        return new Ownership(
+                new Owner.At(home), epoch, lock, instance, history, pendingState, Set.of());
     }
 
     /** VMs that stay stopped at this cluster although the group may run there. */
-    public Set<String> leftBehindAt(ClusterId cluster) {
-        return holder.home().filter(cluster::equals).isPresent() ? leftBehind : Set.of();
+    public Set<String> notRecoveredAt(ClusterId cluster) {
+        return owner.home().filter(cluster::equals).isPresent() ? notRecovered : Set.of();
     }
 
     public boolean actsFor(String instanceId) {
@@ -243,7 +256,7 @@ public record Ownership(
      * <p>An earlier instance replaces a later one only if no other instance has taken the group
      * since the earlier one began to run the deployment. That happens if Kafka has lost the count
      * of terms. So an instance that was paused cannot take the group from its successor, and two
-     * instances cannot take it from each other for ever.
+     * instances cannot take it from each other forever.
      *
      * @param termAtBegin the group's term when the instance began to run the deployment; negative
      *     if there was none
@@ -263,19 +276,19 @@ public record Ownership(
      * another Failover has the lock.
      */
     public Optional<Long> closedBy(String uid) {
-        return isLockedBy(uid) && holder instanceof Holder.Moving
+        return isLockedBy(uid) && owner instanceof Owner.Moving
                 ? Optional.of(epoch)
                 : Optional.empty();
     }
 
     /** The entry of the running Failover in the history. */
-    public Optional<Past> locking() {
+    public Optional<HistoryEntry> locking() {
         return lock.flatMap(
                 l -> history.stream().filter(past -> past.uid().equals(l.uid())).findFirst());
     }
 
     /** Whether this Failover has taken the lock before: each Failover may do that only once. */
-    public boolean hasCarriedOut(String uid) {
+    public boolean hasRun(String uid) {
         return history.stream().anyMatch(past -> past.uid().equals(uid));
     }
 
@@ -283,22 +296,22 @@ public record Ownership(
         return instance.map(Instance::term).orElse(0L);
     }
 
-    public Claim claim(String deployment, GroupId group) {
-        return Claim.of(deployment, group, epoch, term());
+    public FencingToken fencingToken(String deployment, GroupId group) {
+        return FencingToken.of(deployment, group, epoch, term());
     }
 
-    private List<Past> with(Past record) {
-        List<Past> longer = new ArrayList<>(history);
+    private List<HistoryEntry> with(HistoryEntry record) {
+        List<HistoryEntry> longer = new ArrayList<>(history);
         longer.add(record);
         return longer.subList(Math.max(0, longer.size() - HISTORY_LIMIT), longer.size());
     }
 
     private Ownership moveTo(
-            Holder next,
+            Owner next,
             Optional<Lock> by,
-            List<Past> past,
-            Optional<Meant> wish,
+            List<HistoryEntry> past,
+            Optional<DesiredPower> desired,
             Set<String> without) {
-        return new Ownership(next, epoch + 1, by, instance, past, wish, without);
+        return new Ownership(next, epoch + 1, by, instance, past, desired, without);
     }
 }

@@ -1,4 +1,4 @@
-/** Decides which site may run a group: holders, claims, and the permitted changes of both. Pure. */
+/** Decides which site may run a group: ownership, fencing tokens, and how both may change. Pure. */
 @NullMarked
 package io.siterecovery.failover.core.ownership;
 

@@ -13,16 +13,16 @@ import io.siterecovery.events.drbd.DrbdResourceState.Volume;
 import io.siterecovery.events.drbd.ReplicationState;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.Word;
-import io.siterecovery.failover.core.proof.Replication.Beat;
+import io.siterecovery.failover.core.proof.Replication.Heartbeat;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 
 /**
- * The reports of one resource as they would be after some nodes had lost power and DRBD had
- * noticed. A forecast gives them to {@link EmergencyProof}, so it has no rules of its own that
- * could differ from those of a failover.
+ * The reports of one resource as they would be after some nodes lost power and DRBD detected it.
+ * Forecasts pass them to {@link EmergencyProof}, so that they follow exactly the rules of a real
+ * failover.
  */
 record AssumedSiteLoss(Replication present, Set<String> lost, Instant now) {
 
@@ -36,14 +36,14 @@ record AssumedSiteLoss(Replication present, Set<String> lost, Instant now) {
 
     private NodeReport after(NodeReport report) {
         if (lost.contains(report.node())) {
-            return with(report, report.state(), new Beat.Silent());
+            return with(report, report.state(), new Heartbeat.Missing());
         }
         // A heartbeat that is a little late must not change the forecast.
-        return report.countsAt(now, Freshness.REPORT)
+        return report.isCurrentAt(now, Freshness.REPORT)
                 ? with(
                         report,
                         survivor(report),
-                        new Beat.Heard(report.state().incarnation(), now, true))
+                        new Heartbeat.Received(report.state().incarnation(), now, true))
                 : report;
     }
 
@@ -126,13 +126,14 @@ record AssumedSiteLoss(Replication present, Set<String> lost, Instant now) {
                 v.client());
     }
 
-    private static NodeReport with(NodeReport report, DrbdResourceState state, Beat beat) {
+    private static NodeReport with(
+            NodeReport report, DrbdResourceState state, Heartbeat heartbeat) {
         return new NodeReport(
                 report.cluster(),
                 report.siteId(),
                 report.node(),
                 state,
-                beat,
-                report.seenThrough());
+                heartbeat,
+                report.acknowledgedOffset());
     }
 }

@@ -12,14 +12,14 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Finds hosts where DRBD does not let a VM open its disks, although it would on another host of the
- * same site. KubeVirt does not know that, and leaves a VM where it has placed it.
+ * Finds nodes where DRBD does not let a VM open its disks, although it would on another node of the
+ * same site. KubeVirt does not know this, and does not reschedule the VM.
  */
 public final class ClosedHosts {
 
     /**
      * @param replication the disks of one VM
-     * @param hosts where KubeVirt has placed the VM
+     * @param hosts where the VM is scheduled
      */
     public static Set<String> among(
             Set<String> hosts, ClusterId site, Replication replication, Instant now) {
@@ -48,7 +48,7 @@ public final class ClosedHosts {
     }
 
     private static boolean isOpen(NodeReport report, Instant now) {
-        return report.countsAt(now, Freshness.PROOF)
+        return report.isCurrentAt(now, Freshness.PROOF)
                 && (report.state().role().is(PRIMARY)
                         || (Boolean.TRUE.equals(report.state().mayPromote())
                                 && report.state().volumes().stream()

@@ -7,7 +7,7 @@ import static io.siterecovery.events.drbd.Role.PRIMARY;
 
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.events.drbd.DrbdResourceState.PeerVolume;
-import io.siterecovery.failover.core.proof.Replication.Beat;
+import io.siterecovery.failover.core.proof.Replication.Heartbeat;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * last in sync with the other site.
  *
  * <p>Safety: a replica that lost its network some time ago does not know that it has missed writes.
- * DRBD calls it {@code Consistent} or, without a quorum option, even {@code UpToDate}.
+ * DRBD reports it as {@code Consistent} or, without a quorum option, even {@code UpToDate}.
  *
  * @param sources the last reports of the site that wrote, however old they are
  */
@@ -48,9 +48,9 @@ record DataAge(List<NodeReport> sources, Instant now) {
     }
 
     /**
-     * Whether the first replica was in sync with the second one after that had lost the source, so
-     * that it has all its writes. Since then a VM may have run on either, and the time when they
-     * lost the source says nothing any more.
+     * Whether the first replica was in sync with the second one after that had lost the source, and
+     * so has all its writes. A VM may have run on either since, so the times at which they lost the
+     * source no longer matter.
      */
     boolean hasCaughtUp(NodeReport one, NodeReport other) {
         return lastInSync(other)
@@ -75,15 +75,15 @@ record DataAge(List<NodeReport> sources, Instant now) {
     }
 
     /**
-     * Whether the last Primary, or a host of the source that still answers, had lost the first
-     * replica and still shared all writes with the second one.
+     * Whether the last Primary, or a source node that is still reporting, had lost the first
+     * replica while still replicating all writes to the second one.
      */
     private boolean wroteWithout(NodeReport one, NodeReport other) {
         return sources.stream()
                 .filter(
                         source ->
                                 source.state().role().is(PRIMARY)
-                                        || source.countsAt(now, Freshness.PROOF))
+                                        || source.isCurrentAt(now, Freshness.PROOF))
                 .anyMatch(
                         source ->
                                 peers(source, other.node()).anyMatch(DataAge::getsAllWrites)
@@ -123,7 +123,7 @@ record DataAge(List<NodeReport> sources, Instant now) {
         if (!Boolean.TRUE.equals(peer.inSync())) {
             return Stream.ofNullable(peer.lastInSyncAt());
         }
-        return report.beat() instanceof Beat.Heard heard
+        return report.heartbeat() instanceof Heartbeat.Received heard
                 ? Stream.of(heard.appendedAt())
                 : Stream.empty();
     }

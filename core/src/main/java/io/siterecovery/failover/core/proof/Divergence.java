@@ -43,8 +43,8 @@ public record Divergence(NodeReport loser, Peer toWinner, Peer toLoser) {
     }
 
     /**
-     * Names exactly the data that would be discarded. It changes with each further write, so an
-     * approval never covers data that the user has not been shown.
+     * Identifies exactly the data that would be discarded. It changes with each further write, so
+     * an approval never covers data that the user has not been shown.
      */
     public String id() {
         StringBuilder data = new StringBuilder(loser.node() + "/" + loser.state().resource());

@@ -8,6 +8,7 @@ import io.siterecovery.events.drbd.DrbdActionRequest.Expected;
 import io.siterecovery.events.drbd.DrbdActionRequest.PeerRef;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.events.drbd.Generation;
+import io.siterecovery.failover.core.messages.Commands;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import java.util.List;
 import java.util.Optional;
@@ -31,13 +32,6 @@ public record DrbdCommand(
         Expected expected,
         String text) {
 
-    /**
-     * After a split brain the node may still be Connecting, and DRBD refuses {@code connect} until
-     * it is disconnected. A disk in use is not disconnected, because {@code secondary} fails first.
-     */
-    private static final String DISCARD =
-            "drbdadm secondary %1$s && drbdadm disconnect %1$s && drbdadm connect --discard-my-data %1$s";
-
     /** Declares the data on this node current. DRBD then accepts writes without a quorum. */
     static DrbdCommand regainQuorum(NodeReport replica, Predicate<String> isAtTarget) {
         List<PeerRef> lost =
@@ -50,7 +44,7 @@ public record DrbdCommand(
                 Optional.of(DrbdAction.REGAIN_QUORUM),
                 Optional.empty(),
                 new Expected(lost, false, null, null),
-                text(replica, "drbdadm primary --force %1$s && drbdadm secondary %1$s", ""));
+                text(replica, Commands.drbdForcePromote(resource(replica))));
     }
 
     /** Without a quorum option, DRBD would let a VM start from the older data on this node. */
@@ -60,17 +54,20 @@ public record DrbdCommand(
                 Optional.empty(),
                 Optional.empty(),
                 Expected.NOTHING,
-                "on %s, which has older data: drbdadm down %s"
-                        .formatted(replica.node(), replica.state().resource()));
+                "on %s, which has older data: %s"
+                        .formatted(replica.node(), Commands.drbdDown(resource(replica))));
     }
 
     static DrbdCommand demote(NodeReport replica) {
-        return local(replica, DrbdAction.DEMOTE, "drbdadm secondary %1$s");
+        return local(replica, DrbdAction.DEMOTE, Commands.drbdDemote(resource(replica)));
     }
 
     /** Fails the suspended requests, none of which was acknowledged, so that the VM can stop. */
     static DrbdCommand release(NodeReport replica) {
-        return local(replica, DrbdAction.RELEASE_FROZEN_SOURCE, "drbdadm secondary --force %1$s");
+        return local(
+                replica,
+                DrbdAction.RELEASE_FROZEN_SOURCE,
+                Commands.drbdForceDemote(resource(replica)));
     }
 
     static DrbdCommand reconnect(NodeReport replica, Peer peer) {
@@ -79,13 +76,17 @@ public record DrbdCommand(
                 peer,
                 DrbdAction.RECONNECT,
                 Expected.NOTHING,
-                "drbdadm disconnect %1$s:%2$s && drbdadm connect %1$s:%2$s");
+                Commands.drbdReconnect(resource(replica), peer.name()));
     }
 
     /** Ends {@code StandAlone} toward one peer. */
     static DrbdCommand connect(NodeReport replica, Peer peer) {
         return toward(
-                replica, peer, DrbdAction.CONNECT, Expected.NOTHING, "drbdadm connect %1$s:%2$s");
+                replica,
+                peer,
+                DrbdAction.CONNECT,
+                Expected.NOTHING,
+                Commands.drbdConnect(resource(replica), peer.name()));
     }
 
     /** Replaces this node's changes with the peer's data, if both still have these generations. */
@@ -95,7 +96,7 @@ public record DrbdCommand(
                 peer,
                 DrbdAction.DISCARD_DIVERGED_DATA,
                 new Expected(List.of(), false, own, peers),
-                DISCARD);
+                Commands.drbdDiscard(resource(replica)));
     }
 
     static DrbdCommand discardManually(NodeReport replica) {
@@ -104,7 +105,7 @@ public record DrbdCommand(
                 Optional.empty(),
                 Optional.empty(),
                 Expected.NOTHING,
-                text(replica, DISCARD, ""));
+                text(replica, Commands.drbdDiscard(resource(replica))));
     }
 
     public boolean agentCanRun() {
@@ -152,7 +153,7 @@ public record DrbdCommand(
                 Optional.of(action),
                 Optional.empty(),
                 Expected.NOTHING,
-                text(replica, command, ""));
+                text(replica, command));
     }
 
     private static DrbdCommand toward(
@@ -162,10 +163,14 @@ public record DrbdCommand(
                 Optional.of(action),
                 Optional.of(PeerRef.of(peer)),
                 expected,
-                text(replica, command, peer.name()));
+                text(replica, command));
     }
 
-    private static String text(NodeReport replica, String command, String peer) {
-        return "on " + replica.node() + ": " + command.formatted(replica.state().resource(), peer);
+    private static String resource(NodeReport replica) {
+        return replica.state().resource();
+    }
+
+    private static String text(NodeReport replica, String command) {
+        return "on " + replica.node() + ": " + command;
     }
 }

@@ -6,11 +6,16 @@ import static io.siterecovery.events.drbd.Role.PRIMARY;
 import static io.siterecovery.events.drbd.Role.SECONDARY;
 
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
+import io.siterecovery.failover.core.messages.ReplicaMessages;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.proof.Replication.GroupVolume;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
-import io.siterecovery.failover.core.proof.TargetReplicas.Flaw;
+import io.siterecovery.failover.core.proof.TargetReplicas.Problem;
+import io.siterecovery.failover.core.refusal.ReplicaIssue;
+import io.siterecovery.failover.core.refusal.ReplicaIssue.LinkProblem;
+import io.siterecovery.failover.core.refusal.ReplicaIssue.NodeProblem;
+import io.siterecovery.failover.core.refusal.ReplicaIssue.SiteProblem;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,14 +25,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Rules R, Q, F and N: when the target of an emergency failover may start.
  *
  * <p>The rules apply to all volumes of all VMs, as every replica of the target reports them.
- * Silence never means "stopped". A user's confirmation replaces only facts that DRBD cannot know.
+ * Unreachable never means stopped. A user's confirmation replaces only facts that DRBD cannot know.
  */
 public final class EmergencyProof {
 
@@ -35,18 +39,18 @@ public final class EmergencyProof {
      * @param from per site id, the end of {@code site-<id>.drbd} that was read after Close: earlier
      *     records prove nothing. Empty before Close: then any fresh report counts, and no VM has to
      *     be stopped yet
-     * @param sourceAnswers the API server of the source answers, so its VMs can be stopped
-     * @param confirmed a user has confirmed with {@code force: true} that the source runs nothing
-     *     of the group, and that hosts of the target may be passed over
-     * @param waited {@code DRBD_WAIT_TIME} is over: a disk that is still Consistent will not become
-     *     UpToDate by itself
+     * @param sourceReachable the source's API server is reachable, so its VMs can be stopped
+     * @param confirmed a user has confirmed with {@code force: true} that no VM of the group is
+     *     running at the source, and that target nodes may be skipped
+     * @param waited {@code DRBD_WAIT_TIME} has elapsed: a disk that is still Consistent will not
+     *     become UpToDate automatically
      */
     public record Situation(
             Replication replication,
             ClusterId source,
             ClusterId target,
             Optional<Map<String, Long>> from,
-            boolean sourceAnswers,
+            boolean sourceReachable,
             Optional<SourceInspection> inspection,
             boolean confirmed,
             boolean waited,
@@ -61,7 +65,7 @@ public final class EmergencyProof {
                 ClusterId source,
                 ClusterId target,
                 Optional<Map<String, Long>> from,
-                boolean sourceAnswers,
+                boolean sourceReachable,
                 Optional<SourceInspection> inspection,
                 boolean confirmed,
                 Instant now) {
@@ -70,21 +74,21 @@ public final class EmergencyProof {
                     source,
                     target,
                     from,
-                    sourceAnswers,
+                    sourceReachable,
                     inspection,
                     confirmed,
                     from.isEmpty(),
                     now);
         }
 
-        /** The same, as if it had been ordered with {@code force: true}. */
+        /** The same, as if requested with {@code force: true}. */
         public Situation asConfirmed() {
             return new Situation(
                     replication,
                     source,
                     target,
                     from,
-                    sourceAnswers,
+                    sourceReachable,
                     inspection,
                     true,
                     waited,
@@ -94,12 +98,12 @@ public final class EmergencyProof {
 
     private final Situation at;
 
-    /** Nodes on which KubeVirt has placed the waiting VMs; empty if it has placed none. */
+    /** Nodes on which the waiting VMs are scheduled; empty if none is. */
     private final Set<String> hosts;
 
     private final Map<String, TargetReplicas> resources = new TreeMap<>();
-    private final ProofGaps lacks = new ProofGaps();
-    private final Set<String> passedOver = new TreeSet<>();
+    private final ProofGaps gaps = new ProofGaps();
+    private final Set<String> overridden = new TreeSet<>();
 
     private EmergencyProof(Situation at) {
         this(at, Set.of());
@@ -114,36 +118,35 @@ public final class EmergencyProof {
                 .forEach(r -> resources.put(r, new TargetReplicas(at, r)));
     }
 
-    /** The rule that applies, and what its proof still lacks. */
-    public static Evidence judge(Situation at) {
-        return new EmergencyProof(at).judge();
+    /** The rule that applies, and the gaps in its proof. */
+    public static Evidence evaluate(Situation at) {
+        return new EmergencyProof(at).evaluate();
     }
 
     /**
      * Rule N: faults that forbid a start at the target even with {@code force: true}.
      *
-     * <p>A connected Primary at the source is no such fault before the source was inspected, if its
-     * API server answers: its VM can still be stopped.
+     * <p>A connected Primary at the source is not such a fault if the source is reachable and has
+     * not been inspected yet, because its VM can still be stopped.
      */
     public static List<ProofGap> never(Situation at) {
         EmergencyProof proof = new EmergencyProof(at);
         proof.resources.forEach(proof::never);
-        return proof.lacks.toList();
+        return proof.gaps.toList();
     }
 
-    /** Whether at least one replica of each resource at the target has a report that counts. */
-    public static boolean isHeard(Situation at) {
+    /** Whether at least one replica of each resource at the target has a current report. */
+    public static boolean isReporting(Situation at) {
         return new EmergencyProof(at)
-                .resources.values().stream().noneMatch(c -> c.heard().isEmpty());
+                .resources.values().stream().noneMatch(c -> c.reporting().isEmpty());
     }
 
     /**
-     * Commands that a user has to type before VMs can write at the site that holds their group.
-     * DRBD there may lack its connection to all hosts of the other site, or only to the last
-     * Primary.
+     * Commands that must run before VMs can write at the active site. DRBD there may have lost its
+     * connection to all nodes of the other site, or only to the last Primary.
      *
-     * @param hosts nodes on which KubeVirt has placed the VMs: a command on another node does not
-     *     help them
+     * @param hosts nodes on which the VMs are scheduled; a command on another node does not help
+     *     them
      */
     public static List<DrbdCommand> commandsAt(
             ClusterId holder, Replication replication, Set<String> hosts, Instant now) {
@@ -161,7 +164,7 @@ public final class EmergencyProof {
         boolean otherSiteAnswers =
                 replication.reports().stream()
                         .filter(r -> !r.cluster().equals(holder))
-                        .anyMatch(r -> r.countsAt(now, Freshness.PROOF));
+                        .anyMatch(r -> r.isCurrentAt(now, Freshness.PROOF));
         Situation situation =
                 new Situation(
                         replication,
@@ -172,10 +175,10 @@ public final class EmergencyProof {
                         Optional.empty(),
                         true,
                         now);
-        return new EmergencyProof(situation, hosts).judge().commands();
+        return new EmergencyProof(situation, hosts).evaluate().commands();
     }
 
-    /** Whether a report that counts shows a node of another site as Primary. */
+    /** Whether a current report shows a node of another site as Primary. */
     private static boolean isInUseElsewhere(
             ClusterId holder, Replication replication, Instant now) {
         Set<String> own = new TreeSet<>();
@@ -185,7 +188,7 @@ public final class EmergencyProof {
             }
         }
         return replication.reports().stream()
-                .filter(report -> report.countsAt(now, Freshness.PROOF))
+                .filter(report -> report.isCurrentAt(now, Freshness.PROOF))
                 .anyMatch(
                         report ->
                                 (!own.contains(report.node()) && report.state().role().is(PRIMARY))
@@ -198,18 +201,18 @@ public final class EmergencyProof {
                                                                                 peer.name())));
     }
 
-    private Evidence judge() {
+    private Evidence evaluate() {
         unknown();
         resources.forEach(this::never);
         resources.forEach(this::flaws);
-        if (at.sourceAnswers()) {
+        if (at.sourceReachable()) {
             stopped();
             boolean needsConfirmation =
                     resources.values().stream()
                             .map(TargetReplicas::lostPeers)
                             .anyMatch(LostPeers::lostAPrimary);
             List<DrbdCommand> commands =
-                    lacks.isEmpty() ? commands(TargetReplicas::needConfirmation) : List.of();
+                    gaps.isEmpty() ? commands(TargetReplicas::needConfirmation) : List.of();
             return evidence(needsConfirmation ? Rule.F : Rule.R, commands);
         }
         ProofGaps quorum = new ProofGaps();
@@ -217,100 +220,105 @@ public final class EmergencyProof {
         if (at.replication().volumes().isEmpty() && !at.confirmed()) {
             quorum.add(
                     Set.of(),
-                    "its VMs have no disks, so DRBD cannot tell whether %s runs them"
-                            .formatted(at.source()),
+                    new ReplicaIssue.AtSite(at.source(), SiteProblem.NO_DISKS_TO_CHECK),
                     false);
         }
         if (quorum.isEmpty() || !at.confirmed()) {
-            lacks.addAll(quorum.toList());
+            gaps.addAll(quorum.toList());
             return evidence(Rule.Q, List.of());
         }
         addDisksInUseAtSource();
-        return evidence(Rule.F, lacks.isEmpty() ? commands(_ -> true) : List.of());
+        return evidence(Rule.F, gaps.isEmpty() ? commands(_ -> true) : List.of());
     }
 
     private Evidence evidence(Rule rule, List<DrbdCommand> commands) {
-        return new Evidence(rule, lacks.toList(), commands, List.copyOf(passedOver));
+        return new Evidence(rule, gaps.toList(), commands, List.copyOf(overridden));
     }
 
     /** A disk without a known DRBD resource proves nothing. */
     private void unknown() {
         for (GroupVolume volume : at.replication().volumes()) {
             if (volume.resource().isEmpty()) {
-                String what = volume.shown() + ": " + volume.fault();
-                lacks.add(Set.of(volume.vm()), what, false);
+                gaps.add(volume.unresolved());
             }
         }
     }
 
     private void never(String resource, TargetReplicas replicas) {
-        for (NodeReport report : replicas.heard()) {
+        for (NodeReport report : replicas.reporting()) {
             report.state().peers().forEach(peer -> writer(resource, replicas, report, peer));
             if (replicas.isBehind(report)) {
-                String what = report.node() + ": disk is Outdated: newer data exists elsewhere";
-                lacks.add(lack(resource, what, replicas.mayAnotherBecomeFit(report)));
+                gaps.add(
+                        gap(
+                                resource,
+                                report.issue(NodeProblem.OUTDATED),
+                                replicas.mayAnotherBecomeUsable(report)));
             }
         }
-        if (replicas.fit().isEmpty()) {
-            replicas.flaws().stream()
-                    .filter(Flaw::never)
+        if (replicas.usable().isEmpty()) {
+            replicas.problems().stream()
+                    .filter(Problem::never)
                     .forEach(
-                            flaw -> lacks.add(lack(resource, flaw.what(), replicas.mayPass(flaw))));
+                            flaw ->
+                                    gaps.add(
+                                            gap(
+                                                    resource,
+                                                    flaw.issue(),
+                                                    replicas.isTransient(flaw))));
         }
     }
 
     private void writer(String resource, TargetReplicas replicas, NodeReport report, Peer peer) {
-        boolean mayStillStop = at.sourceAnswers() && at.inspection().isEmpty();
+        boolean mayStillStop = at.sourceReachable() && at.inspection().isEmpty();
         if (peer.connection().is(CONNECTED)
                 && peer.role().is(PRIMARY)
                 && !replicas.isAtTarget(peer.name())
                 && !mayStillStop) {
-            String what = ": " + peer.name() + " is connected and Primary: it is writing";
-            lacks.add(lack(resource, report.node() + what, true));
+            gaps.add(gap(resource, report.issue(peer, LinkProblem.PEER_IS_WRITING), true));
         }
         if (peer.connection().is(STAND_ALONE)
                 && wasPrimary(resource, peer.name())
                 && !replicas.isSurpassed(report)
                 && !replicas.followsAnother(report, peer.name())) {
-            String what =
-                    ": is StandAlone towards %s, which was Primary: split brain suspected"
-                            .formatted(peer.name());
-            lacks.add(lack(resource, report.node() + what, false));
+            gaps.add(gap(resource, report.issue(peer, LinkProblem.SPLIT_BRAIN_SUSPECTED), false));
         }
     }
 
-    /** Adds the flaws of single hosts of the target, unless these hosts may be passed over. */
+    /** Adds the problems of individual target nodes, unless these nodes may be skipped. */
     private void flaws(String resource, TargetReplicas replicas) {
         if (replicas.areUnknown()) {
-            String failed = failedDisks(resource);
-            String what =
-                    failed.isEmpty()
-                            ? "no node of " + at.target() + " has reported a disk of it"
-                            : failed;
-            lacks.add(lack(resource, what, true));
+            List<ReplicaIssue> failed = failedDisks(resource);
+            if (failed.isEmpty()) {
+                gaps.add(
+                        gap(
+                                resource,
+                                new ReplicaIssue.AtSite(
+                                        at.target(), SiteProblem.REPLICA_NOT_REPORTED),
+                                true));
+            }
+            failed.forEach(issue -> gaps.add(gap(resource, issue, true)));
         }
-        for (NodeReport report : replicas.heard()) {
-            if (!isHeardSinceClose(report)) {
-                lacks.add(lack(resource, report.node() + ": nothing heard since Close", true));
+        for (NodeReport report : replicas.reporting()) {
+            if (!hasReportedSinceClose(report)) {
+                gaps.add(gap(resource, report.issue(NodeProblem.NO_REPORT_SINCE_FENCING), true));
             }
         }
-        for (Flaw flaw : replicas.flaws()) {
-            if (replicas.mayPassOverOthers()) {
-                passedOver.add(flaw.what());
+        for (Problem flaw : replicas.problems()) {
+            if (replicas.maySkipOthers()) {
+                overridden.add(ReplicaMessages.of(flaw.issue()));
             } else {
-                lacks.add(lack(resource, flaw.what(), replicas.mayPass(flaw)));
+                gaps.add(gap(resource, flaw.issue(), replicas.isTransient(flaw)));
             }
         }
     }
 
-    private String failedDisks(String resource) {
+    private List<ReplicaIssue> failedDisks(String resource) {
         Replication all = at.replication();
         return all.numbersOf(resource).stream()
                 .map(n -> new Replicas(all, resource, n, at.now(), Freshness.PROOF))
                 .flatMap(replicas -> replicas.failedDisks(at.target()).stream())
-                .map(Replicas.Fault::what)
-                .distinct()
-                .collect(Collectors.joining(", "));
+                .map(Replicas.Fault::issue)
+                .toList();
     }
 
     /**
@@ -319,7 +327,7 @@ public final class EmergencyProof {
      */
     private void stopped() {
         if (at.from().isPresent()) {
-            lacks.addAll(PlannedProof.leftAt(at.source(), at.inspection()));
+            gaps.addAll(PlannedProof.leftAt(at.source(), at.inspection()));
         }
         resources.forEach(this::stopped);
     }
@@ -327,15 +335,20 @@ public final class EmergencyProof {
     private void stopped(String resource, TargetReplicas replicas) {
         replicas.lostPeers()
                 .cutOff()
-                .map(r -> r.silence(at.now(), Freshness.PROOF))
-                .forEach(passedOver::add);
+                .map(r -> r.whyNotCurrent(at.now(), Freshness.PROOF))
+                .map(ReplicaMessages::of)
+                .forEach(overridden::add);
         replicas.lostPeers().peersWithoutReport().stream()
-                .map(node -> node + " is disconnected and never reported the disk")
-                .forEach(passedOver::add);
+                .map(
+                        node ->
+                                new ReplicaIssue.OnNode(
+                                        node, NodeProblem.DISCONNECTED_AND_NEVER_REPORTED))
+                .map(ReplicaMessages::of)
+                .forEach(overridden::add);
         if (replicas.areConnectedToSource()) {
             Replication remaining =
                     new RemainingReplication(at.replication(), replicas).of(resource);
-            lacks.addAll(
+            gaps.addAll(
                     at.from()
                             .map(
                                     from ->
@@ -361,16 +374,17 @@ public final class EmergencyProof {
      * any of them.
      */
     private void quorum(String resource, TargetReplicas replicas, ProofGaps quorum) {
-        List<NodeReport> asked = replicas.fit().isEmpty() ? replicas.heard() : replicas.fit();
+        List<NodeReport> asked =
+                replicas.usable().isEmpty() ? replicas.reporting() : replicas.usable();
         ProofGaps all = new ProofGaps();
         boolean proven = false;
         for (NodeReport report : asked) {
             List<ProofGap> own =
                     Stream.concat(
-                                    QuorumEvidence.lacks(report, replicas.disks(report).toList())
+                                    QuorumEvidence.gaps(report, replicas.disks(report).toList())
                                             .stream(),
                                     replicas.sharesItsQuorum(report).stream())
-                            .map(l -> lack(resource, report.node() + ": " + l.what(), l.mayPass()))
+                            .map(gap -> gap(resource, gap.issue(), gap.isTransient()))
                             .toList();
             proven |= own.isEmpty();
             all.addAll(own);
@@ -391,9 +405,8 @@ public final class EmergencyProof {
                         report.state().role().is(PRIMARY)
                                 || report.state().volumes().stream()
                                         .anyMatch(v -> Boolean.TRUE.equals(v.open()));
-                if (inUse && report.countsAt(at.now(), Freshness.PROOF)) {
-                    String what = report.node() + ": its agent says that it is in use";
-                    lacks.add(lack(resource, what, true));
+                if (inUse && report.isCurrentAt(at.now(), Freshness.PROOF)) {
+                    gaps.add(gap(resource, report.issue(NodeProblem.IN_USE), true));
                 }
             }
         }
@@ -419,12 +432,12 @@ public final class EmergencyProof {
         return commands;
     }
 
-    private boolean isHeardSinceClose(NodeReport report) {
+    private boolean hasReportedSinceClose(NodeReport report) {
         if (at.from().isEmpty()) {
             return true;
         }
         Long start = at.from().get().get(report.siteId());
-        return start != null && report.seenThrough() >= start;
+        return start != null && report.acknowledgedOffset() >= start;
     }
 
     /**
@@ -435,10 +448,10 @@ public final class EmergencyProof {
                 .anyMatch(r -> r.node().equals(node) && !r.state().role().is(SECONDARY));
     }
 
-    private ProofGap lack(String resource, String what, boolean mayPass) {
+    private ProofGap gap(String resource, ReplicaIssue issue, boolean mayPass) {
         return new ProofGap(
                 at.replication().vmsOf(resource),
-                "%s: %s (DRBD %s)".formatted(at.replication().disksOf(resource), what, resource),
+                at.replication().ofDisks(resource, issue),
                 mayPass);
     }
 }

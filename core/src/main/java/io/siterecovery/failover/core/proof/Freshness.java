@@ -1,40 +1,39 @@
 package io.siterecovery.failover.core.proof;
 
-import io.siterecovery.failover.core.proof.Replication.Beat;
+import io.siterecovery.failover.core.proof.Replication.Heartbeat;
 import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Decides whether the report of a node agent describes the present. Diagnosis, preflight, proof and
- * health all use this decision.
+ * Decides whether a node agent's report is current. Diagnosis, preflight, verification and health
+ * checks all use this definition.
  *
- * <p>A report on disks counts while its agent sends heartbeats, has read everything that DRBD
- * reports, and has not restarted since. Other reports still tell about the past: which host was
- * Primary, and how much was lost.
+ * <p>A report is current while its agent sends heartbeats, has read all of DRBD's state, and has
+ * not restarted. Older reports still describe the past: which node was Primary, and how much was
+ * lost.
  */
 public enum Freshness {
     /**
-     * For decisions: an agent sends a heartbeat every second, and is silent when three are missing.
+     * For decisions: an agent sends a heartbeat every second, and is unreachable after missing
+     * three.
      */
     PROOF(Duration.ofSeconds(3)),
-    /**
-     * For messages to users: a state that changed with each late heartbeat would tell them nothing.
-     */
+    /** For messages: a status that flapped with each late heartbeat would tell users nothing. */
     REPORT(Duration.ofSeconds(10));
 
-    private final Duration longestSilence;
+    private final Duration maxAge;
 
-    Freshness(Duration longestSilence) {
-        this.longestSilence = longestSilence;
+    Freshness(Duration maxAge) {
+        this.maxAge = maxAge;
     }
 
     /**
      * @param incarnation the run of the agent's stream to which the report belongs
      */
-    public boolean counts(Beat beat, String incarnation, Instant now) {
-        return switch (beat) {
-            case Beat.Silent _ -> false;
-            case Beat.Heard heard ->
+    public boolean isCurrent(Heartbeat heartbeat, String incarnation, Instant now) {
+        return switch (heartbeat) {
+            case Heartbeat.Missing _ -> false;
+            case Heartbeat.Received heard ->
                     heard.complete()
                             && heard.incarnation().equals(incarnation)
                             && isAlive(heard.appendedAt(), now);
@@ -46,8 +45,8 @@ public enum Freshness {
         return !until(lastHeard).isBefore(now);
     }
 
-    /** The moment until which facts received at {@code lastHeard} count if no heartbeat follows. */
+    /** When facts received at {@code lastHeard} expire if no heartbeat follows. */
     public Instant until(Instant lastHeard) {
-        return lastHeard.plus(longestSilence);
+        return lastHeard.plus(maxAge);
     }
 }

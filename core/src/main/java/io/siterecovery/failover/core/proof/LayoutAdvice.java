@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Finds the next LINSTOR command on the way to the layout that survives the loss of either site:
- * equal numbers of disks at both sites, a vote at a third site, and {@code quorum majority}.
+ * Finds the next LINSTOR command toward the layout that survives the loss of either site: equal
+ * numbers of disks at both sites, a vote at a third site, and {@code quorum majority}.
  */
 record LayoutAdvice(String resource, QuorumVotes votes, Nodes active, Nodes standby) {
 
@@ -65,7 +65,7 @@ record LayoutAdvice(String resource, QuorumVotes votes, Nodes active, Nodes stan
                 .map(
                         node ->
                                 new Fix(
-                                        "take the diskless node %s out of the quorum (LINSTOR 1.34 or later)"
+                                        "exclude the diskless node %s from the quorum (LINSTOR 1.34 or later)"
                                                 .formatted(node),
                                         "linstor resource modify --drbd-client %s %s"
                                                 .formatted(node, resource)));

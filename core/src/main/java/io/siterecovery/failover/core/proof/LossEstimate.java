@@ -3,8 +3,8 @@ package io.siterecovery.failover.core.proof;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
-import io.siterecovery.failover.core.proof.Replication.Beat;
 import io.siterecovery.failover.core.proof.Replication.GroupVolume;
+import io.siterecovery.failover.core.proof.Replication.Heartbeat;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,22 +20,22 @@ import java.util.stream.Collectors;
  * @param volumes for each volume, the last reported state of every replica and the report's age
  */
 public record LossEstimate(
-        Verdict verdict, Optional<Long> bytes, Optional<Instant> inSyncAt, List<String> volumes) {
+        Outcome outcome, Optional<Long> bytes, Optional<Instant> inSyncAt, List<String> volumes) {
 
-    public enum Verdict {
+    public enum Outcome {
         NO_LOSS("NoLoss"),
         LOSSY("Lossy"),
         UNKNOWN("Unknown");
 
-        private final String word;
+        private final String value;
 
-        Verdict(String word) {
-            this.word = word;
+        Outcome(String value) {
+            this.value = value;
         }
 
-        /** The word in the status of a Failover. */
-        public String word() {
-            return word;
+        /** The value in the status of a Failover. */
+        public String value() {
+            return value;
         }
     }
 
@@ -44,7 +44,7 @@ public record LossEstimate(
     }
 
     /**
-     * Estimates the loss of a failover that is granted by this rule. Whatever the reports do not
+     * Estimates the loss of a failover that is allowed under this rule. Whatever the reports do not
      * prove is unknown.
      */
     public static LossEstimate of(
@@ -57,7 +57,7 @@ public record LossEstimate(
                         .map(link -> of(rule, link))
                         .reduce(none(now), LossEstimate::worse);
         return new LossEstimate(
-                worst.verdict(), worst.bytes(), worst.inSyncAt(), lastReports(replication, now));
+                worst.outcome(), worst.bytes(), worst.inSyncAt(), lastReports(replication, now));
     }
 
     static LossEstimate of(Rule rule, SiteLink link) {
@@ -73,21 +73,21 @@ public record LossEstimate(
             return none(link.now());
         }
         return new LossEstimate(
-                bound.isPresent() ? Verdict.LOSSY : Verdict.UNKNOWN,
+                bound.isPresent() ? Outcome.LOSSY : Outcome.UNKNOWN,
                 bound,
                 link.lastInSync(),
                 List.of());
     }
 
     private static LossEstimate none(Instant now) {
-        return new LossEstimate(Verdict.NO_LOSS, Optional.of(0L), Optional.of(now), List.of());
+        return new LossEstimate(Outcome.NO_LOSS, Optional.of(0L), Optional.of(now), List.of());
     }
 
     private LossEstimate worse(LossEstimate other) {
-        Verdict worst = verdict.compareTo(other.verdict) > 0 ? verdict : other.verdict;
+        Outcome worst = outcome.compareTo(other.outcome) > 0 ? outcome : other.outcome;
         return new LossEstimate(
                 worst,
-                worst == Verdict.UNKNOWN
+                worst == Outcome.UNKNOWN
                         ? Optional.empty()
                         : Optional.of(bytes.orElse(0L) + other.bytes.orElse(0L)),
                 inSyncAt.flatMap(mine -> other.inSyncAt.map(o -> mine.compareTo(o) < 0 ? mine : o)),
@@ -100,7 +100,7 @@ public record LossEstimate(
 
     private static String lastReports(GroupVolume volume, Replication replication, Instant now) {
         String resource = volume.resource().orElse("");
-        return volume.claim()
+        return volume.pvc()
                 + " ("
                 + resource
                 + "): "
@@ -118,10 +118,10 @@ public record LossEstimate(
                         .findFirst()
                         .orElse("no disk");
         String age =
-                switch (report.beat()) {
-                    case Beat.Heard(_, var at, _, _) ->
+                switch (report.heartbeat()) {
+                    case Heartbeat.Received(_, var at, _, _) ->
                             Math.max(0, Duration.between(at, now).toSeconds()) + " s ago";
-                    case Beat.Silent _ -> "silent";
+                    case Heartbeat.Missing _ -> "not reporting";
                 };
         return "%s %s %s (%s)".formatted(report.node(), report.state().role().raw(), disk, age);
     }

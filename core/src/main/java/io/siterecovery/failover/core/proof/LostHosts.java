@@ -6,7 +6,7 @@ import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.proof.Replication.Beat;
+import io.siterecovery.failover.core.proof.Replication.Heartbeat;
 import io.siterecovery.failover.core.proof.Replication.Host;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import java.time.Instant;
@@ -17,10 +17,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds hosts of a site whose agent is silent and to which DRBD at the other site is not connected.
+ * Finds nodes whose agent is not reporting and to which DRBD at the other site is not connected.
  *
- * <p>The API server of their site still shows the VMs of these hosts, and nothing can stop them.
- * Only a user can tell whether such a host is off.
+ * <p>Their API server still shows the VMs on these nodes, and nothing can stop them. Only a user
+ * can tell whether such a node is off.
  */
 public final class LostHosts {
 
@@ -32,46 +32,48 @@ public final class LostHosts {
      */
     public static Set<String> of(
             Replication replication, ClusterId at, ClusterId from, Instant now) {
-        List<NodeReport> neighbours = heard(replication, at, now);
-        List<NodeReport> witnesses = heard(replication, from, now);
-        Predicate<String> isHeard =
+        List<NodeReport> neighbours = reporting(replication, at, now);
+        List<NodeReport> remote = reporting(replication, from, now);
+        Predicate<String> isReporting =
                 host -> neighbours.stream().anyMatch(r -> r.node().equals(host));
-        Stream<String> silent =
+        Stream<String> unreachable =
                 replication.reports().stream()
                         .filter(r -> r.cluster().equals(at))
                         .map(NodeReport::node)
-                        .filter(isHeard.negate());
-        Stream<String> neverHeard =
+                        .filter(isReporting.negate());
+        Stream<String> neverReported =
                 replication.unreportedPeers().stream()
                         .filter(host -> host.cluster().equals(at) && !host.isAliveAt(now))
                         .map(Host::node);
-        return Stream.concat(silent, neverHeard)
-                .filter(host -> connections(host, witnesses).findAny().isPresent())
-                .filter(host -> connections(host, witnesses).noneMatch(c -> c.is(CONNECTED)))
+        return Stream.concat(unreachable, neverReported)
+                .filter(host -> connections(host, remote).findAny().isPresent())
+                .filter(host -> connections(host, remote).noneMatch(c -> c.is(CONNECTED)))
                 .filter(host -> connections(host, neighbours).noneMatch(c -> c.is(CONNECTED)))
                 .collect(Collectors.toSet());
     }
 
     /**
-     * Whether none of these hosts has been heard lately, so that a failover need not wait for them.
+     * Whether none of these nodes has reported recently, so that a failover need not wait for them.
      */
-    public static boolean stayAway(Replication replication, Set<String> hosts, Instant now) {
+    public static boolean areConfirmedLost(
+            Replication replication, Set<String> hosts, Instant now) {
         return Stream.concat(
                         replication.reports().stream()
                                 .filter(r -> hosts.contains(r.node()))
-                                .map(NodeReport::beat),
+                                .map(NodeReport::heartbeat),
                         replication.unreportedPeers().stream()
                                 .filter(host -> hosts.contains(host.node()))
-                                .map(Host::beat))
+                                .map(Host::heartbeat))
                 .noneMatch(
-                        beat ->
-                                beat instanceof Beat.Heard heard
+                        heartbeat ->
+                                heartbeat instanceof Heartbeat.Received heard
                                         && Freshness.REPORT.isAlive(heard.appendedAt(), now));
     }
 
-    private static List<NodeReport> heard(Replication replication, ClusterId site, Instant now) {
+    private static List<NodeReport> reporting(
+            Replication replication, ClusterId site, Instant now) {
         return replication.reports().stream()
-                .filter(r -> r.cluster().equals(site) && r.countsAt(now, Freshness.PROOF))
+                .filter(r -> r.cluster().equals(site) && r.isCurrentAt(now, Freshness.PROOF))
                 .toList();
     }
 

@@ -14,20 +14,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds hosts of the source that the replicas of one resource at the target have lost.
+ * Finds source nodes that the target's replicas of one resource have lost.
  *
- * @param heard the reports of these replicas that count now
+ * @param reporting the current reports of these replicas
  */
-record LostPeers(Situation at, String resource, List<NodeReport> heard) {
+record LostPeers(Situation at, String resource, List<NodeReport> reporting) {
 
     /**
-     * Silent hosts of the source that are not connected to the target; empty without {@code force:
+     * Unreachable source nodes that are not connected to the target; empty without {@code force:
      * true}.
      */
     Stream<NodeReport> cutOff() {
         return at.replication().reportsOf(resource, at.source()).stream()
-                .filter(r -> at.confirmed() && !r.countsAt(at.now(), Freshness.PROOF))
-                .filter(r -> heard.stream().noneMatch(here -> isConnected(here, r.node())));
+                .filter(r -> at.confirmed() && !r.isCurrentAt(at.now(), Freshness.PROOF))
+                .filter(r -> reporting.stream().noneMatch(here -> isConnected(here, r.node())));
     }
 
     /**
@@ -35,11 +35,11 @@ record LostPeers(Situation at, String resource, List<NodeReport> heard) {
      * created; empty without {@code force: true}.
      */
     Set<String> peersWithoutReport() {
-        return heard.stream()
+        return reporting.stream()
                 .filter(_ -> at.confirmed())
                 .flatMap(here -> here.state().peers().stream())
                 .map(Peer::name)
-                .filter(name -> heard.stream().noneMatch(here -> isConnected(here, name)))
+                .filter(name -> reporting.stream().noneMatch(here -> isConnected(here, name)))
                 .filter(
                         name ->
                                 at.replication().reports().stream()
@@ -65,14 +65,14 @@ record LostPeers(Situation at, String resource, List<NodeReport> heard) {
     }
 
     /**
-     * Whether a silent host of the source is a peer of this resource and never reported it. Its
+     * Whether an unreachable source node is a peer of this resource and never reported it. Its
      * agent has reported other disks of the group, or none.
      */
     private boolean lostHostWithoutReport() {
         Stream<String> silent =
                 at.replication().reports().stream()
                         .filter(r -> r.cluster().equals(at.source()))
-                        .filter(r -> !r.countsAt(at.now(), Freshness.PROOF))
+                        .filter(r -> !r.isCurrentAt(at.now(), Freshness.PROOF))
                         .map(NodeReport::node);
         Stream<String> unreported =
                 at.replication().unreportedPeers().stream()

@@ -1,6 +1,7 @@
 package io.siterecovery.failover.core.proof;
 
 import io.siterecovery.failover.core.proof.Replication.GroupVolume;
+import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -8,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Finds disks whose PVC leads to different volumes at the two sites.
+ * Finds PVCs that are bound to different volumes at the two sites.
  *
  * <p>Safety: a disk is identified by its volume. A proof about one volume says nothing about the
  * other one, which has older data.
@@ -21,7 +22,7 @@ public final class MismatchedVolumes {
         Map<Disk, List<GroupVolume>> disks = new LinkedHashMap<>();
         for (GroupVolume volume : replication.volumes()) {
             if (volume.resource().isPresent()) {
-                disks.computeIfAbsent(new Disk(volume.vm(), volume.claim()), _ -> new ArrayList<>())
+                disks.computeIfAbsent(new Disk(volume.vm(), volume.pvc()), _ -> new ArrayList<>())
                         .add(volume);
             }
         }
@@ -32,14 +33,13 @@ public final class MismatchedVolumes {
     }
 
     private static ProofGap lack(Disk disk, List<GroupVolume> volumes) {
-        String what =
-                "PVC %s of VM %s leads to volume %s, and to %s at the other site"
-                        .formatted(
-                                disk.claim(),
-                                disk.vm(),
-                                volumes.getFirst().handle(),
-                                volumes.getLast().handle());
-        return new ProofGap(Set.of(disk.vm()), what, false);
+        ReplicaIssue issue =
+                new ReplicaIssue.DifferentVolumes(
+                        disk.vm(),
+                        disk.claim(),
+                        volumes.getFirst().handle(),
+                        volumes.getLast().handle());
+        return new ProofGap(Set.of(disk.vm()), issue, false);
     }
 
     private MismatchedVolumes() {}

@@ -10,6 +10,10 @@ import io.siterecovery.events.drbd.DrbdResourceState.Volume;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.proof.Replication.GroupVolume;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
+import io.siterecovery.failover.core.refusal.ReplicaIssue;
+import io.siterecovery.failover.core.refusal.ReplicaIssue.LinkProblem;
+import io.siterecovery.failover.core.refusal.ReplicaIssue.NodeProblem;
+import io.siterecovery.failover.core.refusal.ReplicaIssue.SiteProblem;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * Rule P: when the target of a planned failover may start.
  *
  * <p>For all volumes of all VMs, nothing at the source can write any more, and the target has all
- * data. Silence never means "stopped", "empty" or "no": a fact that was not reported after Close is
- * missing.
+ * data. A missing report never means "stopped", "empty" or "no": a fact that was not reported after
+ * Close is a gap.
  */
 public final class PlannedProof {
 
@@ -35,17 +39,17 @@ public final class PlannedProof {
      * @param from per site id, the end of {@code site-<id>.drbd} that was read after Close: earlier
      *     records prove nothing
      */
-    public static List<ProofGap> lacks(
+    public static List<ProofGap> gaps(
             Replication replication,
             ClusterId source,
             ClusterId target,
             Map<String, Long> from,
             Optional<SourceInspection> inspection,
             Instant now) {
-        ProofGaps lacks = new ProofGaps();
-        lacks.addAll(leftAt(source, inspection));
-        lacks.addAll(volumes(replication, source, target, from, now));
-        return lacks.toList();
+        ProofGaps gaps = new ProofGaps();
+        gaps.addAll(leftAt(source, inspection));
+        gaps.addAll(volumes(replication, source, target, from, now));
+        return gaps.toList();
     }
 
     /** The VMs that still run at the source, according to its API server. */
@@ -55,10 +59,9 @@ public final class PlannedProof {
                 .orElseGet(
                         () ->
                                 List.of(
-                                        ProofGap.forNow(
-                                                source
-                                                        + " was not asked yet what still runs"
-                                                        + " there")));
+                                        ProofGap.transientForGroup(
+                                                new ReplicaIssue.AtSite(
+                                                        source, SiteProblem.NOT_INSPECTED))));
     }
 
     /** The gaps in the reports of the node agents. */
@@ -88,16 +91,16 @@ public final class PlannedProof {
 
     private static List<ProofGap> each(
             Replication replication, Instant now, Consumer<VolumeProof> question) {
-        ProofGaps lacks = new ProofGaps();
+        ProofGaps gaps = new ProofGaps();
         for (GroupVolume volume : replication.volumes()) {
             if (volume.resource().isEmpty()) {
-                lacks.add(Set.of(volume.vm()), volume.shown() + ": " + volume.fault(), false);
+                gaps.add(volume.unresolved());
             } else {
                 question.accept(
-                        new VolumeProof(replication, volume, volume.resource().get(), now, lacks));
+                        new VolumeProof(replication, volume, volume.resource().get(), now, gaps));
             }
         }
-        return lacks.toList();
+        return gaps.toList();
     }
 
     private static final class VolumeProof {
@@ -106,20 +109,20 @@ public final class PlannedProof {
         private final GroupVolume volume;
         private final String resource;
         private final Replicas replicas;
-        private final ProofGaps lacks;
+        private final ProofGaps gaps;
 
         VolumeProof(
                 Replication replication,
                 GroupVolume volume,
                 String resource,
                 Instant now,
-                ProofGaps lacks) {
+                ProofGaps gaps) {
             this.replication = replication;
             this.volume = volume;
             this.resource = resource;
             this.replicas =
                     new Replicas(replication, resource, volume.number(), now, Freshness.PROOF);
-            this.lacks = lacks;
+            this.gaps = gaps;
         }
 
         void lasting(ClusterId source, ClusterId target) {
@@ -128,8 +131,8 @@ public final class PlannedProof {
                             .map(NodeReport::node)
                             .collect(Collectors.toSet());
             Stream.of(
-                            replicas.silentNodes(source),
-                            replicas.silentNodes(target),
+                            replicas.unreachableNodes(source),
+                            replicas.unreachableNodes(target),
                             replicas.unreported(source),
                             replicas.missingDisks(target),
                             replicas.incompleteDisks(target),
@@ -138,7 +141,7 @@ public final class PlannedProof {
                             replicas.connections(target, _ -> true),
                             replicas.missingConnections(target, source))
                     .flatMap(List::stream)
-                    .forEach(fault -> lack(fault.what(), fault.mayPass()));
+                    .forEach(fault -> lack(fault.issue(), fault.isTransient()));
         }
 
         void closed(Map<String, Long> from, ClusterId source, ClusterId target) {
@@ -148,71 +151,72 @@ public final class PlannedProof {
                 requireReportAfterClose(report, from);
                 requireNoPrimaryPeer(report);
             }
-            // A VM may run on a node without a disk. If that node is silent, the nodes with a disk
-            // are enough: all its writes go to them.
+            // A VM may run on a diskless node. If that node is not reporting, the nodes with a disk
+            // are enough, because all its writes go to them.
             replication.reportsOf(resource, source).stream()
-                    .filter(r -> sources.contains(r) || replicas.isHeard(r))
+                    .filter(r -> sources.contains(r) || replicas.isReporting(r))
                     .forEach(this::requireNoWrites);
         }
 
         private void requireReportAfterClose(NodeReport report, Map<String, Long> from) {
             Long start = from.get(report.siteId());
             require(
-                    start != null && report.seenThrough() >= start,
-                    report.node(),
-                    "nothing heard since Close");
+                    start != null && report.acknowledgedOffset() >= start,
+                    report.issue(NodeProblem.NO_REPORT_SINCE_FENCING));
         }
 
         private void requireNoPrimaryPeer(NodeReport report) {
             for (Peer peer : report.state().peers()) {
                 require(
                         !peer.connection().is(CONNECTED) || peer.role().is(SECONDARY),
-                        report.node(),
-                        peer.name() + " is " + peer.role().text());
+                        new ReplicaIssue.WrongPeerRole(
+                                report.node(), peer.name(), peer.role().text()));
             }
         }
 
         private void requireNoWrites(NodeReport report) {
             DrbdResourceState state = report.state();
-            String node = report.node();
-            require(state.role().is(SECONDARY), node, "is " + state.role().text());
+            require(
+                    state.role().is(SECONDARY),
+                    new ReplicaIssue.WrongRole(report.node(), state.role().text()));
             for (Volume disk : state.volumes()) {
                 if (disk.volume() == volume.number()) {
-                    require(!Boolean.TRUE.equals(disk.open()), node, "device is open");
-                    require(isZero(disk.upperPending()), node, "requests are pending");
+                    require(
+                            !Boolean.TRUE.equals(disk.open()),
+                            report.issue(NodeProblem.DEVICE_OPEN));
+                    require(isZero(disk.upperPending()), report.issue(NodeProblem.IO_PENDING));
                 }
             }
-            replicas.dataPeers(report).forEach(peer -> requireNothingInFlight(node, peer));
+            replicas.dataPeers(report).forEach(peer -> requireNothingInFlight(report, peer));
         }
 
-        private void requireNothingInFlight(String node, Peer peer) {
-            require(noneLeft(peer.apInFlightBytes()), node, "data in flight to " + peer.name());
+        private void requireNothingInFlight(NodeReport report, Peer peer) {
+            require(
+                    noneLeft(peer.apInFlightBytes()),
+                    report.issue(peer, LinkProblem.DATA_IN_FLIGHT));
             Optional<PeerVolume> at = replicas.volumeAt(peer);
             // These counters include the requests of a verification, which writes nothing.
             require(
                     at.filter(v -> !Replicas.isVerified(v))
                             .map(v -> noneLeft(v.pending()) && noneLeft(v.unacked()))
                             .orElse(true),
-                    node,
-                    "writes to " + peer.name() + " are not acknowledged");
+                    report.issue(peer, LinkProblem.WRITES_NOT_ACKNOWLEDGED));
         }
 
-        private void require(boolean holds, String who, String otherwise) {
+        private void require(boolean holds, ReplicaIssue otherwise) {
             if (!holds) {
-                lack(who + ": " + otherwise, true);
+                lack(otherwise, true);
             }
         }
 
-        private void lack(String what, boolean mayPass) {
-            lacks.add(
+        private void lack(ReplicaIssue issue, boolean mayPass) {
+            gaps.add(
                     Set.of(volume.vm()),
-                    volume.shown() + ": " + what + " (DRBD " + resource + ")",
+                    new ReplicaIssue.OfDisks(volume.describe(), resource, issue),
                     mayPass);
         }
 
-        /**
-         * This counter must be reported, because it decides about the data: absence is not zero.
-         */
+        /** This counter must be reported, because data safety depends on it: absent is not zero. */
         private static boolean isZero(@Nullable Long amount) {
             return amount != null && amount == 0;
         }

@@ -20,7 +20,7 @@ final class PromotionPlacement {
     private final Map<String, Instant> lostAt;
 
     /**
-     * @param hosts nodes on which KubeVirt has placed the waiting VMs; empty if it has placed none
+     * @param hosts nodes on which the waiting VMs are scheduled; empty if none is
      */
     PromotionPlacement(Situation at, Map<String, TargetReplicas> resources, Set<String> hosts) {
         this.at = at;
@@ -31,7 +31,7 @@ final class PromotionPlacement {
 
     /** Prefers the node that can already write most disks of the VM, so the choice is stable. */
     Optional<NodeReport> bestFor(String resource) {
-        List<NodeReport> fit = replicas(resource).fit();
+        List<NodeReport> fit = replicas(resource).usable();
         List<String> disks =
                 at.replication().of(at.replication().vmsOf(resource)).volumes().stream()
                         .flatMap(volume -> volume.resource().stream())
@@ -63,7 +63,7 @@ final class PromotionPlacement {
     }
 
     private Optional<NodeReport> fitOn(String node, String resource) {
-        return replicas(resource).fit().stream()
+        return replicas(resource).usable().stream()
                 .filter(report -> report.node().equals(node))
                 .findFirst();
     }

@@ -1,23 +1,35 @@
 package io.siterecovery.failover.core.proof;
 
+import io.siterecovery.failover.core.messages.ReplicaMessages;
+import io.siterecovery.failover.core.refusal.ReplicaIssue;
+import java.util.List;
 import java.util.Set;
 
 /**
- * Something that a proof still lacks.
+ * Something that keeps a verification from passing.
  *
- * @param vms VMs that may not start because of the gap; empty: the whole group
- * @param what one sentence, for users
- * @param mayPass the gap can close by itself, so waiting makes sense; otherwise a user has to act
+ * @param vms VMs that may not start because of the gap; empty for the whole group
+ * @param isTransient the gap may clear automatically, so it is worth waiting; otherwise a user has
+ *     to act
  */
-public record ProofGap(Set<String> vms, String what, boolean mayPass) {
+public record ProofGap(Set<String> vms, ReplicaIssue issue, boolean isTransient) {
 
     public ProofGap {
         vms = Set.copyOf(vms);
     }
 
-    /** A gap that concerns the whole group and may close by itself. */
-    public static ProofGap forNow(String what) {
-        return new ProofGap(Set.of(), what, true);
+    /** A gap that concerns the whole group and may clear automatically. */
+    public static ProofGap transientForGroup(ReplicaIssue issue) {
+        return new ProofGap(Set.of(), issue, true);
+    }
+
+    public static List<ReplicaIssue> issues(List<ProofGap> gaps) {
+        return gaps.stream().map(ProofGap::issue).toList();
+    }
+
+    /** The message for users. */
+    public String message() {
+        return ReplicaMessages.of(issue);
     }
 
     public boolean concerns(String vm) {

@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.proof;
 
+import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -13,18 +14,18 @@ import java.util.Set;
  */
 final class ProofGaps {
 
-    private final Map<String, ProofGap> all = new LinkedHashMap<>();
+    private final Map<ReplicaIssue, ProofGap> all = new LinkedHashMap<>();
 
-    void add(ProofGap lack) {
-        all.merge(lack.what(), lack, ProofGaps::both);
+    void add(ProofGap gap) {
+        all.merge(gap.issue(), gap, ProofGaps::both);
     }
 
-    void add(Set<String> vms, String what, boolean mayPass) {
-        add(new ProofGap(vms, what, mayPass));
+    void add(Set<String> vms, ReplicaIssue issue, boolean mayPass) {
+        add(new ProofGap(vms, issue, mayPass));
     }
 
-    void addAll(Collection<ProofGap> lacks) {
-        lacks.forEach(this::add);
+    void addAll(Collection<ProofGap> gaps) {
+        gaps.forEach(this::add);
     }
 
     boolean isEmpty() {
@@ -38,8 +39,8 @@ final class ProofGaps {
     private static ProofGap both(ProofGap one, ProofGap other) {
         Set<String> vms = new HashSet<>(one.vms());
         vms.addAll(other.vms());
-        boolean everybody = one.vms().isEmpty() || other.vms().isEmpty();
+        boolean wholeGroup = one.vms().isEmpty() || other.vms().isEmpty();
         return new ProofGap(
-                everybody ? Set.of() : vms, one.what(), one.mayPass() && other.mayPass());
+                wholeGroup ? Set.of() : vms, one.issue(), one.isTransient() && other.isTransient());
     }
 }

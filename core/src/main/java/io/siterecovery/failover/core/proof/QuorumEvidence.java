@@ -7,6 +7,8 @@ import io.siterecovery.events.drbd.DrbdResourceState.Options;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
+import io.siterecovery.failover.core.refusal.ReplicaIssue;
+import io.siterecovery.failover.core.refusal.ReplicaIssue.NodeProblem;
 import java.util.List;
 import java.util.Set;
 
@@ -16,31 +18,27 @@ final class QuorumEvidence {
     /**
      * @param disks the node's disks of the group's volumes
      */
-    static List<ProofGap> lacks(NodeReport report, List<Volume> disks) {
+    static List<ProofGap> gaps(NodeReport report, List<Volume> disks) {
         DrbdResourceState state = report.state();
         Options options = state.options();
-        ProofGaps lacks = new ProofGaps();
+        ProofGaps gaps = new ProofGaps();
         if (options == null || options.quorum() == null) {
-            lacks.add(ProofGap.forNow("its quorum option is not known"));
+            gaps.add(ProofGap.transientForGroup(report.issue(NodeProblem.QUORUM_SETTING_UNKNOWN)));
         } else if (!isMajority(options.quorum(), voters(state))) {
-            lacks.add(
-                    lasting(
-                            "quorum is "
-                                    + options.quorum()
-                                    + ": DRBD cannot tell whether the other site still writes"));
+            gaps.add(lasting(new ReplicaIssue.QuorumNotMajority(report.node(), options.quorum())));
         }
         if (!disks.stream().allMatch(v -> Boolean.TRUE.equals(v.quorum()))) {
-            lacks.add(lasting("has no quorum"));
+            gaps.add(lasting(report.issue(NodeProblem.NO_QUORUM)));
         }
         if (!Boolean.TRUE.equals(state.mayPromote())) {
-            lacks.add(ProofGap.forNow("may not be promoted"));
+            gaps.add(ProofGap.transientForGroup(report.issue(NodeProblem.NOT_PROMOTABLE)));
         }
         if (state.quorumWithoutPeer() == null) {
-            lacks.add(lasting("it is not known whether its quorum was forced before"));
+            gaps.add(lasting(report.issue(NodeProblem.QUORUM_MAYBE_FORCED)));
         } else if (state.quorumWithoutPeer()) {
-            lacks.add(lasting("its quorum was forced by hand, it proves nothing"));
+            gaps.add(lasting(report.issue(NodeProblem.QUORUM_FORCED)));
         }
-        return lacks.toList();
+        return gaps.toList();
     }
 
     /**
@@ -65,8 +63,8 @@ final class QuorumEvidence {
         };
     }
 
-    private static ProofGap lasting(String what) {
-        return new ProofGap(Set.of(), what, false);
+    private static ProofGap lasting(ReplicaIssue issue) {
+        return new ProofGap(Set.of(), issue, false);
     }
 
     private QuorumEvidence() {}

@@ -56,7 +56,7 @@ record QuorumVotes(String setting, List<Member> members, boolean hasQuorum) {
     }
 
     private static Kind kind(String node, List<NodeReport> all) {
-        List<Peer> seen =
+        List<Peer> observed =
                 all.stream()
                         .flatMap(report -> report.state().peers().stream())
                         .filter(peer -> peer.name().equals(node))
@@ -64,7 +64,7 @@ record QuorumVotes(String setting, List<Member> members, boolean hasQuorum) {
         if (!reportsNoDisk(node, all)) {
             return Kind.DISK;
         }
-        return seen.stream().anyMatch(peer -> Boolean.FALSE.equals(peer.tiebreaker()))
+        return observed.stream().anyMatch(peer -> Boolean.FALSE.equals(peer.tiebreaker()))
                 ? Kind.CLIENT
                 : Kind.TIE_BREAKER;
     }

@@ -7,25 +7,26 @@ import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
 import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
-import io.siterecovery.failover.core.proof.TargetReplicas.Flaw;
+import io.siterecovery.failover.core.proof.TargetReplicas.Problem;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The part of the replication that still needs a proof in an emergency: one resource without the
- * hosts that are passed over. At the source these are silent hosts that are not connected, which
- * the user has confirmed to be off.
+ * The part of the replication that an emergency failover still has to verify: one resource without
+ * the skipped nodes. At the source these are unreachable, disconnected nodes, which the user has
+ * confirmed to be off.
  */
 record RemainingReplication(Replication all, TargetReplicas replicas) {
 
     Replication of(String resource) {
         LostPeers lostPeers = replicas.lostPeers();
         Stream<String> passedOver =
-                replicas.hasEnoughFit()
-                        ? Stream.concat(replicas.flaws().stream().map(Flaw::node), resyncing())
-                        : replicas.hostsWithLastingFlaws().stream();
+                replicas.hasEnoughUsable()
+                        ? Stream.concat(
+                                replicas.problems().stream().map(Problem::node), resyncing())
+                        : replicas.hostsWithPermanentProblems().stream();
         Set<String> out =
                 Stream.of(
                                 passedOver,
@@ -44,11 +45,14 @@ record RemainingReplication(Replication all, TargetReplicas replicas) {
                 Stream.concat(all.removed().stream(), out.stream()).collect(Collectors.toSet()));
     }
 
-    /** Hosts whose disks are incomplete while another fit replica of the target is complete. */
+    /** Nodes whose disks are incomplete while another usable replica of the target is complete. */
     private Stream<String> resyncing() {
         List<String> incomplete =
-                replicas.fit().stream().filter(r -> !isComplete(r)).map(NodeReport::node).toList();
-        return incomplete.size() < replicas.fit().size() ? incomplete.stream() : Stream.empty();
+                replicas.usable().stream()
+                        .filter(r -> !isComplete(r))
+                        .map(NodeReport::node)
+                        .toList();
+        return incomplete.size() < replicas.usable().size() ? incomplete.stream() : Stream.empty();
     }
 
     private boolean isComplete(NodeReport report) {
@@ -57,7 +61,7 @@ record RemainingReplication(Replication all, TargetReplicas replicas) {
 
     /** Reports a Consistent disk as UpToDate if a user's confirmation is enough to use it. */
     private NodeReport asConfirmed(NodeReport report) {
-        if (!replicas.fit().contains(report) || !replicas.mayBeForced(report)) {
+        if (!replicas.usable().contains(report) || !replicas.mayBeForced(report)) {
             return report;
         }
         DrbdResourceState state = report.state();
@@ -92,7 +96,7 @@ record RemainingReplication(Replication all, TargetReplicas replicas) {
                         state.promotionScore(),
                         sure,
                         state.peers()),
-                report.beat(),
-                report.seenThrough());
+                report.heartbeat(),
+                report.acknowledgedOffset());
     }
 }

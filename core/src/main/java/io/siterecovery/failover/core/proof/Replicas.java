@@ -15,9 +15,14 @@ import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.events.drbd.DrbdResourceState.PeerVolume;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
+import io.siterecovery.failover.core.messages.ReplicaMessages;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.proof.Replication.Beat;
+import io.siterecovery.failover.core.proof.Replication.Heartbeat;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
+import io.siterecovery.failover.core.refusal.ReplicaIssue;
+import io.siterecovery.failover.core.refusal.ReplicaIssue.LinkProblem;
+import io.siterecovery.failover.core.refusal.ReplicaIssue.NodeProblem;
+import io.siterecovery.failover.core.refusal.ReplicaIssue.SiteProblem;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,20 +32,26 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Reads what the replicas of one volume report, and finds the reasons for which a site does not
- * have all of its data.
+ * Reads what the replicas of one volume report, and finds out why a site does not have all of its
+ * data.
  *
- * <p>Health checks this while the group runs, and the proof after Close, so that users see a fault
- * before a move fails because of it. A replica without a disk (a tie-breaker, or a client that a VM
- * uses) has no data, so its disk, its connections and its agent are not checked.
+ * <p>The health check runs this while the group is running, and verification runs it after Close,
+ * so users see a fault before it fails a failover. A diskless replica (a tie-breaker, or a client
+ * that a VM uses) has no data, so its disk, connections and agent are not checked.
  */
 public final class Replicas {
 
     /**
      * @param known false if the fact was not reported, or not recently
-     * @param mayPass false if the fault stays until a user acts
+     * @param isTransient false if the fault stays until a user acts
      */
-    public record Fault(boolean known, boolean mayPass, String what) {}
+    public record Fault(boolean known, boolean isTransient, ReplicaIssue issue) {
+
+        /** The message for users. */
+        public String message() {
+            return ReplicaMessages.of(issue);
+        }
+    }
 
     private final Replication replication;
 
@@ -49,7 +60,7 @@ public final class Replicas {
 
     private final Map<ClusterId, List<NodeReport>> bySite = new HashMap<>();
     private final Map<ClusterId, List<NodeReport>> withDisk = new HashMap<>();
-    private final Map<ClusterId, List<NodeReport>> heardWithDisk = new HashMap<>();
+    private final Map<ClusterId, List<NodeReport>> reportingWithDisk = new HashMap<>();
     private final int number;
     private final Instant now;
     private final Freshness freshness;
@@ -81,15 +92,15 @@ public final class Replicas {
     }
 
     /**
-     * The disk state that the site reports now for its own replica. A node without a disk is asked
-     * only if no node with a disk is heard.
+     * The disk state that the site currently reports for its own replica. A diskless node is used
+     * only if no node with a disk is reporting.
      */
     public Optional<String> diskAt(ClusterId site) {
         return reporter(site).flatMap(r -> r.volume(number)).map(v -> v.disk().raw());
     }
 
-    /** The replica of the other site, as the node that answers {@link #diskAt} reports it. */
-    public Optional<PeerVolume> seenFrom(ClusterId site) {
+    /** The replica of the other site, as reported by the node that {@link #diskAt} uses. */
+    public Optional<PeerVolume> reportedBy(ClusterId site) {
         Optional<NodeReport> reporter = reporter(site);
         if (reporter.isEmpty()) {
             return Optional.empty();
@@ -108,24 +119,26 @@ public final class Replicas {
     }
 
     private Optional<NodeReport> reporter(ClusterId site) {
-        List<NodeReport> heard = heardWithDisk(site);
+        List<NodeReport> heard = reportingWithDisk(site);
         return heard.isEmpty()
-                ? at(site).stream().filter(this::isHeard).findFirst()
+                ? at(site).stream().filter(this::isReporting).findFirst()
                 : Optional.of(heard.getFirst());
     }
 
-    /** Nodes with a disk of the volume whose reports do not count now. */
-    public List<Fault> silentNodes(ClusterId site) {
+    /** Nodes with a disk of the volume whose reports are not current. */
+    public List<Fault> unreachableNodes(ClusterId site) {
         if (at(site).isEmpty()) {
-            return List.of(notReported("no node of " + site + " has reported it"));
+            return List.of(
+                    notReported(new ReplicaIssue.AtSite(site, SiteProblem.DISK_NOT_REPORTED)));
         }
-        return withDisk(site).stream().filter(r -> !isHeard(r)).map(this::silent).toList();
+        return withDisk(site).stream().filter(r -> !isReporting(r)).map(this::unreachable).toList();
     }
 
-    private Fault silent(NodeReport report) {
-        String what = report.silence(now, freshness);
-        boolean moduleLoaded = !(report.beat() instanceof Beat.Heard h) || h.moduleLoaded();
-        return moduleLoaded ? notReported(what) : lasting(what);
+    private Fault unreachable(NodeReport report) {
+        ReplicaIssue issue = report.whyNotCurrent(now, freshness);
+        boolean moduleLoaded =
+                !(report.heartbeat() instanceof Heartbeat.Received h) || h.moduleLoaded();
+        return moduleLoaded ? notReported(issue) : permanent(issue);
     }
 
     /** A site without a replica of its own loses the data together with the other site. */
@@ -135,26 +148,26 @@ public final class Replicas {
         }
         List<Fault> failed = failedDisks(site);
         return failed.isEmpty()
-                ? List.of(lasting("no node of " + site + " has a disk of it"))
+                ? List.of(permanent(new ReplicaIssue.AtSite(site, SiteProblem.NO_REPLICA)))
                 : failed;
     }
 
     /**
-     * Disks that DRBD has given up after an I/O error. A VM on such a node uses the disks of other
+     * Disks that DRBD has detached after an I/O error. A VM on such a node uses the disks of other
      * nodes.
      */
     public List<Fault> failedDisks(ClusterId site) {
         return at(site).stream()
-                .filter(this::isHeard)
+                .filter(this::isReporting)
                 .filter(report -> report.hasFailedDisk(number))
-                .map(report -> lasting("the disk on " + report.node() + " has failed"))
+                .map(report -> permanent(report.issue(NodeProblem.DISK_FAILED)))
                 .toList();
     }
 
     /** Disks of the site that are not UpToDate. */
     public List<Fault> incompleteDisks(ClusterId site) {
         List<Fault> faults = new ArrayList<>();
-        for (NodeReport report : heardWithDisk(site)) {
+        for (NodeReport report : reportingWithDisk(site)) {
             report.disk(number)
                     .flatMap(disk -> incomplete(report.node(), disk))
                     .ifPresent(faults::add);
@@ -165,7 +178,7 @@ public final class Replicas {
     private static Optional<Fault> incomplete(String node, Volume disk) {
         return disk.disk().is(UP_TO_DATE)
                 ? Optional.empty()
-                : Optional.of(fault("disk on " + node + " is " + disk.disk().text()));
+                : Optional.of(fault(new ReplicaIssue.WrongDiskState(node, disk.disk().text())));
     }
 
     /**
@@ -174,29 +187,24 @@ public final class Replicas {
      */
     public List<Fault> unreported(ClusterId site) {
         List<Fault> faults = new ArrayList<>();
-        heardWithDisk(site)
+        reportingWithDisk(site)
                 .forEach(
                         r -> {
                             if (!r.state().role().is(PRIMARY) && !r.state().role().is(SECONDARY)) {
-                                faults.add(
-                                        notReported(
-                                                "the role of " + r.node() + " was not reported"));
+                                faults.add(notReported(r.issue(NodeProblem.ROLE_NOT_REPORTED)));
                             }
                             if (r.disk(number).map(Volume::upperPending).isEmpty()) {
                                 faults.add(
-                                        notReported(
-                                                "pending requests on "
-                                                        + r.node()
-                                                        + " were not reported"));
+                                        notReported(r.issue(NodeProblem.PENDING_IO_NOT_REPORTED)));
                             }
                         });
         return faults;
     }
 
-    /** Nodes where a VM cannot stop when it is told to, because its I/O is suspended. */
+    /** Nodes where a VM cannot be stopped, because its I/O is suspended. */
     public List<Fault> suspendedPrimaries(ClusterId site) {
         return at(site).stream()
-                .filter(this::isHeard)
+                .filter(this::isReporting)
                 .filter(r -> r.state().role().is(PRIMARY))
                 .flatMap(r -> suspended(r).stream())
                 .toList();
@@ -207,22 +215,20 @@ public final class Replicas {
         return why.isEmpty() || why.equals(List.of("no"))
                 ? Optional.empty()
                 : Optional.of(
-                        fault(
-                                "I/O on %s is suspended (%s)"
-                                        .formatted(report.node(), String.join(",", why))));
+                        fault(new ReplicaIssue.IoSuspended(report.node(), why, Optional.empty())));
     }
 
-    /** Reasons for which DRBD would not let a VM write on the nodes of the site. */
+    /** Why DRBD would not let a VM write on the nodes of the site. */
     public List<Fault> writeObstacles(ClusterId site) {
         List<Fault> faults = new ArrayList<>();
-        for (NodeReport report : heardWithDisk(site)) {
+        for (NodeReport report : reportingWithDisk(site)) {
             DrbdResourceState state = report.state();
             suspended(report).ifPresent(faults::add);
             if (Boolean.TRUE.equals(state.forceIoFailures())) {
-                faults.add(lasting("I/O failures are forced on " + report.node()));
+                faults.add(permanent(report.issue(NodeProblem.IO_FAILURES_FORCED)));
             }
             if (report.disk(number).map(Volume::quorum).filter(q -> !q).isPresent()) {
-                faults.add(fault("disk on " + report.node() + " has no quorum"));
+                faults.add(fault(report.issue(NodeProblem.NO_QUORUM)));
             }
         }
         return faults;
@@ -235,7 +241,7 @@ public final class Replicas {
      */
     public List<Fault> connections(ClusterId site, Predicate<String> to) {
         List<Fault> faults = new ArrayList<>();
-        for (NodeReport report : heardWithDisk(site)) {
+        for (NodeReport report : reportingWithDisk(site)) {
             for (Peer peer : dataPeers(report)) {
                 if (to.test(peer.name())) {
                     link(report, peer).ifPresent(faults::add);
@@ -252,17 +258,18 @@ public final class Replicas {
     public List<Fault> missingConnections(ClusterId site, ClusterId other) {
         List<NodeReport> others = withDisk(other);
         List<Fault> faults = new ArrayList<>();
-        for (NodeReport report : heardWithDisk(site)) {
+        for (NodeReport report : reportingWithDisk(site)) {
             List<Peer> peers = dataPeers(report);
             if (!others.isEmpty()
                     && peers.stream().allMatch(p -> reportOf(p.name(), others).isEmpty())) {
-                faults.add(lasting(report.node() + " has no connection to " + other));
+                faults.add(permanent(new ReplicaIssue.NoLinkToSite(report.node(), other)));
             }
             for (Peer peer : peers) {
                 if (!at(other).isEmpty() && reportOf(peer.name(), reports).isEmpty()) {
                     faults.add(
                             notReported(
-                                    peer.name() + " holds the disk too and has not reported it"));
+                                    new ReplicaIssue.OnNode(
+                                            peer.name(), NodeProblem.REPLICA_NOT_REPORTED)));
                 }
             }
         }
@@ -270,42 +277,42 @@ public final class Replicas {
     }
 
     private Optional<Fault> link(NodeReport report, Peer peer) {
-        String between = " from " + report.node() + " to " + peer.name();
         if (!peer.connection().is(CONNECTED)) {
-            String what = "connection" + between + " is " + peer.connection().text();
-            return Optional.of(peer.connection().is(STAND_ALONE) ? lasting(what) : fault(what));
+            ReplicaIssue issue =
+                    new ReplicaIssue.NotConnected(
+                            report.node(), peer.name(), peer.connection().text());
+            return Optional.of(peer.connection().is(STAND_ALONE) ? permanent(issue) : fault(issue));
         }
         Optional<PeerVolume> at = volumeAt(peer);
         if (at.isEmpty()) {
-            return Optional.of(notReported("replication" + between + " was not reported"));
+            return Optional.of(
+                    notReported(report.issue(peer, LinkProblem.REPLICATION_NOT_REPORTED)));
         }
         if (!isReplicating(at.get())) {
             return Optional.of(
-                    fault("replication" + between + " is " + at.get().replication().text()));
+                    fault(
+                            new ReplicaIssue.NotReplicating(
+                                    report.node(), peer.name(), at.get().replication().text())));
         }
         Long outOfSync = at.get().outOfSyncBytes();
         if (outOfSync == null) {
-            return Optional.of(notReported("the out-of-sync data" + between + " was not reported"));
+            return Optional.of(
+                    notReported(report.issue(peer, LinkProblem.OUT_OF_SYNC_NOT_REPORTED)));
         }
-        return outOfSync == 0
-                ? Optional.empty()
-                : Optional.of(
-                        fault("data is out of sync" + between + staleLinkRemedy(report, peer)));
+        return outOfSync == 0 ? Optional.empty() : Optional.of(fault(outOfSync(report, peer)));
     }
 
-    private static String staleLinkRemedy(NodeReport report, Peer peer) {
+    private static ReplicaIssue outOfSync(NodeReport report, Peer peer) {
         if (!StuckReplicas.keepsMarkedBlocks(report, peer)) {
-            return "";
+            return report.issue(peer, LinkProblem.OUT_OF_SYNC);
         }
         DrbdCommand reconnect = DrbdCommand.reconnect(report, peer);
-        if (!StuckReplicas.isStale(report, peer)) {
-            // Agents never drop a link over which a VM writes.
-            return " (to clear this, run %s; the VM writes without this replica until it reconnects)"
-                    .formatted(reconnect.text());
-        }
-        return reconnect.agentCanRun() && !reconnect.hasFailed()
-                ? " (a reconnect by the node agent clears this)"
-                : " (to clear this, run " + reconnect.text() + ")";
+        // Agents never drop a link over which a VM writes.
+        boolean inUse = !StuckReplicas.isStale(report, peer);
+        return !inUse && reconnect.agentCanRun() && !reconnect.hasFailed()
+                ? report.issue(peer, LinkProblem.OUT_OF_SYNC_UNTIL_AGENT_RECONNECTS)
+                : new ReplicaIssue.NeedsReconnect(
+                        report.node(), peer.name(), reconnect.text(), inUse);
     }
 
     /**
@@ -361,24 +368,24 @@ public final class Replicas {
         return Optional.empty();
     }
 
-    private List<NodeReport> heardWithDisk(ClusterId site) {
-        return heardWithDisk.computeIfAbsent(
-                site, _ -> withDisk(site).stream().filter(this::isHeard).toList());
+    private List<NodeReport> reportingWithDisk(ClusterId site) {
+        return reportingWithDisk.computeIfAbsent(
+                site, _ -> withDisk(site).stream().filter(this::isReporting).toList());
     }
 
-    boolean isHeard(NodeReport report) {
-        return report.countsAt(now, freshness);
+    boolean isReporting(NodeReport report) {
+        return report.isCurrentAt(now, freshness);
     }
 
-    private static Fault fault(String what) {
-        return new Fault(true, true, what);
+    private static Fault fault(ReplicaIssue issue) {
+        return new Fault(true, true, issue);
     }
 
-    private static Fault lasting(String what) {
-        return new Fault(true, false, what);
+    private static Fault permanent(ReplicaIssue issue) {
+        return new Fault(true, false, issue);
     }
 
-    private static Fault notReported(String what) {
-        return new Fault(false, true, what);
+    private static Fault notReported(ReplicaIssue issue) {
+        return new Fault(false, true, issue);
     }
 }

@@ -6,6 +6,9 @@ import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
 import io.siterecovery.failover.core.collections.Indexed;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.refusal.ReplicaIssue;
+import io.siterecovery.failover.core.refusal.ReplicaIssue.LinkProblem;
+import io.siterecovery.failover.core.refusal.ReplicaIssue.NodeProblem;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -54,10 +57,10 @@ public record Replication(
     }
 
     /** A node and the last heartbeat of its agent. */
-    public record Host(ClusterId cluster, String node, Beat beat) {
+    public record Host(ClusterId cluster, String node, Heartbeat heartbeat) {
 
         boolean isAliveAt(Instant now) {
-            return beat instanceof Beat.Heard heard
+            return heartbeat instanceof Heartbeat.Received heard
                     && Freshness.PROOF.isAlive(heard.appendedAt(), now);
         }
     }
@@ -67,14 +70,19 @@ public record Replication(
      *
      * @param resource the DRBD resource; empty if the chain VM → PVC → PV → handle is broken
      * @param number the volume's number within the resource
-     * @param fault where the chain is broken, in words
+     * @param fault where the chain is broken, as text
      */
     public record GroupVolume(
-            String vm, String claim, Optional<String> resource, int number, String fault) {
+            String vm, String pvc, Optional<String> resource, int number, String fault) {
 
         /** Names the disk by its PVC and VM, which users know. */
-        public String shown() {
-            return "disk " + claim + " of VM " + vm;
+        public String describe() {
+            return "disk " + pvc + " of VM " + vm;
+        }
+
+        ProofGap unresolved() {
+            return new ProofGap(
+                    Set.of(vm), new ReplicaIssue.UnresolvedDisk(describe(), fault), false);
         }
 
         /** The volume's handle in its PersistentVolume; empty if the resource is not known. */
@@ -87,8 +95,8 @@ public record Replication(
     /**
      * The last report of one node about one resource.
      *
-     * @param seenThrough the highest offset of {@code site-<id>.drbd} that was acknowledged to the
-     *     node's agent before it sent this report
+     * @param acknowledgedOffset the highest offset of {@code site-<id>.drbd} that was acknowledged
+     *     to the node's agent before it sent this report
      * @param reportedAt when Kafka appended the report
      */
     public record NodeReport(
@@ -96,8 +104,8 @@ public record Replication(
             String siteId,
             String node,
             DrbdResourceState state,
-            Beat beat,
-            long seenThrough,
+            Heartbeat heartbeat,
+            long acknowledgedOffset,
             Instant reportedAt,
             AgentActions actions) {
 
@@ -106,15 +114,15 @@ public record Replication(
                 String siteId,
                 String node,
                 DrbdResourceState state,
-                Beat beat,
-                long seenThrough) {
+                Heartbeat heartbeat,
+                long acknowledgedOffset) {
             this(
                     cluster,
                     siteId,
                     node,
                     state,
-                    beat,
-                    seenThrough,
+                    heartbeat,
+                    acknowledgedOffset,
                     state.observedAt(),
                     AgentActions.MANUAL);
         }
@@ -147,35 +155,47 @@ public record Replication(
             return state.volumes().stream().anyMatch(v -> !v.disk().is(DISKLESS));
         }
 
-        /** Whether the report describes the present, and not only the past. */
-        public boolean countsAt(Instant now, Freshness freshness) {
-            return freshness.counts(beat, state.incarnation(), now);
+        /** Whether the report is current. */
+        public boolean isCurrentAt(Instant now, Freshness freshness) {
+            return freshness.isCurrent(heartbeat, state.incarnation(), now);
         }
 
-        /** Why the report does not count, in words. */
-        String silence(Instant now, Freshness freshness) {
-            return switch (beat) {
-                case Beat.Heard heard when freshness.isAlive(heard.appendedAt(), now) ->
-                        heard.moduleLoaded()
-                                ? "the agent of " + node + " is reading DRBD's state anew"
-                                : "DRBD's module is not loaded on " + node;
-                case Beat.Heard _, Beat.Silent _ -> "the agent of " + node + " is silent";
-            };
+        /** Why the report is not current. */
+        ReplicaIssue whyNotCurrent(Instant now, Freshness freshness) {
+            return issue(
+                    switch (heartbeat) {
+                        case Heartbeat.Received heard
+                                when freshness.isAlive(heard.appendedAt(), now) ->
+                                heard.moduleLoaded()
+                                        ? NodeProblem.AGENT_RELOADING
+                                        : NodeProblem.MODULE_NOT_LOADED;
+                        case Heartbeat.Received _, Heartbeat.Missing _ ->
+                                NodeProblem.AGENT_NOT_REPORTING;
+                    });
+        }
+
+        ReplicaIssue issue(NodeProblem problem) {
+            return new ReplicaIssue.OnNode(node, problem);
+        }
+
+        ReplicaIssue issue(DrbdResourceState.Peer peer, LinkProblem problem) {
+            return new ReplicaIssue.OnLink(node, peer.name(), problem);
         }
     }
 
     /** The last heartbeat of a node's agent. */
-    public sealed interface Beat {
-        record Silent() implements Beat {}
+    public sealed interface Heartbeat {
+        record Missing() implements Heartbeat {}
 
         /**
          * @param complete the agent has read everything that DRBD reports in this run of its stream
          * @param moduleLoaded DRBD's module is loaded in the node's kernel
          */
-        record Heard(String incarnation, Instant appendedAt, boolean complete, boolean moduleLoaded)
-                implements Beat {
+        record Received(
+                String incarnation, Instant appendedAt, boolean complete, boolean moduleLoaded)
+                implements Heartbeat {
 
-            public Heard(String incarnation, Instant appendedAt, boolean complete) {
+            public Received(String incarnation, Instant appendedAt, boolean complete) {
                 this(incarnation, appendedAt, complete, true);
             }
         }
@@ -194,9 +214,13 @@ public record Replication(
     /** Names the disks in a resource by their PVCs and VMs, which users know. */
     public String disksOf(String resource) {
         return byResource(volumes).with(resource).stream()
-                .map(GroupVolume::shown)
+                .map(GroupVolume::describe)
                 .distinct()
                 .collect(Collectors.joining(", "));
+    }
+
+    public ReplicaIssue ofDisks(String resource, ReplicaIssue issue) {
+        return new ReplicaIssue.OfDisks(disksOf(resource), resource, issue);
     }
 
     public Set<String> vmsOf(String resource) {

@@ -17,6 +17,7 @@ import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,8 +30,8 @@ import java.util.stream.Stream;
  * Predicts what the loss of either site would mean for one DRBD resource. A peer that belongs to
  * neither site is taken to be at a third site, and to stay reachable.
  *
- * <p>No result contains an age or a figure that changes at rest, because each change of a result is
- * a write of the group's status.
+ * <p>No result contains an age or a figure that changes while idle, because each change causes a
+ * write of the group's status.
  */
 public final class ResourceOutlook {
 
@@ -48,6 +49,9 @@ public final class ResourceOutlook {
     private final Nodes standby;
     private final SiteLink link;
     private final Instant now;
+
+    /** By whether the user confirms. Each status of the group asks for them several times. */
+    private final Map<Boolean, Evidence> proofs = new HashMap<>();
 
     /** One for each resource, in the order of their names. Disks without a resource have none. */
     public static List<ResourceOutlook> of(
@@ -108,7 +112,7 @@ public final class ResourceOutlook {
 
     /** Empty if the standby site is proven to have every acknowledged write. */
     public Optional<Lag> lag() {
-        if (link.areWritersHeard() && link.isReplicating()) {
+        if (link.areWritersReporting() && link.isReplicating()) {
             return link.isSynchronous()
                     ? Optional.empty()
                     : Optional.of(new Lag(false, 0, Optional.empty()));
@@ -127,7 +131,7 @@ public final class ResourceOutlook {
                     Optional.of(LayoutAdvice.addReplica(resource, standby.site())));
         }
         Optional<NodeReport> survivor =
-                heard(link.targets()).filter(NodeReport::hasDisk).findFirst();
+                reporting(link.targets()).filter(NodeReport::hasDisk).findFirst();
         if (survivor.isEmpty() || link.sources().isEmpty()) {
             return Forecast.of(
                     Emergency.UNKNOWN, notReported(survivor.isEmpty() ? standby : active));
@@ -138,7 +142,7 @@ public final class ResourceOutlook {
         }
         Evidence unconfirmed = proof(false);
         Evidence confirmed = unconfirmed.holds() ? unconfirmed : proof(true);
-        if (!confirmed.lacks().isEmpty()) {
+        if (!confirmed.gaps().isEmpty()) {
             return new Forecast<>(Emergency.NOT_RECOVERABLE, fault(confirmed), checkReplication());
         }
         if (link.isInterrupted() && lag().isPresent()) {
@@ -153,7 +157,7 @@ public final class ResourceOutlook {
     }
 
     private Forecast<Emergency> confirmation(QuorumVotes votes, Evidence confirmed) {
-        if (!confirmed.passedOver().isEmpty()) {
+        if (!confirmed.overridden().isEmpty()) {
             return new Forecast<>(
                     Emergency.CONFIRMATION_NEEDED,
                     "a replica at %s is unreachable or incomplete".formatted(standby.site()),
@@ -175,7 +179,7 @@ public final class ResourceOutlook {
             return false;
         }
         // A replica may exist whose agent has not reported it.
-        List<NodeReport> heard = heard(replication.reports()).toList();
+        List<NodeReport> heard = reporting(replication.reports()).toList();
         return !heard.isEmpty()
                 && heard.stream()
                         .flatMap(report -> report.state().peers().stream())
@@ -190,7 +194,7 @@ public final class ResourceOutlook {
     }
 
     private String fault(Evidence confirmed) {
-        return heard(link.targets())
+        return reporting(link.targets())
                 .filter(NodeReport::hasDisk)
                 .flatMap(
                         report ->
@@ -207,7 +211,11 @@ public final class ResourceOutlook {
     }
 
     private Evidence proof(boolean confirmed) {
-        return EmergencyProof.judge(
+        return proofs.computeIfAbsent(confirmed, this::evaluate);
+    }
+
+    private Evidence evaluate(boolean confirmed) {
+        return EmergencyProof.evaluate(
                 new Situation(
                         new AssumedSiteLoss(replication, active.names(), now).reports(),
                         active.site(),
@@ -225,7 +233,7 @@ public final class ResourceOutlook {
 
     /** What would happen to the VMs if the standby site, or the link to it, failed now. */
     public Forecast<StandbyLoss> standbyLoss() {
-        Optional<QuorumVotes> any = heard(link.sources()).findFirst().map(this::votes);
+        Optional<QuorumVotes> any = reporting(link.sources()).findFirst().map(this::votes);
         if (any.filter(votes -> votes.count(Kind.DISK, standby.negate()) == 0).isPresent()) {
             return new Forecast<>(
                     StandbyLoss.FREEZES,
@@ -233,7 +241,7 @@ public final class ResourceOutlook {
                     Optional.of(LayoutAdvice.addReplica(resource, active.site())));
         }
         List<NodeReport> hosts =
-                heard(link.sources())
+                reporting(link.sources())
                         .filter(r -> r.hasDisk() || r.state().role().is(PRIMARY))
                         .toList();
         if (hosts.isEmpty()) {
@@ -284,7 +292,7 @@ public final class ResourceOutlook {
         return QuorumVotes.of(report, replication.reports());
     }
 
-    private Stream<NodeReport> heard(List<NodeReport> reports) {
-        return reports.stream().filter(report -> report.countsAt(now, Freshness.REPORT));
+    private Stream<NodeReport> reporting(List<NodeReport> reports) {
+        return reports.stream().filter(report -> report.isCurrentAt(now, Freshness.REPORT));
     }
 }

@@ -43,11 +43,11 @@ public record Resync(long bytesLeft, Optional<Duration> estimate) {
         5, 10, 20, 30, 60, 120, 300, 600, 1200, 1800, 3600, 7200, 14_400, 28_800, 86_400
     };
 
-    /** Empty if no report that counts shows a running resync. */
+    /** Empty if no current report shows a running resync. */
     public static Optional<Resync> of(Replication replication, Instant now) {
         List<NodeReport> heard =
                 replication.reports().stream()
-                        .filter(r -> r.countsAt(now, Freshness.REPORT))
+                        .filter(r -> r.isCurrentAt(now, Freshness.REPORT))
                         .toList();
         Set<List<Object>> volumes = new HashSet<>();
         List<Resync> running =
@@ -105,7 +105,7 @@ public record Resync(long bytesLeft, Optional<Duration> estimate) {
         return inBytes(bytesLeft)
                 + " left, "
                 + estimate.map(e -> "about " + inTime(e.toSeconds()))
-                        .orElse("no estimate yet: DRBD has measured no speed");
+                        .orElse("no time estimate yet");
     }
 
     /** Rounds both figures, so that a status is not written again for each small change. */

@@ -11,7 +11,7 @@ import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.events.drbd.DrbdResourceState.PeerVolume;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.proof.Replication.Beat;
+import io.siterecovery.failover.core.proof.Replication.Heartbeat;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import java.time.Duration;
 import java.time.Instant;
@@ -97,7 +97,7 @@ record SiteLink(
     boolean sourceCouldNotWriteAlone() {
         List<NodeReport> all = Stream.concat(sources.stream(), targets.stream()).toList();
         boolean layoutAllows =
-                heard(targets).stream()
+                reporting(targets).stream()
                         .filter(NodeReport::hasDisk)
                         .anyMatch(
                                 r ->
@@ -123,11 +123,11 @@ record SiteLink(
 
     private boolean anyInconsistent() {
         return Stream.concat(
-                        heard(targets).stream()
+                        reporting(targets).stream()
                                 .flatMap(r -> r.state().volumes().stream())
                                 .map(Volume::disk),
                         sources.stream()
-                                .flatMap(this::linksToHeardTarget)
+                                .flatMap(this::linksToReportingTarget)
                                 .flatMap(p -> p.volumes().stream())
                                 .map(PeerVolume::peerDisk))
                 .anyMatch(disk -> disk.is(INCONSISTENT));
@@ -138,18 +138,18 @@ record SiteLink(
      * unreachable node of the source can have writes of its own.
      */
     boolean drainsOnStop() {
-        List<NodeReport> disks = heard(sources).stream().filter(NodeReport::hasDisk).toList();
+        List<NodeReport> disks = reporting(sources).stream().filter(NodeReport::hasDisk).toList();
         boolean connected =
-                heard(targets).stream()
+                reporting(targets).stream()
                         .filter(NodeReport::hasDisk)
                         .anyMatch(t -> disks.stream().anyMatch(s -> areConnected(s, t)));
-        return connected && unheardDisks().allMatch(this::hasNoWritesOfItsOwn);
+        return connected && unreachableDisks().allMatch(this::hasNoWritesOfItsOwn);
     }
 
     /** Its agent may have died before the node became Primary, so its last role proves nothing. */
     private boolean hasNoWritesOfItsOwn(NodeReport unheard) {
         List<NodeReport> all = Stream.concat(sources.stream(), targets.stream()).toList();
-        List<NodeReport> heard = heard(all);
+        List<NodeReport> heard = reporting(all);
         return isSynchronous()
                 && (heard.stream().anyMatch(r -> LostPeers.isConnected(r, unheard.node()))
                         || heard.stream()
@@ -169,7 +169,7 @@ record SiteLink(
         boolean counted =
                 !disks.isEmpty()
                         && hasTargetDisk()
-                        && sources.stream().allMatch(this::isAtRest)
+                        && sources.stream().allMatch(this::isIdle)
                         && disks.stream().allMatch(d -> linksToTarget(d).findAny().isPresent())
                         && disks.stream()
                                 .flatMap(this::linksToTarget)
@@ -182,10 +182,10 @@ record SiteLink(
                 : Optional.empty();
     }
 
-    private boolean isAtRest(NodeReport report) {
-        return report.countsAt(now, freshness)
+    private boolean isIdle(NodeReport report) {
+        return report.isCurrentAt(now, freshness)
                 && report.state().role().is(SECONDARY)
-                && !lastHeard(report).isBefore(report.reportedAt().plus(FIGURES_FOLLOW));
+                && !lastReported(report).isBefore(report.reportedAt().plus(FIGURES_FOLLOW));
     }
 
     /**
@@ -227,19 +227,19 @@ record SiteLink(
     }
 
     private Optional<Instant> lastInSync(NodeReport writer) {
-        return (hasTargetDisk() ? linksToHeardTarget(writer) : linksToTarget(writer))
+        return (hasTargetDisk() ? linksToReportingTarget(writer) : linksToTarget(writer))
                 .flatMap(
                         peer ->
                                 Boolean.TRUE.equals(peer.inSync())
-                                        ? Stream.of(lastHeard(writer))
+                                        ? Stream.of(lastReported(writer))
                                         : Stream.ofNullable(peer.lastInSyncAt())
                                                 .map(at -> at.minus(clockAhead(writer))))
                 .max(Instant::compareTo);
     }
 
     /** The heartbeats of a later run of the agent say nothing about this report. */
-    private static Instant lastHeard(NodeReport report) {
-        return report.beat() instanceof Beat.Heard heard
+    private static Instant lastReported(NodeReport report) {
+        return report.heartbeat() instanceof Heartbeat.Received heard
                         && heard.complete()
                         && heard.incarnation().equals(report.state().incarnation())
                 ? heard.appendedAt()
@@ -250,7 +250,7 @@ record SiteLink(
         return report.state().observedAt().minus(clockAhead(report));
     }
 
-    /** How far the node's clock is ahead of Kafka's, at least. A late clock only errs safely. */
+    /** A lower bound of how far the node's clock is ahead of Kafka's. A slow clock errs safely. */
     private static Duration clockAhead(NodeReport report) {
         Instant appended = report.reportedAt();
         Instant observed = report.state().observedAt();
@@ -273,27 +273,27 @@ record SiteLink(
     }
 
     /** Whether the nodes of the source that may write are all reporting. */
-    boolean areWritersHeard() {
+    boolean areWritersReporting() {
         List<NodeReport> writers = writers();
-        return !writers.isEmpty() && heard(writers).size() == writers.size();
+        return !writers.isEmpty() && reporting(writers).size() == writers.size();
     }
 
     private boolean hasTargetDisk() {
-        return heard(targets).stream().anyMatch(NodeReport::hasDisk);
+        return reporting(targets).stream().anyMatch(NodeReport::hasDisk);
     }
 
-    private Stream<NodeReport> unheardDisks() {
+    private Stream<NodeReport> unreachableDisks() {
         return sources.stream()
                 .filter(r -> r.hasDisk() || r.state().volumes().isEmpty())
-                .filter(r -> !r.countsAt(now, freshness));
+                .filter(r -> !r.isCurrentAt(now, freshness));
     }
 
     private Stream<Peer> linksToTarget(NodeReport source) {
         return links(source, targets);
     }
 
-    private Stream<Peer> linksToHeardTarget(NodeReport source) {
-        return links(source, heard(targets));
+    private Stream<Peer> linksToReportingTarget(NodeReport source) {
+        return links(source, reporting(targets));
     }
 
     private static Stream<Peer> links(NodeReport from, List<NodeReport> to) {
@@ -301,8 +301,8 @@ record SiteLink(
                 .filter(p -> to.stream().anyMatch(t -> t.hasDisk() && t.node().equals(p.name())));
     }
 
-    private List<NodeReport> heard(List<NodeReport> reports) {
-        return reports.stream().filter(r -> r.countsAt(now, freshness)).toList();
+    private List<NodeReport> reporting(List<NodeReport> reports) {
+        return reports.stream().filter(r -> r.isCurrentAt(now, freshness)).toList();
     }
 
     private static boolean areConnected(NodeReport one, NodeReport other) {

@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.proof;
 
+import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -84,7 +85,7 @@ public record SourceInspection(
         return vm == null ? Set.of() : Set.of(vm);
     }
 
-    private static ProofGap left(String what, String name, Set<String> vms) {
-        return new ProofGap(vms, what + " " + name + " still exists", true);
+    private static ProofGap left(String kind, String name, Set<String> vms) {
+        return new ProofGap(vms, new ReplicaIssue.StillExists(kind, name), true);
     }
 }

@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the replicas that DRBD keeps apart, and the commands that connect them while keeping the
- * data of the active site.
+ * Finds the replicas that DRBD has left disconnected, and the commands that reconnect them while
+ * keeping the data of the active site.
  *
  * <p>After a split brain, one of the two nodes is always StandAlone, and the other may still be
  * Connecting. StandAlone alone proves nothing: mismatched options and administrators cause it too,
@@ -43,7 +43,7 @@ public final class SplitBrainRepair {
             return;
         }
         replication.reports().stream()
-                .filter(report -> report.countsAt(now, Freshness.REPORT))
+                .filter(report -> report.isCurrentAt(now, Freshness.REPORT))
                 .sorted(Comparator.comparing(NodeReport::node))
                 .collect(
                         Collectors.groupingBy(
@@ -58,7 +58,7 @@ public final class SplitBrainRepair {
         return List.copyOf(diverged);
     }
 
-    /** Whether some replicas are apart whose agents do not report if they have diverged. */
+    /** Whether some disconnected replicas have agents that do not report divergence. */
     public boolean isUndecided() {
         return !undecided.isEmpty();
     }

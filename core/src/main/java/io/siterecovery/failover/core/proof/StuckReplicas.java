@@ -143,10 +143,14 @@ public record StuckReplicas(Replication replication, Instant now) {
         return replica.state().role().is(PRIMARY);
     }
 
-    /** A part of a group keeps the reports of the whole group, so they are filtered here. */
+    /**
+     * A part of a group keeps the reports of the whole group, so they are filtered here. A late
+     * heartbeat must not drop a repair, because no event follows when the next one arrives. The
+     * agent checks the current state before it acts.
+     */
     private Stream<NodeReport> current() {
         return replication.reports().stream()
-                .filter(replica -> replica.countsAt(now, Freshness.PROOF))
+                .filter(replica -> replica.isCurrentAt(now, Freshness.REPORT))
                 .filter(replica -> !replication.vmsOf(replica.state().resource()).isEmpty());
     }
 }

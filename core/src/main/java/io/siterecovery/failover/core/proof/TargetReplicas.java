@@ -12,8 +12,11 @@ import static io.siterecovery.events.drbd.Role.PRIMARY;
 import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
 import io.siterecovery.failover.core.proof.EmergencyProof.Situation;
-import io.siterecovery.failover.core.proof.Replication.Beat;
+import io.siterecovery.failover.core.proof.Replication.Heartbeat;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
+import io.siterecovery.failover.core.refusal.ReplicaIssue;
+import io.siterecovery.failover.core.refusal.ReplicaIssue.LinkProblem;
+import io.siterecovery.failover.core.refusal.ReplicaIssue.NodeProblem;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,30 +29,32 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Sorts the replicas of one resource at the target of an emergency into fit ones, from which a VM
- * could run, and others with their flaws. One fit replica is enough to save the VM.
+ * Divides the replicas of one resource at the target of an emergency failover into usable ones,
+ * from which a VM could run, and those with problems. One usable replica is enough to recover the
+ * VM.
  */
 final class TargetReplicas {
 
     /**
-     * @param never rule N forbids the start because of this flaw while no other replica is fit
+     * @param never rule N forbids the start because of this problem, unless another replica is
+     *     usable
      */
-    record Flaw(String node, String what, boolean mayPass, boolean never) {}
+    record Problem(String node, ReplicaIssue issue, boolean isTransient, boolean never) {}
 
     private final Situation at;
     private final String resource;
     private final Set<Integer> numbers;
-    private final List<NodeReport> heard = new ArrayList<>();
-    private final List<NodeReport> fit = new ArrayList<>();
-    private final List<Flaw> flaws = new ArrayList<>();
+    private final List<NodeReport> reporting = new ArrayList<>();
+    private final List<NodeReport> usable = new ArrayList<>();
+    private final List<Problem> problems = new ArrayList<>();
     private final DataAge age;
     private final LostPeers lostPeers;
 
     /** Replicas that lack writes which another host of the target has. */
     private final List<NodeReport> older = new ArrayList<>();
 
-    /** Hosts with a lasting flaw. They are passed over, because another replica may soon be fit. */
-    private final Set<String> hostsWithLastingFlaws = new TreeSet<>();
+    /** Nodes with a permanent problem. They are skipped, because another may soon be usable. */
+    private final Set<String> hostsWithPermanentProblems = new TreeSet<>();
 
     TargetReplicas(Situation at, String resource) {
         this.at = at;
@@ -57,49 +62,49 @@ final class TargetReplicas {
         this.numbers = at.replication().numbersOf(resource);
         for (NodeReport report : at.replication().reportsOf(resource, at.target())) {
             if (disks(report).findAny().isPresent()) {
-                hear(report);
+                register(report);
             }
         }
         this.age = new DataAge(at.replication().reportsOf(resource, at.source()), at.now());
-        this.lostPeers = new LostPeers(at, resource, heard);
-        heard.forEach(this::assess);
+        this.lostPeers = new LostPeers(at, resource, reporting);
+        reporting.forEach(this::assess);
         setOlderOnesAside();
         waitForUncertainReplicas();
     }
 
     boolean areUnknown() {
-        return heard.isEmpty() && flaws.isEmpty();
+        return reporting.isEmpty() && problems.isEmpty();
     }
 
-    /** Reports that count now, of fit replicas and of others. */
-    List<NodeReport> heard() {
-        return heard;
+    /** The current reports of all replicas, usable or not. */
+    List<NodeReport> reporting() {
+        return reporting;
     }
 
     LostPeers lostPeers() {
         return lostPeers;
     }
 
-    List<NodeReport> fit() {
-        return fit;
+    List<NodeReport> usable() {
+        return usable;
     }
 
-    List<Flaw> flaws() {
-        return flaws;
+    List<Problem> problems() {
+        return problems;
     }
 
-    Set<String> hostsWithLastingFlaws() {
-        return hostsWithLastingFlaws;
+    Set<String> hostsWithPermanentProblems() {
+        return hostsWithPermanentProblems;
     }
 
-    /** With {@code force: true}, the other hosts are passed over as soon as one replica is fit. */
-    boolean mayPassOverOthers() {
-        return hasEnoughFit() && !mayNewerHostReturn();
+    /** With {@code force: true}, the other nodes are skipped as soon as one replica is usable. */
+    boolean maySkipOthers() {
+        return hasEnoughUsable() && !mayNewerHostReturn();
     }
 
-    /** Whether flaws of other hosts can only delay the start, and not prevent it. */
-    boolean hasEnoughFit() {
-        return at.confirmed() && !fit.isEmpty();
+    /** Whether problems of other nodes can only delay the start, and not prevent it. */
+    boolean hasEnoughUsable() {
+        return at.confirmed() && !usable.isEmpty();
     }
 
     /**
@@ -108,53 +113,54 @@ final class TargetReplicas {
      * data.
      */
     private boolean mayNewerHostReturn() {
-        return fit.stream().noneMatch(this::acceptsWrites)
+        return usable.stream().noneMatch(this::acceptsWrites)
                 && at.replication().reportsOf(resource, at.target()).stream()
                         .filter(
                                 report ->
                                         report.hasDisk()
-                                                && !heard.contains(report)
+                                                && !reporting.contains(report)
                                                 && mayReportSoon(report))
                         .anyMatch(
-                                silent ->
-                                        fit.stream()
+                                unreachable ->
+                                        usable.stream()
                                                 .noneMatch(
                                                         r ->
                                                                 LostPeers.isConnected(
-                                                                        r, silent.node())));
+                                                                        r, unreachable.node())));
     }
 
-    /** An agent may fail to read DRBD for ever, so that is waited for only if its data is newer. */
+    /** An agent may never manage to read DRBD, so it is awaited only if its data is newer. */
     private boolean mayReportSoon(NodeReport report) {
-        return report.beat() instanceof Beat.Heard beat
-                && beat.moduleLoaded()
-                && Freshness.REPORT.isAlive(beat.appendedAt(), at.now())
-                && (beat.complete() || fit.stream().allMatch(other -> age.isOlder(other, report)));
+        return report.heartbeat() instanceof Heartbeat.Received heartbeat
+                && heartbeat.moduleLoaded()
+                && Freshness.REPORT.isAlive(heartbeat.appendedAt(), at.now())
+                && (heartbeat.complete()
+                        || usable.stream().allMatch(other -> age.isOlder(other, report)));
     }
 
     /**
-     * Whether the flaw may soon be no obstacle: it disappears by itself, or another replica becomes
-     * fit and is enough.
+     * Whether the problem may be transient: it clears automatically, or another replica becomes
+     * usable and is enough.
      */
-    boolean mayPass(Flaw flaw) {
-        return flaw.mayPass() || mayOneBecomeFit(_ -> true);
+    boolean isTransient(Problem flaw) {
+        return flaw.isTransient() || mayOneBecomeUsable(_ -> true);
     }
 
-    /** Whether another host has only flaws that may pass, such as a late report. */
-    boolean mayAnotherBecomeFit(NodeReport report) {
-        return mayOneBecomeFit(
-                node -> !node.equals(report.node()) && !hostsWithLastingFlaws.contains(node));
+    /** Whether another node has only transient problems, such as a late report. */
+    boolean mayAnotherBecomeUsable(NodeReport report) {
+        return mayOneBecomeUsable(
+                node -> !node.equals(report.node()) && !hostsWithPermanentProblems.contains(node));
     }
 
     /** One host is enough only with {@code force: true}. */
-    private boolean mayOneBecomeFit(Predicate<String> hosts) {
+    private boolean mayOneBecomeUsable(Predicate<String> hosts) {
         return at.confirmed()
-                && flaws.stream()
+                && problems.stream()
                         .filter(flaw -> hosts.test(flaw.node()))
-                        .collect(Collectors.groupingBy(Flaw::node))
+                        .collect(Collectors.groupingBy(Problem::node))
                         .values()
                         .stream()
-                        .anyMatch(of -> of.stream().allMatch(Flaw::mayPass));
+                        .anyMatch(of -> of.stream().allMatch(Problem::isTransient));
     }
 
     /**
@@ -174,8 +180,9 @@ final class TargetReplicas {
      * know there that writes are missing.
      */
     private void setOlderOnesAside() {
-        for (NodeReport report : List.copyOf(fit)) {
-            heard.stream()
+        for (NodeReport report : List.copyOf(usable)) {
+            reporting.stream()
+                    .filter(other -> !other.node().equals(report.node()))
                     .filter(other -> disks(other).allMatch(TargetReplicas::mayBeLatest))
                     .filter(other -> age.isOlder(report, other))
                     .findFirst()
@@ -184,12 +191,12 @@ final class TargetReplicas {
     }
 
     private void setAside(NodeReport report, NodeReport newer) {
-        fit.remove(report);
+        usable.remove(report);
         older.add(report);
-        String what =
-                "%s: its data is older than on %s, to which it is not connected"
-                        .formatted(report.node(), newer.node());
-        flaws.add(new Flaw(report.node(), what, false, true));
+        ReplicaIssue issue =
+                new ReplicaIssue.OnLink(
+                        report.node(), newer.node(), LinkProblem.PEER_HAS_NEWER_DATA);
+        problems.add(new Problem(report.node(), issue, false, true));
     }
 
     private static boolean mayBeLatest(Volume disk) {
@@ -227,19 +234,19 @@ final class TargetReplicas {
     }
 
     /**
-     * Whether a fit replica has all data that this one has, and more: what is wrong here then says
-     * nothing about the data with which a VM would start.
+     * Whether a usable replica has strictly newer data than this one. A problem here then does not
+     * affect the data that a VM would start with.
      */
     boolean isSurpassed(NodeReport report) {
-        return fit.stream().anyMatch(other -> age.isOlder(report, other));
+        return usable.stream().anyMatch(other -> age.isOlder(report, other));
     }
 
     /**
-     * Whether the replica copies a fit one that had not lost this peer as it did: both then have
-     * the data of the last Primary.
+     * Whether the replica is connected to a usable one that is not StandAlone toward this peer.
+     * Both then have the data of the last Primary.
      */
     boolean followsAnother(NodeReport report, String peer) {
-        return fit.stream()
+        return usable.stream()
                 .filter(other -> LostPeers.isConnected(report, other.node()))
                 .anyMatch(other -> !isStandAlone(other, peer));
     }
@@ -250,72 +257,73 @@ final class TargetReplicas {
     }
 
     /**
-     * Whether a disk is Outdated, so newer data exists, and no host of the target is known to have
-     * that data. DRBD has marked the disk because another replica was still connected to the
-     * Primary: a fit one that lost the source no earlier.
+     * Whether a disk is Outdated, so newer data exists, and no target node is known to have that
+     * data. DRBD marked the disk because another replica was still connected to the Primary; a
+     * usable one qualifies if it lost the source no earlier.
      */
     boolean isBehind(NodeReport report) {
         return disks(report)
                         .filter(disk -> disk.disk().is(OUTDATED))
                         .anyMatch(disk -> !hasCompletePeer(report.state(), disk, this::isAtTarget))
-                && fit.stream().noneMatch(other -> age.isAsRecent(other, report));
+                && usable.stream().noneMatch(other -> age.isAsRecent(other, report));
     }
 
     /**
-     * While one replica may soon be fit, lasting flaws of other hosts must not end the wait for it.
+     * While one replica may soon be usable, permanent problems of other nodes must not end the
+     * wait.
      */
     private void waitForUncertainReplicas() {
-        List<String> heardHosts = heard.stream().map(NodeReport::node).toList();
-        if (fit.isEmpty() && mayOneBecomeFit(heardHosts::contains)) {
-            flaws.stream()
-                    .filter(flaw -> !flaw.mayPass())
-                    .map(Flaw::node)
-                    .forEach(hostsWithLastingFlaws::add);
-            flaws.replaceAll(flaw -> new Flaw(flaw.node(), flaw.what(), true, flaw.never()));
+        List<String> heardHosts = reporting.stream().map(NodeReport::node).toList();
+        if (usable.isEmpty() && mayOneBecomeUsable(heardHosts::contains)) {
+            problems.stream()
+                    .filter(flaw -> !flaw.isTransient())
+                    .map(Problem::node)
+                    .forEach(hostsWithPermanentProblems::add);
+            problems.replaceAll(flaw -> new Problem(flaw.node(), flaw.issue(), true, flaw.never()));
         }
     }
 
-    private void hear(NodeReport report) {
-        if (!report.countsAt(at.now(), Freshness.PROOF)) {
-            String silence = report.silence(at.now(), Freshness.PROOF);
-            flaws.add(new Flaw(report.node(), silence, mayComeBack(report), false));
+    private void register(NodeReport report) {
+        if (!report.isCurrentAt(at.now(), Freshness.PROOF)) {
+            ReplicaIssue issue = report.whyNotCurrent(at.now(), Freshness.PROOF);
+            problems.add(new Problem(report.node(), issue, mayComeBack(report), false));
         } else {
-            heard.add(report);
+            reporting.add(report);
         }
     }
 
     private void assess(NodeReport report) {
-        List<Flaw> own = flaws(report);
+        List<Problem> own = problems(report);
         if (own.isEmpty()) {
-            fit.add(report);
+            usable.add(report);
         }
-        flaws.addAll(own);
+        problems.addAll(own);
     }
 
     /**
-     * A host that has been silent for longer is not waited for, unless all hosts of the target are
-     * silent: then their records are late, and say nothing about a single host.
+     * A node that has not reported for a while is not awaited, unless no target node is reporting.
+     * In that case all records are late, which says nothing about a single node.
      */
     private boolean mayComeBack(NodeReport report) {
-        return switch (report.beat()) {
-            case Beat.Silent _ -> true;
-            case Beat.Heard heard ->
+        return switch (report.heartbeat()) {
+            case Heartbeat.Missing _ -> true;
+            case Heartbeat.Received heard ->
                     heard.moduleLoaded()
                             && (Freshness.REPORT.isAlive(heard.appendedAt(), at.now())
-                                    || allAreSilent());
+                                    || noneIsReporting());
         };
     }
 
-    private boolean allAreSilent() {
+    private boolean noneIsReporting() {
         return at.replication().reports().stream()
                 .filter(r -> r.cluster().equals(at.target()))
-                .noneMatch(r -> r.countsAt(at.now(), Freshness.REPORT));
+                .noneMatch(r -> r.isCurrentAt(at.now(), Freshness.REPORT));
     }
 
-    private List<Flaw> flaws(NodeReport report) {
+    private List<Problem> problems(NodeReport report) {
         DrbdResourceState state = report.state();
         String node = report.node();
-        List<Flaw> own = new ArrayList<>();
+        List<Problem> own = new ArrayList<>();
         if (!mayBeForced(report)) {
             disks(report)
                     .filter(disk -> !disk.disk().is(UP_TO_DATE))
@@ -331,40 +339,29 @@ final class TargetReplicas {
             own.add(suspended(node, state.suspended()));
         }
         if (Boolean.TRUE.equals(state.forceIoFailures())) {
-            own.add(new Flaw(node, node + ": I/O failures are forced", false, true));
+            own.add(new Problem(node, report.issue(NodeProblem.IO_FAILURES_FORCED), false, true));
         }
         return own;
     }
 
     /** LINSTOR suspends writes for each snapshot, for some seconds at most. */
-    private Flaw suspended(String node, List<String> why) {
-        String what = "%s: I/O is suspended (%s)".formatted(node, String.join(",", why));
-        return why.contains("user")
-                ? new Flaw(
-                        node,
-                        "%s; if no snapshot is being made, type there: %s"
-                                .formatted(what, DrbdCommands.resume(resource)),
-                        true,
-                        true)
-                : new Flaw(node, what, false, true);
+    private Problem suspended(String node, List<String> why) {
+        boolean bySnapshot = why.contains("user");
+        Optional<String> resumable = bySnapshot ? Optional.of(resource) : Optional.empty();
+        return new Problem(
+                node, new ReplicaIssue.IoSuspended(node, why, resumable), bySnapshot, true);
     }
 
-    private Flaw incomplete(NodeReport report, Volume disk) {
+    private Problem incomplete(NodeReport report, Volume disk) {
         String node = report.node();
         boolean isElsewhere = hasCompletePeer(report.state(), disk, _ -> true);
         if (disk.disk().is(DISKLESS)) {
-            String what = "%s: its disk of volume %d has failed".formatted(node, disk.volume());
-            return isElsewhere
-                    ? new Flaw(node, what, true, false)
-                    : new Flaw(node, what + " and no connected peer has the data", true, true);
+            ReplicaIssue issue = new ReplicaIssue.VolumeFailed(node, disk.volume(), isElsewhere);
+            return new Problem(node, issue, true, !isElsewhere);
         }
         return disk.disk().is(INCONSISTENT) && !isElsewhere
-                ? new Flaw(
-                        node,
-                        node + ": disk is Inconsistent and no connected peer has the data",
-                        false,
-                        true)
-                : new Flaw(node, node + ": has no disk that is UpToDate", true, false);
+                ? new Problem(node, report.issue(NodeProblem.INCONSISTENT), false, true)
+                : new Problem(node, report.issue(NodeProblem.NOT_UP_TO_DATE), true, false);
     }
 
     /**
@@ -372,7 +369,7 @@ final class TargetReplicas {
      * could not be demoted, and would stay Primary after that VM has stopped.
      */
     List<NodeReport> stillPromoted() {
-        return heard.stream()
+        return reporting.stream()
                 .filter(report -> at.from().isPresent() && report.state().role().is(PRIMARY))
                 .filter(
                         report ->
@@ -397,7 +394,7 @@ final class TargetReplicas {
      */
     boolean mayBeForced(NodeReport report) {
         return at.confirmed()
-                && (!at.sourceAnswers() || lostPeers.areMissing() || isConnectedToSource(report))
+                && (!at.sourceReachable() || lostPeers.areMissing() || isConnectedToSource(report))
                 && disks(report)
                         .allMatch(
                                 v ->
@@ -427,10 +424,11 @@ final class TargetReplicas {
     }
 
     private boolean mayHaveJustFailed(NodeReport report) {
-        return report.beat() instanceof Beat.Heard beat
-                && (!beat.moduleLoaded()
-                        || (!Freshness.PROOF.isAlive(beat.appendedAt(), at.now())
-                                && beat.appendedAt()
+        return report.heartbeat() instanceof Heartbeat.Received heartbeat
+                && (!heartbeat.moduleLoaded()
+                        || (!Freshness.PROOF.isAlive(heartbeat.appendedAt(), at.now())
+                                && heartbeat
+                                        .appendedAt()
                                         .plus(SiteLink.NOTICED_WITHIN)
                                         .isAfter(at.now())));
     }
@@ -441,11 +439,11 @@ final class TargetReplicas {
     }
 
     /**
-     * Whether no fit replica is certain to have the latest data. Then a user has to confirm it to
-     * DRBD on the node.
+     * Whether no usable replica is certain to have the latest data. A user then has to confirm it
+     * to DRBD on the node.
      */
     boolean needConfirmation() {
-        return !fit.isEmpty() && fit.stream().allMatch(this::isUncertain);
+        return !usable.isEmpty() && usable.stream().allMatch(this::isUncertain);
     }
 
     private boolean isUncertain(NodeReport report) {
@@ -456,8 +454,8 @@ final class TargetReplicas {
     }
 
     /**
-     * A quorum excludes only hosts that are not connected. A connected host of the source may open
-     * the disk for a VM at any moment, and its API server, which could forbid that, is silent.
+     * A quorum excludes only nodes that are not connected. A connected source node may open the
+     * disk for a VM at any time, and its API server, which could prevent that, is unreachable.
      */
     Optional<ProofGap> sharesItsQuorum(NodeReport here) {
         return at.replication().reportsOf(resource, at.source()).stream()
@@ -466,13 +464,13 @@ final class TargetReplicas {
                 .findFirst()
                 .map(
                         node ->
-                                ProofGap.forNow(
-                                        "is connected to %s, which may start VMs at any moment"
-                                                .formatted(node)));
+                                new ReplicaIssue.OnLink(
+                                        here.node(), node, LinkProblem.PEER_MAY_START_VMS))
+                .map(ProofGap::transientForGroup);
     }
 
     boolean areConnectedToSource() {
-        return heard.stream().anyMatch(this::isConnectedToSource);
+        return reporting.stream().anyMatch(this::isConnectedToSource);
     }
 
     private boolean isConnectedToSource(NodeReport here) {

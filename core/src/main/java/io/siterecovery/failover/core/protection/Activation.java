@@ -3,8 +3,8 @@ package io.siterecovery.failover.core.protection;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.ACTIVATING;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.CUTTING_OVER;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.FAILED;
-import static io.siterecovery.failover.core.protection.ProtectionPolicy.LONGEST_SILENCE;
-import static io.siterecovery.failover.core.protection.ProtectionPolicy.LONGEST_STOP;
+import static io.siterecovery.failover.core.protection.ProtectionPolicy.MAX_SILENCE;
+import static io.siterecovery.failover.core.protection.ProtectionPolicy.MAX_STOP;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.PROTECTED;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.RECHECK;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.STARTING;
@@ -13,10 +13,10 @@ import static io.siterecovery.failover.core.protection.ProtectionPolicy.UNDOING;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.UNDONE;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.disconnected;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.isOver;
-import static io.siterecovery.failover.core.protection.ProtectionPolicy.kept;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.minutes;
-import static io.siterecovery.failover.core.protection.ProtectionPolicy.operatorWords;
-import static io.siterecovery.failover.core.protection.ProtectionPolicy.say;
+import static io.siterecovery.failover.core.protection.ProtectionPolicy.operatorMessage;
+import static io.siterecovery.failover.core.protection.ProtectionPolicy.protectedMessage;
+import static io.siterecovery.failover.core.protection.ProtectionPolicy.report;
 
 import io.siterecovery.failover.core.protection.ProtectionObservation.Machine;
 import io.siterecovery.failover.core.protection.ProtectionObservation.Replica;
@@ -25,11 +25,11 @@ import io.siterecovery.failover.core.protection.ProtectionObservation.Volume;
 import io.siterecovery.failover.core.protection.ProtectionStep.AdoptFrontends;
 import io.siterecovery.failover.core.protection.ProtectionStep.Disks;
 import io.siterecovery.failover.core.protection.ProtectionStep.Enter;
-import io.siterecovery.failover.core.protection.ProtectionStep.Rest;
 import io.siterecovery.failover.core.protection.ProtectionStep.SetCutover;
 import io.siterecovery.failover.core.protection.ProtectionStep.StartAsBefore;
 import io.siterecovery.failover.core.protection.ProtectionStep.StartOn;
 import io.siterecovery.failover.core.protection.ProtectionStep.StopVm;
+import io.siterecovery.failover.core.protection.ProtectionStep.Wait;
 import io.siterecovery.model.ProtectionRequestStatus;
 import io.siterecovery.model.ProtectionRequestStatus.Disk;
 import java.time.Duration;
@@ -41,99 +41,97 @@ import java.util.Optional;
 /**
  * Decides how a VM is restarted on its replicated disks.
  *
- * <p>No write is lost: the VM gets its frontend claims only while it is stopped, and only after the
- * operator has taken over all earlier writes. The operator's report counts for one stop of the VM,
- * which the VM's generation identifies: if the VM was started since, the step begins again.
+ * <p>No write is lost: the VM is switched to its frontend PVCs only while it is stopped, and only
+ * after the DRBD Operator has copied all earlier writes. The operator's report is valid for one
+ * stop, identified by the VM's generation. If the VM has been started since, the step restarts.
  */
 final class Activation {
 
     /** How long a stopped VM waits for the connection to the other cluster. */
-    private static final Duration LONGEST_CUT = Duration.ofSeconds(30);
+    private static final Duration MAX_CUT = Duration.ofSeconds(30);
 
-    static ProtectionStep next(ProtectionRequestStatus status, ProtectionObservation seen) {
-        if (!(seen.vm() instanceof Machine.Seen vm)) {
-            return withoutVm(status, seen);
+    static ProtectionStep next(ProtectionRequestStatus status, ProtectionObservation observed) {
+        if (!(observed.vm() instanceof Machine.Seen vm)) {
+            return withoutVm(status, observed);
         }
         return switch (Objects.requireNonNullElse(status.step(), STOPPING)) {
-            case STOPPING -> stopping(status, vm, seen);
-            case CUTTING_OVER -> cuttingOver(status, vm, seen);
-            case STARTING -> starting(status, vm, seen);
-            default -> undoing(status, vm, seen);
+            case STOPPING -> stopping(status, vm, observed);
+            case CUTTING_OVER -> cuttingOver(status, vm, observed);
+            case STARTING -> starting(status, vm, observed);
+            default -> undoing(status, vm, observed);
         };
     }
 
     private static ProtectionStep withoutVm(
-            ProtectionRequestStatus status, ProtectionObservation seen) {
-        return seen.vm() instanceof Machine.Gone
+            ProtectionRequestStatus status, ProtectionObservation observed) {
+        return observed.vm() instanceof Machine.Gone
                 ? new Enter(
                         status.in(
                                 FAILED,
                                 UNDONE,
-                                "the VM was deleted; delete this request, too",
-                                seen.now()))
-                : say(status, status.cluster() + " does not answer", seen);
+                                "the VM was deleted; delete this ProtectionRequest",
+                                observed.now()))
+                : report(status, status.cluster() + " is unreachable", observed);
     }
 
     private static ProtectionStep stopping(
-            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation seen) {
-        if (isOver(status, LONGEST_STOP, seen)) {
-            return undo(status, "the VM did not stop within " + minutes(LONGEST_STOP), seen);
+            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation observed) {
+        if (isOver(status, MAX_STOP, observed)) {
+            return undo(status, "the VM did not stop within " + minutes(MAX_STOP), observed);
         }
         if (vm.use() != Use.OWN) {
-            return undo(status, "the VM's disks were changed meanwhile", seen);
+            return undo(status, "the VM's disks were changed during activation", observed);
         }
-        if (seen.any(Replica::isCutOver)) {
-            // An earlier attempt opened the claims. The operator's report on it does not count for
-            // this one.
+        if (observed.any(Replica::isCutOver)) {
+            // An earlier attempt opened the PVCs, and the operator's report for it is stale.
             return new SetCutover(false);
         }
         if (!vm.halted()) {
             return new StopVm();
         }
-        if (!vm.stopped() || !seen.all(Replica::isClosed)) {
-            return new Rest(seen.now().plus(RECHECK));
+        if (!vm.stopped() || !observed.all(Replica::isClosed)) {
+            return new Wait(observed.now().plus(RECHECK));
         }
         return new Enter(
                 status.stoppedAt(vm.generation())
                         .in(
                                 ACTIVATING,
                                 CUTTING_OVER,
-                                "the VM is stopped; the DRBD Operator takes over its last writes",
-                                seen.now()));
+                                "the VM is stopped; the DRBD Operator is copying its last writes",
+                                observed.now()));
     }
 
     private static ProtectionStep cuttingOver(
-            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation seen) {
+            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation observed) {
         if (isStartedSince(status, vm)) {
-            return again(status, seen);
+            return again(status, observed);
         }
-        if (seen.operatorFault().isPresent()) {
-            return undo(status, seen.operatorFault().get(), seen);
+        if (observed.operatorFault().isPresent()) {
+            return undo(status, observed.operatorFault().get(), observed);
         }
-        if (seen.any(Replica::isDisconnected) && isOver(status, LONGEST_CUT, seen)) {
-            return undo(status, disconnected(seen), seen);
+        if (observed.any(Replica::isDisconnected) && isOver(status, MAX_CUT, observed)) {
+            return undo(status, disconnected(observed), observed);
         }
-        if (isOver(status, LONGEST_STOP, seen)) {
+        if (isOver(status, MAX_STOP, observed)) {
             return undo(
                     status,
-                    "the DRBD Operator did not open the frontend claims within "
-                            + minutes(LONGEST_STOP)
-                            + operatorWords(seen),
-                    seen);
+                    "the DRBD Operator did not open the frontend PVCs within "
+                            + minutes(MAX_STOP)
+                            + operatorMessage(observed),
+                    observed);
         }
-        if (!seen.all(Replica::isCutOver)) {
+        if (!observed.all(Replica::isCutOver)) {
             return new SetCutover(true);
         }
-        if (!seen.allHere(Replica::isOpen)) {
-            return new Rest(seen.now().plus(RECHECK));
+        if (!observed.allHere(Replica::isOpen)) {
+            return new Wait(observed.now().plus(RECHECK));
         }
-        Optional<List<Disk>> disks = withFrontends(seen.volumes());
+        Optional<List<Disk>> disks = withFrontends(observed.volumes());
         if (disks.isEmpty()) {
             return undo(
                     status,
-                    "the DRBD Operator has to name the same frontendPVC on both clusters, and a"
-                            + " drbdResource",
-                    seen);
+                    "the DRBD Operator must report the same frontendPVC and drbdResource on both clusters",
+                    observed);
         }
         return new Enter(
                 status.withDisks(disks.get())
@@ -141,12 +139,12 @@ final class Activation {
                                 ACTIVATING,
                                 STARTING,
                                 "starting the VM on its replicated disks",
-                                seen.now()));
+                                observed.now()));
     }
 
     /**
-     * Empty if the clusters have different names for a frontend claim: the VM could not start on
-     * the other one.
+     * Empty if a frontend PVC has different names on the two clusters, because the VM could then
+     * not start on the other one.
      */
     private static Optional<List<Disk>> withFrontends(List<Volume> volumes) {
         List<Disk> disks = new ArrayList<>();
@@ -165,58 +163,62 @@ final class Activation {
     }
 
     private static ProtectionStep starting(
-            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation seen) {
+            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation observed) {
         if (vm.use() == Use.OWN) {
             if (isStartedSince(status, vm)) {
-                return again(status, seen);
+                return again(status, observed);
             }
-            return seen.allHere(Replica::isOpen)
+            return observed.allHere(Replica::isOpen)
                     ? new StartOn(Disks.FRONTEND)
-                    : undo(status, "the DRBD Operator closed the frontend claims again", seen);
+                    : undo(
+                            status,
+                            "the DRBD Operator closed the frontend PVCs unexpectedly",
+                            observed);
         }
-        if (!seen.isAdopted()) {
+        if (!observed.isAdopted()) {
             return new AdoptFrontends();
         }
         if (vm.meantToRun() && !vm.running()) {
-            return say(
+            return report(
                     status,
-                    "the VM has its replicated disks and is starting"
+                    "the VM is starting on its replicated disks"
                             + vm.problem().map(why -> ": " + why).orElse("")
-                            + tainted(status, seen),
-                    seen);
+                            + tainted(status, observed),
+                    observed);
         }
-        if (!seen.all(Replica::isOpen)) {
-            return say(
-                    status, "the VM runs; its last writes are copied to the other cluster", seen);
+        if (!observed.all(Replica::isOpen)) {
+            return report(
+                    status,
+                    "the VM is running; its last writes are being synced to the other cluster",
+                    observed);
         }
-        return new Enter(status.in(PROTECTED, null, kept(status), seen.now()));
+        return new Enter(status.in(PROTECTED, null, protectedMessage(status), observed.now()));
     }
 
-    private static String tainted(ProtectionRequestStatus status, ProtectionObservation seen) {
-        return isOver(status, LONGEST_SILENCE, seen)
-                ? ". Nodes with the taint siterecovery.trilio.io/not-ready take no VM until their"
+    private static String tainted(ProtectionRequestStatus status, ProtectionObservation observed) {
+        return isOver(status, MAX_SILENCE, observed)
+                ? ". VMs cannot be scheduled on nodes with the taint siterecovery.trilio.io/not-ready until their"
                         + " DRBD resources are connected"
                 : "";
     }
 
     private static ProtectionStep undoing(
-            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation seen) {
-        if (seen.volumes().stream().anyMatch(volume -> volume.here().isCutOver())) {
+            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation observed) {
+        if (observed.volumes().stream().anyMatch(volume -> volume.here().isCutOver())) {
             return new SetCutover(false);
         }
         if (vm.halted() && vm.meantToRun()) {
             return new StartAsBefore();
         }
-        if (seen.any(Replica::isCutOver)) {
+        if (observed.any(Replica::isCutOver)) {
             return new SetCutover(false);
         }
         return new Enter(
                 status.in(
                         FAILED,
                         UNDONE,
-                        status.message()
-                                + ". To try again, delete this request and create it again",
-                        seen.now()));
+                        status.message() + ". To retry, delete and recreate this ProtectionRequest",
+                        observed.now()));
     }
 
     /** Whether the VM may have written to its own disks since it was seen stopped. */
@@ -225,20 +227,23 @@ final class Activation {
     }
 
     private static ProtectionStep again(
-            ProtectionRequestStatus status, ProtectionObservation seen) {
+            ProtectionRequestStatus status, ProtectionObservation observed) {
         return new Enter(
                 status.in(
                         ACTIVATING,
                         STOPPING,
-                        "the VM was started meanwhile; it is stopped again to change its disks",
-                        seen.now()));
+                        "the VM was started during activation; stopping it again to switch its disks",
+                        observed.now()));
     }
 
     private static ProtectionStep undo(
-            ProtectionRequestStatus status, String why, ProtectionObservation seen) {
+            ProtectionRequestStatus status, String why, ProtectionObservation observed) {
         return new Enter(
                 status.in(
-                        ACTIVATING, UNDOING, why + "; the VM has its own disks again", seen.now()));
+                        ACTIVATING,
+                        UNDOING,
+                        why + "; rolled back to the VM's original disks",
+                        observed.now()));
     }
 
     private Activation() {}

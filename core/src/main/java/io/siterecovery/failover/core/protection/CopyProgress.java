@@ -12,14 +12,14 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * How much of a VM's disks is copied, in whole percent, so that the status is not written too
- * often.
- */
+/** Initial sync progress of a VM's disks, in whole percent to limit status writes. */
 public record CopyProgress(long total, long left) {
 
     /** If the percentage does not change for this long, users are told to check the connection. */
     static final Duration STALLED = Duration.ofMinutes(10);
+
+    /** The DRBD Operator may report several times a second, and each update is a status write. */
+    private static final Duration UPDATE_INTERVAL = Duration.ofSeconds(5);
 
     private static final String CONDITION = "Syncing";
     private static final double GIB = 1L << 30;
@@ -59,14 +59,14 @@ public record CopyProgress(long total, long left) {
         String amount = percent() + " % copied";
         if (before != null
                 && before.reason().equals(reason)
-                && before.message().startsWith(amount)) {
+                && (before.message().startsWith(amount) || isRecent(before, now))) {
             return status;
         }
         String message =
                 copying
                         ? amount
                                 + String.format(Locale.ROOT, ", %.1f GiB left", left / GIB)
-                                + rest.map(time -> ", about " + words(time)).orElse("")
+                                + rest.map(time -> ", about " + format(time)).orElse("")
                         : amount;
         Condition condition =
                 new Condition(CONDITION, copying ? "True" : "False", reason, message, now, null);
@@ -78,6 +78,11 @@ public record CopyProgress(long total, long left) {
         return shown(status).map(Condition::lastTransitionTime);
     }
 
+    private static boolean isRecent(Condition condition, Instant now) {
+        Instant updated = condition.lastTransitionTime();
+        return updated != null && now.isBefore(updated.plus(UPDATE_INTERVAL));
+    }
+
     private static Optional<Condition> shown(ProtectionRequestStatus status) {
         List<Condition> conditions = status.conditions();
         return conditions == null
@@ -85,7 +90,7 @@ public record CopyProgress(long total, long left) {
                 : conditions.stream().filter(c -> c.type().equals(CONDITION)).findFirst();
     }
 
-    private static String words(Duration time) {
+    private static String format(Duration time) {
         return time.toMinutes() < 1
                 ? Math.max(1, time.toSeconds()) + " s"
                 : time.toHours() < 2 ? time.toMinutes() + " minutes" : time.toHours() + " hours";

@@ -17,10 +17,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Decides whether a VM can be protected. The answer lists all reasons against it, not only the
- * first.
- */
+/** Decides whether a VM can be protected, and reports all errors rather than only the first. */
 public final class Eligibility {
 
     /** A DRBDReplicationPolicy of the deployment. */
@@ -32,7 +29,7 @@ public final class Eligibility {
      * @param state it has the state of a VM's TPM and firmware
      * @param user another VM that uses it as a disk
      */
-    public record Claim(
+    public record Pvc(
             String phase,
             @Nullable String storageClass,
             String volumeMode,
@@ -52,13 +49,13 @@ public final class Eligibility {
      * @param targetClasses storage classes of the target; empty if they are not known
      */
     public record Subject(
-            ProtectionRequestSpec order,
+            ProtectionRequestSpec request,
             Optional<String> source,
             String target,
             boolean namespaceIsOurs,
             Optional<String> taken,
             Optional<JsonNode> vm,
-            Map<String, Claim> claims,
+            Map<String, Pvc> claims,
             Set<String> targetClasses) {}
 
     /** The DRBDVolumes for one PVC, as they are created on each cluster. */
@@ -67,23 +64,20 @@ public final class Eligibility {
     /**
      * @param volumes by PVC; complete only if there are no faults
      */
-    public record Answer(List<String> faults, Map<String, Planned> volumes) {
+    public record Result(List<String> faults, Map<String, Planned> volumes) {
 
-        public Answer {
+        public Result {
             faults = List.copyOf(faults);
         }
     }
 
-    public static Answer of(Subject subject, List<Policy> policies) {
-        ProtectionRequestSpec order = subject.order();
+    public static Result of(Subject subject, List<Policy> policies) {
+        ProtectionRequestSpec order = subject.request();
         String vm = "VM " + order.vmName();
         if (subject.source().isEmpty()) {
             return refused(
-                    "sourceCluster %s is no cluster of this deployment; name the one in the"
-                                    .formatted(order.sourceCluster())
-                            + " DRBDReplicationPolicy on which "
-                            + vm
-                            + " runs");
+                    "sourceCluster %s is not a cluster of this deployment; set it to the cluster that runs %s, as named in the DRBDReplicationPolicy"
+                            .formatted(order.sourceCluster(), vm));
         }
         String source = subject.source().get();
         if (!subject.namespaceIsOurs()) {
@@ -117,7 +111,7 @@ public final class Eligibility {
             if (!name.isEmpty()) {
                 String where = "PVC %s for %s: ".formatted(name, vm);
                 device(guest, volume).ifPresent(fault -> faults.add(where + fault));
-                Claim claim = subject.claims().get(name);
+                Pvc claim = subject.claims().get(name);
                 claim(claim, subject).ifPresent(fault -> faults.add(where + fault));
                 if (claim != null && policy.isPresent()) {
                     mapped(claim, policy.get(), subject)
@@ -135,16 +129,16 @@ public final class Eligibility {
                 .forEach(
                         entry ->
                                 faults.add(
-                                        "PVC %s for %s: has the state of the VM's TPM or EFI, which the DRBD Operator cannot take over; switch persistent TPM and EFI off"
+                                        "PVC %s for %s: holds the VM's TPM or EFI state, which the DRBD Operator cannot replicate; disable persistent TPM and EFI"
                                                 .formatted(entry.getKey(), vm)));
         if (volumes.isEmpty() && faults.isEmpty()) {
-            faults.add(vm + " has no disk that could be protected");
+            faults.add(vm + " has no disks to protect");
         }
-        return new Answer(faults, volumes);
+        return new Result(faults, volumes);
     }
 
-    private static Answer refused(String fault) {
-        return new Answer(List.of(fault), Map.of());
+    private static Result refused(String fault) {
+        return new Result(List.of(fault), Map.of());
     }
 
     /** If several policies fit, prefers the first one that maps all storage classes. */
@@ -174,7 +168,7 @@ public final class Eligibility {
                 .forEach(
                         site ->
                                 faults.add(
-                                        "%s is no cluster of this deployment, which has %s"
+                                        "%s is not a cluster of this deployment (clusters: %s)"
                                                 .formatted(
                                                         site.name(), String.join(" and ", sites))));
         return faults;
@@ -198,8 +192,8 @@ public final class Eligibility {
                         || volume.at("/dataVolume/hotpluggable").asBoolean();
         if (plugged) {
             return Optional.of(
-                    "is hot-plugged, and the DRBD Operator cannot take it over; remove it (virtctl"
-                            + " removevolume), or make it an ordinary disk of the VM");
+                    "is hot-plugged, which the DRBD Operator does not support; remove it (virtctl"
+                            + " removevolume), or attach it as a regular disk");
         }
         for (JsonNode disk : guest.at("/domain/devices/disks")) {
             if (disk.path("name").equals(volume.path("name"))) {
@@ -210,30 +204,27 @@ public final class Eligibility {
                 }
                 if (disk.path("shareable").asBoolean()) {
                     return Optional.of(
-                            "is shareable, so other VMs may write to it; give the VM a disk of its"
-                                    + " own");
+                            "is shareable, so other VMs may write to it; give the VM a dedicated disk");
                 }
             }
         }
         return Optional.empty();
     }
 
-    private static Optional<String> claim(@Nullable Claim claim, Subject subject) {
+    private static Optional<String> claim(@Nullable Pvc claim, Subject subject) {
         if (claim == null) {
-            return Optional.of("does not exist in namespace " + subject.order().vmNamespace());
+            return Optional.of("does not exist in namespace " + subject.request().vmNamespace());
         }
         if (claim.user().isPresent()) {
             return Optional.of(
-                    "is also a disk of VM "
-                            + claim.user().get()
-                            + "; give each VM a disk of its own");
+                    "is also used by VM " + claim.user().get() + "; give each VM a dedicated disk");
         }
         return claim.phase().equals("Bound")
                 ? Optional.empty()
-                : Optional.of("is " + claim.phase() + ", not Bound; start the VM once");
+                : Optional.of("is " + claim.phase() + ", not Bound; start the VM once to bind it");
     }
 
-    private static Optional<String> mapped(Claim claim, Policy policy, Subject subject) {
+    private static Optional<String> mapped(Pvc claim, Policy policy, Subject subject) {
         Optional<String> there = classThere(claim, policy);
         if (there.isEmpty()) {
             return Optional.of(
@@ -251,14 +242,14 @@ public final class Eligibility {
                                         subject.target()));
     }
 
-    private static Optional<String> classThere(Claim claim, Policy policy) {
+    private static Optional<String> classThere(Pvc claim, Policy policy) {
         return policy.spec().storageClassMappings().stream()
                 .filter(m -> m.primaryStorageClass().equals(claim.storageClass()))
                 .map(ClassMapping::drStorageClass)
                 .findFirst();
     }
 
-    private static Planned plan(String name, Claim claim, Policy policy, Subject subject) {
+    private static Planned plan(String name, Pvc claim, Policy policy, Subject subject) {
         Site here = policy.spec().primaryCluster();
         Site there = policy.spec().drCluster();
         String protocol = Objects.requireNonNullElse(policy.spec().drbdProtocol(), "C");

@@ -61,7 +61,7 @@ public record ProtectionObservation(
     /** The VM at the cluster where it runs. */
     public sealed interface Machine {
 
-        /** The VM's cluster does not answer. */
+        /** The VM's cluster is unreachable. */
         record Unknown() implements Machine {}
 
         record Gone() implements Machine {}
@@ -73,7 +73,7 @@ public record ProtectionObservation(
          * @param running its guest runs
          * @param halted the spec keeps the VM off
          * @param meantToRun the VM is on, or was on until a protection stopped it
-         * @param problem why the VM does not start, in KubeVirt's words
+         * @param problem KubeVirt's reason why the VM does not start
          * @param elsewhere the other cluster, if the VM runs there and not here
          */
         record Seen(
@@ -94,13 +94,13 @@ public record ProtectionObservation(
     /**
      * A DRBDVolume on one cluster.
      *
-     * @param answers whether the cluster answers
+     * @param reachable whether the cluster is reachable
      * @param spec empty if the DRBDVolume does not exist
      * @param settled whether the status belongs to the present spec
      */
     public record Replica(
             String cluster,
-            boolean answers,
+            boolean reachable,
             Optional<DrbdVolumeSpec> spec,
             DrbdVolumeStatus status,
             boolean settled) {
@@ -109,7 +109,7 @@ public record ProtectionObservation(
             return spec.isPresent() && settled && phase.equals(status.phase());
         }
 
-        /** Whether no VM may use the frontend claim, and the operator has confirmed that. */
+        /** Whether the operator has confirmed that no VM can use the frontend PVC. */
         boolean isClosed() {
             return is("Synced") && !isCutOver();
         }
@@ -118,9 +118,9 @@ public record ProtectionObservation(
             return is("Ready") && isCutOver();
         }
 
-        /** A cluster that does not answer is no obstacle: it is told later. */
+        /** An unreachable cluster does not block progress; it is updated later. */
         boolean isAdoptedAs(String role) {
-            return !answers
+            return !reachable
                     || spec.filter(s -> !s.role().equals(role) || s.sourcePVC() != null).isEmpty();
         }
 
@@ -153,8 +153,7 @@ public record ProtectionObservation(
     }
 
     /**
-     * Whether the operator was told that the VM writes to its frontend claims, and on which
-     * cluster.
+     * Whether the DRBDVolumes record that the VM writes to its frontend PVCs, and on which cluster.
      */
     boolean isAdopted() {
         return volumes.stream()
@@ -175,12 +174,12 @@ public record ProtectionObservation(
                                                                 .formatted(
                                                                         volume.disk().volume(),
                                                                         replica.cluster(),
-                                                                        said(replica))))
+                                                                        reason(replica))))
                 .findFirst();
     }
 
-    private static String said(Replica replica) {
+    private static String reason(Replica replica) {
         String message = replica.status().message();
-        return message == null || message.isEmpty() ? "the operator gives no reason" : message;
+        return message == null || message.isEmpty() ? "no reason reported" : message;
     }
 }

@@ -7,7 +7,7 @@ import io.siterecovery.failover.core.protection.ProtectionStep.AdoptFrontends;
 import io.siterecovery.failover.core.protection.ProtectionStep.CreateVolumes;
 import io.siterecovery.failover.core.protection.ProtectionStep.Enter;
 import io.siterecovery.failover.core.protection.ProtectionStep.RemoveFinalizer;
-import io.siterecovery.failover.core.protection.ProtectionStep.Rest;
+import io.siterecovery.failover.core.protection.ProtectionStep.Wait;
 import io.siterecovery.model.ProtectionRequestStatus;
 import io.siterecovery.model.ProtectionRequestStatus.Disk;
 import java.time.Duration;
@@ -38,12 +38,12 @@ public final class ProtectionPolicy {
     static final String UNDONE = "Undone";
 
     /** How long the VM may take to stop, and the operator to take over its last writes. */
-    static final Duration LONGEST_STOP = Duration.ofMinutes(5);
+    static final Duration MAX_STOP = Duration.ofMinutes(5);
 
     static final Duration RECHECK = Duration.ofSeconds(1);
 
     /** How long the operator may take to report anything about a new DRBDVolume. */
-    static final Duration LONGEST_SILENCE = Duration.ofMinutes(1);
+    static final Duration MAX_SILENCE = Duration.ofMinutes(1);
 
     private static final Duration SLOW_RECHECK = Duration.ofSeconds(10);
     private static final Duration RECONNECT_TIME = Duration.ofSeconds(10);
@@ -65,38 +65,42 @@ public final class ProtectionPolicy {
         return ACTIVATING.equals(status.phase()) || (deleting && !disks(status).isEmpty());
     }
 
-    public static ProtectionStep next(ProtectionRequestStatus status, ProtectionObservation seen) {
-        if (seen.deleting()) {
-            return status.phase() == null ? new RemoveFinalizer() : Unprotection.next(status, seen);
+    public static ProtectionStep next(
+            ProtectionRequestStatus status, ProtectionObservation observed) {
+        if (observed.deleting()) {
+            return status.phase() == null
+                    ? new RemoveFinalizer()
+                    : Unprotection.next(status, observed);
         }
         return switch (Objects.requireNonNullElse(status.phase(), "")) {
-            case "" -> new Enter(status.in(PENDING, null, "not looked at yet", seen.now()));
+            case "" ->
+                    new Enter(status.in(PENDING, null, "waiting for validation", observed.now()));
             case PENDING ->
                     new Enter(
                             status.in(
                                     VALIDATING,
                                     null,
                                     "checking the VM, its disks and the DRBDReplicationPolicy",
-                                    seen.now()));
-            case VALIDATING -> validating(status, seen);
-            case CREATING -> creating(status, seen);
-            case SYNCING -> syncing(status, seen);
-            case READY -> ready(status, seen);
-            case ACTIVATING -> Activation.next(status, seen);
-            case PROTECTED -> protectedNow(status, seen);
-            default -> failed(status, seen);
+                                    observed.now()));
+            case VALIDATING -> validating(status, observed);
+            case CREATING -> creating(status, observed);
+            case SYNCING -> syncing(status, observed);
+            case READY -> ready(status, observed);
+            case ACTIVATING -> Activation.next(status, observed);
+            case PROTECTED -> protectedNow(status, observed);
+            default -> failed(status, observed);
         };
     }
 
     private static ProtectionStep validating(
-            ProtectionRequestStatus status, ProtectionObservation seen) {
-        ProtectionObservation.Validation found = seen.validation();
+            ProtectionRequestStatus status, ProtectionObservation observed) {
+        ProtectionObservation.Validation found = observed.validation();
         if (!found.faults().isEmpty()) {
             return new Enter(
-                    status.in(FAILED, null, String.join("; ", found.faults()), seen.now()));
+                    status.in(FAILED, null, String.join("; ", found.faults()), observed.now()));
         }
-        if (seen.copyWaits().isPresent()) {
-            return say(status, seen.copyWaits().get(), seen);
+        if (observed.copyWaits().isPresent()) {
+            return report(status, observed.copyWaits().get(), observed);
         }
         return new Enter(
                 status.at(found.cluster())
@@ -105,165 +109,172 @@ public final class ProtectionPolicy {
                                 CREATING,
                                 null,
                                 "creating DRBDVolumes for " + volumes(found.disks()),
-                                seen.now()));
+                                observed.now()));
     }
 
     private static ProtectionStep creating(
-            ProtectionRequestStatus status, ProtectionObservation seen) {
+            ProtectionRequestStatus status, ProtectionObservation observed) {
         Optional<Replica> silent =
-                seen.replicas().filter(r -> r.spec().isEmpty() && !r.answers()).findFirst();
+                observed.replicas().filter(r -> r.spec().isEmpty() && !r.reachable()).findFirst();
         if (silent.isPresent()) {
-            return say(status, silent.get().cluster() + " does not answer", seen);
+            return report(status, silent.get().cluster() + " is unreachable", observed);
         }
-        if (seen.any(replica -> replica.spec().isEmpty())) {
+        if (observed.any(replica -> replica.spec().isEmpty())) {
             return new CreateVolumes();
         }
-        return new Enter(status.in(SYNCING, null, copying(status), seen.now()));
+        return new Enter(status.in(SYNCING, null, copying(status), observed.now()));
     }
 
     private static ProtectionStep syncing(
-            ProtectionRequestStatus status, ProtectionObservation seen) {
-        if (seen.operatorFault().isPresent()) {
-            return new Enter(status.in(FAILED, null, unprovided(seen), seen.now()));
-        }
-        if (seen.any(r -> r.answers() && r.spec().isEmpty())) {
-            return new Enter(status.in(CREATING, null, "a DRBDVolume was deleted", seen.now()));
-        }
-        CopyProgress progress = CopyProgress.of(seen.volumes());
-        if (seen.all(Replica::isClosed)) {
+            ProtectionRequestStatus status, ProtectionObservation observed) {
+        if (observed.operatorFault().isPresent()) {
             return new Enter(
-                    progress.shownOn(status, Optional.empty(), seen.now())
+                    status.in(FAILED, null, provisioningFailure(observed), observed.now()));
+        }
+        if (observed.any(r -> r.reachable() && r.spec().isEmpty())) {
+            return new Enter(status.in(CREATING, null, "a DRBDVolume was deleted", observed.now()));
+        }
+        CopyProgress progress = CopyProgress.of(observed.volumes());
+        if (observed.all(Replica::isClosed)) {
+            return new Enter(
+                    progress.shownOn(status, Optional.empty(), observed.now())
                             .in(
                                     READY,
                                     null,
-                                    "both clusters have a copy; the VM is about to be restarted",
-                                    seen.now()));
+                                    "initial sync is complete; the VM is about to be restarted",
+                                    observed.now()));
         }
-        ProtectionRequestStatus shown = progress.shownOn(status, seen.timeLeft(), seen.now());
-        return say(shown, obstacle(shown, seen).orElse(copying(status)), status, seen);
+        ProtectionRequestStatus shown =
+                progress.shownOn(status, observed.timeLeft(), observed.now());
+        return report(shown, obstacle(shown, observed).orElse(copying(status)), status, observed);
     }
 
     /** Why the copy makes no progress. */
     private static Optional<String> obstacle(
-            ProtectionRequestStatus status, ProtectionObservation seen) {
+            ProtectionRequestStatus status, ProtectionObservation observed) {
         Optional<Replica> silent =
-                seen.replicas()
+                observed.replicas()
                         .filter(r -> r.spec().isPresent() && r.status().phase() == null)
                         .findFirst();
-        if (silent.isPresent() && isOver(status, LONGEST_SILENCE, seen)) {
+        if (silent.isPresent() && isOver(status, MAX_SILENCE, observed)) {
             return Optional.of(
-                    ("the DRBD Operator on %s does not report on its DRBDVolumes; check that it runs"
-                                    + " there. The VM runs on as before")
+                    ("the DRBD Operator on %s reports no status for its DRBDVolumes; check that it is"
+                                    + " running. The VM is not affected")
                             .formatted(silent.get().cluster()));
         }
-        if (seen.any(Replica::isDisconnected) && isOver(status, RECONNECT_TIME, seen)) {
+        if (observed.any(Replica::isDisconnected) && isOver(status, RECONNECT_TIME, observed)) {
             return Optional.of(
-                    "the copy stands still, because "
-                            + disconnected(seen)
-                            + ". The VM runs on as before");
+                    "initial sync is stalled because "
+                            + disconnected(observed)
+                            + ". The VM is not affected");
         }
-        Instant since = CopyProgress.unchangedSince(status).orElse(seen.now());
-        return seen.now().isBefore(since.plus(CopyProgress.STALLED))
+        Instant since = CopyProgress.unchangedSince(status).orElse(observed.now());
+        return observed.now().isBefore(since.plus(CopyProgress.STALLED))
                 ? Optional.empty()
                 : Optional.of(
-                        ("the copy has made no progress since %s; check that the nodes of both"
-                                        + " clusters reach each other on ports 7000 to 7999 (nc -zv"
-                                        + " <node> 7000)%s. The VM runs on as before")
-                                .formatted(since, operatorWords(seen)));
+                        ("initial sync has made no progress since %s; check that the nodes of the two"
+                                        + " clusters can reach each other on ports 7000 to 7999 (nc -zv"
+                                        + " <node> 7000)%s. The VM is not affected")
+                                .formatted(since, operatorMessage(observed)));
     }
 
-    static String disconnected(ProtectionObservation seen) {
-        return "the nodes of both clusters do not reach each other for replication; check ports 7000 to"
+    static String disconnected(ProtectionObservation observed) {
+        return "the nodes of the two clusters cannot connect for replication; check ports 7000 to"
                 + " 7999 between them (nc -zv <node> 7000)"
-                + operatorWords(seen);
+                + operatorMessage(observed);
     }
 
-    static String operatorWords(ProtectionObservation seen) {
-        return seen.replicas()
+    static String operatorMessage(ProtectionObservation observed) {
+        return observed.replicas()
                 .map(replica -> replica.status().message())
                 .filter(Objects::nonNull)
                 .filter(message -> !message.isEmpty())
                 .findFirst()
-                .map(message -> ". The operator says: " + message)
+                .map(message -> ". The DRBD Operator reports: " + message)
                 .orElse("");
     }
 
     private static ProtectionStep ready(
-            ProtectionRequestStatus status, ProtectionObservation seen) {
-        if (!seen.all(Replica::isClosed)) {
-            return new Enter(status.in(SYNCING, null, copying(status), seen.now()));
+            ProtectionRequestStatus status, ProtectionObservation observed) {
+        if (!observed.all(Replica::isClosed)) {
+            return new Enter(status.in(SYNCING, null, copying(status), observed.now()));
         }
-        if (seen.restartWaits().isPresent()) {
-            return say(status, "both clusters have a copy; " + seen.restartWaits().get(), seen);
+        if (observed.restartWaits().isPresent()) {
+            return report(
+                    status, "initial sync is complete; " + observed.restartWaits().get(), observed);
         }
         return new Enter(
-                status.in(ACTIVATING, STOPPING, "stopping the VM to change its disks", seen.now()));
+                status.in(
+                        ACTIVATING,
+                        STOPPING,
+                        "stopping the VM to switch its disks",
+                        observed.now()));
     }
 
     private static ProtectionStep protectedNow(
-            ProtectionRequestStatus status, ProtectionObservation seen) {
-        return switch (seen.vm()) {
-            case Machine.Unknown _ -> new Rest(seen.now().plus(NOTHING_TO_DO));
+            ProtectionRequestStatus status, ProtectionObservation observed) {
+        return switch (observed.vm()) {
+            case Machine.Unknown _ -> new Wait(observed.now().plus(NOTHING_TO_DO));
             case Machine.Gone _ ->
-                    say(status, "the VM was deleted; delete this request, too", seen);
+                    report(status, "the VM was deleted; delete this ProtectionRequest", observed);
             case Machine.Seen vm -> {
                 if (vm.elsewhere().isPresent()) {
                     yield new Enter(status.at(vm.elsewhere().get()));
                 }
-                if (!seen.isAdopted()) {
+                if (!observed.isAdopted()) {
                     yield new AdoptFrontends();
                 }
-                yield say(status, protection(status, vm, seen), seen);
+                yield report(status, protection(status, vm, observed), observed);
             }
         };
     }
 
     private static String protection(
-            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation seen) {
+            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation observed) {
         if (vm.use() != Use.FRONTEND) {
             return changedBack(status);
         }
-        return seen.volumes().stream().anyMatch(volume -> volume.here().isDisconnected())
-                ? "the VM runs, and its writes are kept for the other cluster until it can have them: "
-                        + disconnected(seen)
-                : kept(status);
+        return observed.volumes().stream().anyMatch(volume -> volume.here().isDisconnected())
+                ? "the VM is running, but replication is interrupted and will catch up after reconnecting: "
+                        + disconnected(observed)
+                : protectedMessage(status);
     }
 
     private static ProtectionStep failed(
-            ProtectionRequestStatus status, ProtectionObservation seen) {
+            ProtectionRequestStatus status, ProtectionObservation observed) {
         if (UNDONE.equals(status.step())) {
-            return new Rest(seen.now().plus(NOTHING_TO_DO));
+            return new Wait(observed.now().plus(NOTHING_TO_DO));
         }
         if (disks(status).isEmpty()) {
-            List<String> faults = seen.validation().faults();
+            List<String> faults = observed.validation().faults();
             return faults.isEmpty()
-                    ? new Enter(status.in(VALIDATING, null, "checked again", seen.now()))
-                    : say(status, String.join("; ", faults), seen);
+                    ? new Enter(status.in(VALIDATING, null, "revalidating", observed.now()))
+                    : report(status, String.join("; ", faults), observed);
         }
-        return seen.operatorFault().isPresent()
-                ? say(status, unprovided(seen), seen)
-                : new Enter(status.in(SYNCING, null, copying(status), seen.now()));
+        return observed.operatorFault().isPresent()
+                ? report(status, provisioningFailure(observed), observed)
+                : new Enter(status.in(SYNCING, null, copying(status), observed.now()));
     }
 
     static boolean isOver(
-            ProtectionRequestStatus status, Duration limit, ProtectionObservation seen) {
-        Instant since = Objects.requireNonNullElse(status.since(), seen.now());
-        return !seen.now().isBefore(since.plus(limit));
+            ProtectionRequestStatus status, Duration limit, ProtectionObservation observed) {
+        Instant since = Objects.requireNonNullElse(status.since(), observed.now());
+        return !observed.now().isBefore(since.plus(limit));
     }
 
-    static ProtectionStep say(
-            ProtectionRequestStatus status, String words, ProtectionObservation seen) {
-        return say(status, words, status, seen);
+    static ProtectionStep report(
+            ProtectionRequestStatus status, String words, ProtectionObservation observed) {
+        return report(status, words, status, observed);
     }
 
     /** Stores the message if it is new. Otherwise there is nothing to do. */
-    static ProtectionStep say(
+    static ProtectionStep report(
             ProtectionRequestStatus shown,
             String words,
             ProtectionRequestStatus stored,
-            ProtectionObservation seen) {
+            ProtectionObservation observed) {
         ProtectionRequestStatus next = shown.saying(words);
-        return next.equals(stored) ? new Rest(seen.now().plus(pause(stored))) : new Enter(next);
+        return next.equals(stored) ? new Wait(observed.now().plus(pause(stored))) : new Enter(next);
     }
 
     /** How long to wait without an event. Changed facts end the wait earlier. */
@@ -291,25 +302,25 @@ public final class ProtectionPolicy {
         return disks.size() == 1 ? "1 volume" : disks.size() + " volumes";
     }
 
-    private static String unprovided(ProtectionObservation seen) {
-        return seen.operatorFault().orElse("")
-                + ". Mend that there, for example by making room; the copy then goes on by itself. The"
-                + " VM runs on as before";
+    private static String provisioningFailure(ProtectionObservation observed) {
+        return observed.operatorFault().orElse("")
+                + ". Fix this on that cluster, for example by freeing space; the sync then resumes automatically. The"
+                + " VM is not affected";
     }
 
-    static String kept(ProtectionRequestStatus status) {
-        return "every write is replicated. The VM's former claims are kept; delete them when you do"
-                + " not need them any more: "
+    static String protectedMessage(ProtectionRequestStatus status) {
+        return "all writes are replicated. The VM's original PVCs are kept; delete them when you no"
+                + " longer need them: "
                 + String.join(", ", disks(status).stream().map(Disk::claim).toList());
     }
 
     static String changedBack(ProtectionRequestStatus status) {
-        return "the VM does not name its replicated disks any more, and would start with old data."
-                + " Write these claims into its definition, also in Git: "
+        return "the VM no longer references its replicated disks and would start with stale data."
+                + " Use these PVCs in the VM spec, including any copy in Git: "
                 + String.join(
                         ", ",
                         disks(status).stream()
-                                .map(disk -> disk.frontend() + " for " + disk.claim())
+                                .map(disk -> disk.frontend() + " instead of " + disk.claim())
                                 .toList());
     }
 

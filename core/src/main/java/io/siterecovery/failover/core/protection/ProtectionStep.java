@@ -12,12 +12,12 @@ public sealed interface ProtectionStep {
     /** Creates the DRBDVolumes that are missing, on both clusters. */
     record CreateVolumes() implements ProtectionStep {}
 
-    /** Tells the operator whether the VM may use its frontend claims. */
+    /** Sets whether the VM may use its frontend PVCs. */
     record SetCutover(boolean open) implements ProtectionStep {}
 
     /**
-     * Tells the operator that the VM writes to its frontend claims, and on which cluster. From then
-     * on the operator copies nothing from the VM's former claims.
+     * Records that the VM writes to its frontend PVCs, and on which cluster. The DRBD Operator then
+     * stops copying from the original PVCs.
      */
     record AdoptFrontends() implements ProtectionStep {}
 
@@ -36,13 +36,13 @@ public sealed interface ProtectionStep {
     record RemoveFinalizer() implements ProtectionStep {}
 
     /** Waits for an event, but not longer than until this moment. */
-    record Rest(Instant until) implements ProtectionStep {}
+    record Wait(Instant until) implements ProtectionStep {}
 
-    /** Claims that a VM can have as its disks. */
+    /** The PVCs that a VM can use as its disks. */
     enum Disks {
-        /** The claims through which the VM writes to DRBD. */
+        /** The PVCs through which the VM writes to DRBD. */
         FRONTEND,
-        /** The ordinary claims under DRBD. */
+        /** The regular PVCs underneath DRBD. */
         BACKING
     }
 }

@@ -1,9 +1,9 @@
 package io.siterecovery.failover.core.protection;
 
-import static io.siterecovery.failover.core.protection.ProtectionPolicy.LONGEST_STOP;
+import static io.siterecovery.failover.core.protection.ProtectionPolicy.MAX_STOP;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.STOPPING;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.isOver;
-import static io.siterecovery.failover.core.protection.ProtectionPolicy.say;
+import static io.siterecovery.failover.core.protection.ProtectionPolicy.report;
 
 import io.siterecovery.failover.core.protection.ProtectionObservation.Machine;
 import io.siterecovery.failover.core.protection.ProtectionObservation.Replica;
@@ -13,21 +13,21 @@ import io.siterecovery.failover.core.protection.ProtectionStep.DeleteVolumes;
 import io.siterecovery.failover.core.protection.ProtectionStep.Disks;
 import io.siterecovery.failover.core.protection.ProtectionStep.Enter;
 import io.siterecovery.failover.core.protection.ProtectionStep.RemoveFinalizer;
-import io.siterecovery.failover.core.protection.ProtectionStep.Rest;
 import io.siterecovery.failover.core.protection.ProtectionStep.SetCutover;
 import io.siterecovery.failover.core.protection.ProtectionStep.StartAsBefore;
 import io.siterecovery.failover.core.protection.ProtectionStep.StartOn;
 import io.siterecovery.failover.core.protection.ProtectionStep.StopVm;
+import io.siterecovery.failover.core.protection.ProtectionStep.Wait;
 import io.siterecovery.model.ProtectionRequestStatus;
 import java.time.Duration;
 import java.util.Objects;
 
 /**
- * Decides how a VM gets ordinary disks again after its ProtectionRequest was deleted.
+ * Decides how a VM returns to unreplicated disks after its ProtectionRequest is deleted.
  *
- * <p>If the VM never had its frontend claims, its own disks have all data. Otherwise the backing
- * claims have it: the VM gets them after it has stopped and the operator has closed the frontend
- * claims.
+ * <p>If the VM never used its frontend PVCs, its original disks have all the data. Otherwise the
+ * backing PVCs do, and the VM is switched to them after it has stopped and the DRBD Operator has
+ * closed the frontend PVCs.
  */
 final class Unprotection {
 
@@ -43,24 +43,25 @@ final class Unprotection {
 
     private static final Duration RECHECK = Duration.ofSeconds(1);
 
-    static ProtectionStep next(ProtectionRequestStatus status, ProtectionObservation seen) {
+    static ProtectionStep next(ProtectionRequestStatus status, ProtectionObservation observed) {
         if (ProtectionPolicy.disks(status).isEmpty()) {
             return new RemoveFinalizer();
         }
-        return switch (seen.vm()) {
-            case Machine.Unknown _ -> say(status, status.cluster() + " does not answer", seen);
-            case Machine.Gone _ -> remove(status, seen);
+        return switch (observed.vm()) {
+            case Machine.Unknown _ ->
+                    report(status, status.cluster() + " is unreachable", observed);
+            case Machine.Gone _ -> remove(status, observed);
             // Safety: the VM runs on the other cluster, so its definition here must not be started,
             // too.
             case Machine.Seen vm when vm.elsewhere().isPresent() ->
                     new Enter(status.at(vm.elsewhere().get()));
             case Machine.Seen vm when isChangedBack(status, vm) ->
-                    say(status, ProtectionPolicy.changedBack(status), seen);
+                    report(status, ProtectionPolicy.changedBack(status), observed);
             case Machine.Seen vm ->
                     switch (vm.use()) {
-                        case OWN, MIXED -> backOnOwn(status, vm, seen);
-                        case FRONTEND -> release(status, vm, seen);
-                        case BACKING -> remove(status, seen);
+                        case OWN, MIXED -> backOnOwn(status, vm, observed);
+                        case FRONTEND -> release(status, vm, observed);
+                        case BACKING -> remove(status, observed);
                     };
         };
     }
@@ -76,38 +77,38 @@ final class Unprotection {
     }
 
     private static ProtectionStep backOnOwn(
-            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation seen) {
+            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation observed) {
         if (REMOVING.equals(status.step())) {
-            return remove(status, seen);
+            return remove(status, observed);
         }
-        if (seen.volumes().stream().anyMatch(volume -> volume.here().isCutOver())) {
+        if (observed.volumes().stream().anyMatch(volume -> volume.here().isCutOver())) {
             return new SetCutover(false);
         }
-        return vm.halted() && vm.meantToRun() ? new StartAsBefore() : remove(status, seen);
+        return vm.halted() && vm.meantToRun() ? new StartAsBefore() : remove(status, observed);
     }
 
     private static ProtectionStep release(
-            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation seen) {
-        if (seen.group().isPresent()) {
-            return say(
+            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation observed) {
+        if (observed.group().isPresent()) {
+            return report(
                     status,
-                    "the VM belongs to protection group %s; take it out of the group first"
-                            .formatted(seen.group().get()),
-                    seen);
+                    "the VM belongs to protection group %s; remove it from the group first"
+                            .formatted(observed.group().get()),
+                    observed);
         }
-        if (!seen.isAdopted()) {
+        if (!observed.isAdopted()) {
             return new AdoptFrontends();
         }
         return switch (Objects.requireNonNullElse(status.step(), "")) {
-            case STOPPING -> stopping(status, vm, seen);
-            case RELEASING -> releasing(status, vm, seen);
-            case RETURNING -> returning(status, vm, seen);
-            case ProtectionPolicy.UNDOING -> undoing(status, vm, seen);
+            case STOPPING -> stopping(status, vm, observed);
+            case RELEASING -> releasing(status, vm, observed);
+            case RETURNING -> returning(status, vm, observed);
+            case ProtectionPolicy.UNDOING -> undoing(status, vm, observed);
             case ProtectionPolicy.UNDONE -> {
-                boolean rested = isOver(status, PAUSE, seen);
-                yield rested ? begin(status, seen) : new Rest(seen.now().plus(PAUSE));
+                boolean rested = isOver(status, PAUSE, observed);
+                yield rested ? begin(status, observed) : new Wait(observed.now().plus(PAUSE));
             }
-            default -> begin(status, seen);
+            default -> begin(status, observed);
         };
     }
 
@@ -116,63 +117,78 @@ final class Unprotection {
      * operator works.
      */
     private static ProtectionStep begin(
-            ProtectionRequestStatus status, ProtectionObservation seen) {
-        if (seen.restartWaits().isPresent()) {
-            return say(status, seen.restartWaits().get(), seen);
+            ProtectionRequestStatus status, ProtectionObservation observed) {
+        if (observed.restartWaits().isPresent()) {
+            return report(status, observed.restartWaits().get(), observed);
         }
-        return seen.allHere(Replica::isOpen)
-                ? enter(status, STOPPING, "stopping the VM to give it ordinary disks", seen)
-                : say(status, "waiting until the DRBD Operator reports all disks as Ready", seen);
+        return observed.allHere(Replica::isOpen)
+                ? enter(
+                        status,
+                        STOPPING,
+                        "stopping the VM to switch it to unreplicated disks",
+                        observed)
+                : report(
+                        status,
+                        "waiting for the DRBD Operator to report all disks as Ready",
+                        observed);
     }
 
     private static ProtectionStep stopping(
-            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation seen) {
-        if (isOver(status, LONGEST_STOP, seen)) {
-            return undo(status, "the VM did not stop", seen);
+            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation observed) {
+        if (isOver(status, MAX_STOP, observed)) {
+            return undo(status, "the VM did not stop", observed);
         }
-        if (!seen.allHere(Replica::isCutOver)) {
+        if (!observed.allHere(Replica::isCutOver)) {
             return new SetCutover(true);
         }
         if (!vm.halted()) {
             return new StopVm();
         }
-        if (!vm.stopped() || !seen.allHere(Replica::isOpen)) {
-            return new Rest(seen.now().plus(RECHECK));
+        if (!vm.stopped() || !observed.allHere(Replica::isOpen)) {
+            return new Wait(observed.now().plus(RECHECK));
         }
         return enter(
                 status.stoppedAt(vm.generation()),
                 RELEASING,
-                "the VM is stopped; the DRBD Operator closes its disks",
-                seen);
+                "the VM is stopped; the DRBD Operator is closing its disks",
+                observed);
     }
 
     private static ProtectionStep releasing(
-            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation seen) {
+            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation observed) {
         if (Activation.isStartedSince(status, vm)) {
-            return enter(status, STOPPING, "the VM was started meanwhile", seen);
+            return enter(
+                    status,
+                    STOPPING,
+                    "the VM was started unexpectedly; stopping it again",
+                    observed);
         }
-        if (isOver(status, LONGEST_STOP, seen)) {
-            return undo(status, "the DRBD Operator did not close the disks", seen);
+        if (isOver(status, MAX_STOP, observed)) {
+            return undo(status, "the DRBD Operator did not close the disks", observed);
         }
-        if (seen.volumes().stream().anyMatch(volume -> volume.here().isCutOver())) {
+        if (observed.volumes().stream().anyMatch(volume -> volume.here().isCutOver())) {
             return new SetCutover(false);
         }
-        return seen.allHere(r -> r.isClosed() && r.status().backingPVC() != null)
-                ? enter(status, RETURNING, "starting the VM on ordinary disks", seen)
-                : new Rest(seen.now().plus(RECHECK));
+        return observed.allHere(r -> r.isClosed() && r.status().backingPVC() != null)
+                ? enter(status, RETURNING, "starting the VM on unreplicated disks", observed)
+                : new Wait(observed.now().plus(RECHECK));
     }
 
     private static ProtectionStep returning(
-            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation seen) {
-        return Activation.isStartedSince(status, vm) || !seen.allHere(Replica::isClosed)
-                ? enter(status, STOPPING, "the VM was started meanwhile", seen)
+            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation observed) {
+        return Activation.isStartedSince(status, vm) || !observed.allHere(Replica::isClosed)
+                ? enter(
+                        status,
+                        STOPPING,
+                        "the VM was started unexpectedly; stopping it again",
+                        observed)
                 : new StartOn(Disks.BACKING);
     }
 
-    /** Opens the frontend claims again, and starts the VM with its replicated disks. */
+    /** Reopens the frontend PVCs and starts the VM on its replicated disks. */
     private static ProtectionStep undoing(
-            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation seen) {
-        if (!seen.allHere(Replica::isCutOver)) {
+            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation observed) {
+        if (!observed.allHere(Replica::isCutOver)) {
             return new SetCutover(true);
         }
         if (vm.halted() && vm.meantToRun()) {
@@ -181,50 +197,53 @@ final class Unprotection {
         return enter(
                 status,
                 ProtectionPolicy.UNDONE,
-                status.message() + ". It is tried again in an hour",
-                seen);
+                status.message() + ". Retrying in 1 hour",
+                observed);
     }
 
     private static ProtectionStep undo(
-            ProtectionRequestStatus status, String why, ProtectionObservation seen) {
+            ProtectionRequestStatus status, String why, ProtectionObservation observed) {
         return enter(
                 status,
                 ProtectionPolicy.UNDOING,
-                "%s within %s; the VM runs on with its replicated disks"
-                        .formatted(why, ProtectionPolicy.minutes(LONGEST_STOP)),
-                seen);
+                "%s within %s; the VM keeps its replicated disks"
+                        .formatted(why, ProtectionPolicy.minutes(MAX_STOP)),
+                observed);
     }
 
     private static ProtectionStep remove(
-            ProtectionRequestStatus status, ProtectionObservation seen) {
+            ProtectionRequestStatus status, ProtectionObservation observed) {
         if (!REMOVING.equals(status.step())) {
-            return enter(status, REMOVING, "removing the DRBDVolumes", seen);
+            return enter(status, REMOVING, "removing the DRBDVolumes", observed);
         }
-        if (seen.any(replica -> replica.answers() && replica.spec().isPresent())) {
+        if (observed.any(replica -> replica.reachable() && replica.spec().isPresent())) {
             return new DeleteVolumes();
         }
-        return seen.replicas()
-                .filter(replica -> !replica.answers())
+        return observed.replicas()
+                .filter(replica -> !replica.reachable())
                 .findFirst()
                 .map(
                         silent ->
-                                say(
+                                report(
                                         status,
-                                        "the VM is not protected any more; waiting for "
+                                        "the VM is no longer protected; waiting for "
                                                 + silent.cluster()
                                                 + ", which still has DRBDVolumes",
-                                        seen))
+                                        observed))
                 .orElseGet(RemoveFinalizer::new);
     }
 
     private static ProtectionStep enter(
-            ProtectionRequestStatus status, String step, String words, ProtectionObservation seen) {
+            ProtectionRequestStatus status,
+            String step,
+            String words,
+            ProtectionObservation observed) {
         return new Enter(
                 status.in(
                         Objects.requireNonNullElse(status.phase(), ProtectionPolicy.FAILED),
                         step,
                         words,
-                        seen.now()));
+                        observed.now()));
     }
 
     private Unprotection() {}

@@ -3,7 +3,7 @@ package io.siterecovery.failover.core.request;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
-import io.siterecovery.failover.core.request.RequestPolicy.Place;
+import io.siterecovery.failover.core.request.RequestPolicy.ObjectRef;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import java.time.Duration;
@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /**
  * Decides which finished Failovers and TestFailovers exceed a deployment's history limit, and which
  * of those may be deleted. An object that could be applied again is deleted only if the new object
- * would move nothing.
+ * would not fail anything over.
  */
 public final class HistoryPolicy {
 
@@ -51,7 +51,7 @@ public final class HistoryPolicy {
     }
 
     /** An observed object. */
-    public record Stored(Place place, CustomResourceFact fact) {
+    public record Stored(ObjectRef ref, CustomResourceFact fact) {
 
         public String uid() {
             return fact.meta().uid();
@@ -72,14 +72,14 @@ public final class HistoryPolicy {
 
         /** The cluster with the user's object, or the one that had it. */
         public String cluster() {
-            return origin(object).orElse(object.place().cluster());
+            return origin(object).orElse(object.ref().cluster());
         }
 
         /** The object that the user wrote: the alias, if the observed object only follows one. */
-        public Place original() {
-            Place at = object.place();
+        public ObjectRef original() {
+            ObjectRef at = object.ref();
             return annotations(object).containsKey(ApiGroups.ALIAS_OF)
-                    ? new Place(
+                    ? new ObjectRef(
                             at.cluster(), ResourceKind.ALIAS_FAILOVER, at.namespace(), at.name())
                     : at;
         }
@@ -118,10 +118,11 @@ public final class HistoryPolicy {
     }
 
     /**
-     * Whether nothing would create the entry's object again, or the new one would move nothing.
+     * Whether nothing would recreate the entry's object, or the new one would not fail anything
+     * over.
      *
-     * <p>A request that comes back is refused with {@code NameUsed}. That refusal is never deleted,
-     * so it still holds the name when the group has forgotten it.
+     * <p>A recreated request is refused with {@code NameUsed}. That refusal is never deleted, so it
+     * still reserves the name after it has left the group's history.
      *
      * @param metadata of {@link Entry#original}, as the API server has it now
      * @param remembered uids of the operations whose names their groups refuse
@@ -203,8 +204,8 @@ public final class HistoryPolicy {
     /** The cluster of the request, if the object has the name and annotation of an operation. */
     private static Optional<String> origin(Stored stored) {
         return Optional.ofNullable(annotations(stored).get(ApiGroups.ORIGIN))
-                .filter(origin -> stored.place().cluster().equals(FactKey.QUORUM))
-                .filter(origin -> origin.replace('/', '.').equals(stored.place().name()))
+                .filter(origin -> stored.ref().cluster().equals(FactKey.QUORUM))
+                .filter(origin -> origin.replace('/', '.').equals(stored.ref().name()))
                 .map(origin -> origin.split("/", 2)[0]);
     }
 
@@ -221,13 +222,13 @@ public final class HistoryPolicy {
         if (isTest(entry.object())) {
             return Category.TEST;
         }
-        return RequestPolicy.wasCarriedOut(entry.copy().orElse(entry.object()).fact())
+        return RequestPolicy.hasRun(entry.copy().orElse(entry.object()).fact())
                 ? Category.CARRIED_OUT
                 : Category.DRY_RUN_OR_REFUSED;
     }
 
     private static boolean isTest(Stored stored) {
-        return stored.place().kind().equals(ResourceKind.TEST_FAILOVER);
+        return stored.ref().kind().equals(ResourceKind.TEST_FAILOVER);
     }
 
     private static Instant finishedAt(Stored stored) {

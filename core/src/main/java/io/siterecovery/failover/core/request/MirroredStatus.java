@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-/** Adapts the status of a follower for the object from which the follower was created. */
+/** Adapts the status of a derived object for the original from which it was created. */
 final class MirroredStatus {
 
     /** Removes {@code operation}, which only the control plane reads. */
@@ -24,7 +24,7 @@ final class MirroredStatus {
         }
         ObjectNode copy = ((ObjectNode) status).deepCopy();
         // The node has the type that a parser creates. A long node never equals the int node that
-        // is read back, so the status would be written for ever.
+        // is read back, so the status would be rewritten forever.
         JsonNode number =
                 generation <= Integer.MAX_VALUE
                         ? IntNode.valueOf((int) generation)
@@ -38,7 +38,7 @@ final class MirroredStatus {
         return copy;
     }
 
-    static boolean conditionSays(JsonNode status, String message) {
+    static boolean hasConditionMessage(JsonNode status, String message) {
         for (JsonNode condition : status.path("conditions")) {
             if (message.equals(condition.path("message").asText())) {
                 return true;

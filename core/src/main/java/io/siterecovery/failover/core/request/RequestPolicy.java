@@ -4,7 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.core.deletion.Provenance;
-import io.siterecovery.failover.core.failover.FailoverOrder;
+import io.siterecovery.failover.core.messages.Message;
+import io.siterecovery.failover.core.refusal.RequestCause;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.crd.Names;
@@ -12,70 +13,68 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides how one object follows another: an operation in {@code dr-<d>} follows the Failover on a
- * workload cluster, and a canonical object follows its alias. The follower is created once, and its
- * status is copied back to the original. Only a deletion or {@code cancel} of the original changes
- * a running operation.
+ * Keeps a derived object in sync with its original: an operation in {@code dr-<d>} with the
+ * Failover on a workload cluster, and a canonical object with its alias. The derived object is
+ * created once, and its status is copied back to the original. Only a deletion or {@code cancel} of
+ * the original changes a running operation.
  */
 public final class RequestPolicy {
 
-    /**
-     * Annotation with the generation of the original from which the follower's spec was last
-     * copied.
-     */
+    /** Annotation with the generation of the original from which the spec was last copied. */
     public static final String FOLLOWS_GENERATION = ApiGroups.PREFIX + "follows-generation";
 
     private static final String FINISHED_AT = "finishedAt";
 
     /** Location of an object. */
-    public record Place(String cluster, ResourceKind kind, String namespace, String name) {}
+    public record ObjectRef(String cluster, ResourceKind kind, String namespace, String name) {}
 
     public sealed interface Step {
         record Nothing() implements Step {}
 
-        /** Create the follower. */
-        record Make(Place at, JsonNode spec, Map<String, String> annotations) implements Step {}
-
-        /** Copy the original's spec to the follower again. */
-        record Respec(Place at, String resourceVersion, JsonNode spec, long generation)
+        /** Create the derived object. */
+        record Create(ObjectRef at, JsonNode spec, Map<String, String> annotations)
                 implements Step {}
 
-        /** Copy the follower's status to the original. */
-        record Mirror(Place at, String resourceVersion, JsonNode status) implements Step {}
+        /** Copy the original's spec to the derived object again. */
+        record UpdateSpec(ObjectRef at, String resourceVersion, JsonNode spec, long generation)
+                implements Step {}
 
-        /** Write to the original's status why there is no follower. */
-        record Refuse(Place at, String reason, String message) implements Step {}
+        /** Copy the derived object's status to the original. */
+        record Mirror(ObjectRef at, String resourceVersion, JsonNode status) implements Step {}
 
-        record Delete(Place at, String uid, DeletionReason reason) implements Step {}
+        /** Write to the original's status why there is no derived object. */
+        record Refuse(ObjectRef at, String reason, String message) implements Step {}
 
-        /** Mark the twin of an alias as the very object that the control plane created. */
-        record Seal(Place at, String uid) implements Step {}
+        record Delete(ObjectRef at, String uid, DeletionReason reason) implements Step {}
+
+        /** Seal the canonical object of an alias as created by the control plane. */
+        record Seal(ObjectRef at, String uid) implements Step {}
 
         /**
-         * Delete the twin of an alias if the alias does not exist. The watch of the aliases may not
-         * have listed them yet.
+         * Delete the canonical object of an alias if the alias does not exist. The watch of the
+         * aliases may not have listed them yet.
          */
-        record DeleteTwin(Place alias, Place at, String uid) implements Step {}
+        record DeleteTwin(ObjectRef alias, ObjectRef at, String uid) implements Step {}
 
         /** Set the finalizer on the original, which keeps it until its operation has ended. */
-        record Hold(Place at, CustomResourceFact seen) implements Step {}
+        record AddFinalizer(ObjectRef at, CustomResourceFact observed) implements Step {}
 
-        record RemoveFinalizer(Place at, CustomResourceFact seen) implements Step {}
+        record RemoveFinalizer(ObjectRef at, CustomResourceFact observed) implements Step {}
 
         /** End the operation as soon as possible. */
-        record Cancel(Place at, String resourceVersion) implements Step {}
+        record Cancel(ObjectRef at, String resourceVersion) implements Step {}
     }
 
     /**
-     * Decides for an alias and its canonical twin of the same name.
+     * Decides for an alias and its twin, the canonical object of the same name.
      *
      * @param listed whether all objects of the cluster were listed, so that a missing object does
      *     not exist
      */
     public static Step alias(
-            Place aliasPlace,
+            ObjectRef aliasPlace,
             Optional<CustomResourceFact> alias,
-            Place twinPlace,
+            ObjectRef twinPlace,
             Optional<CustomResourceFact> twin,
             boolean listed) {
         if (!listed) {
@@ -97,19 +96,16 @@ public final class RequestPolicy {
             return wasFollowed(original)
                     ? new Step.Delete(
                             aliasPlace, original.meta().uid(), DeletionReason.ALIAS_DELETED)
-                    : new Step.Make(twinPlace, original.spec(), marks(twinPlace, original));
+                    : new Step.Create(twinPlace, original.spec(), marks(twinPlace, original));
         }
         if (follows.filter(original.meta().uid()::equals).isEmpty()) {
             return refuse(
                     aliasPlace,
                     original,
-                    "AlreadyExists",
-                    ("%s %s/%s exists already and does not come from this object; change that one"
-                                    + " or delete it")
-                            .formatted(
-                                    twinPlace.kind().plural() + "." + twinPlace.kind().group(),
-                                    twinPlace.namespace(),
-                                    twinPlace.name()));
+                    new RequestCause.AliasConflict(
+                            twinPlace.kind().plural() + "." + twinPlace.kind().group(),
+                            twinPlace.namespace(),
+                            twinPlace.name()));
         }
         Step step = follow(aliasPlace, original, twinPlace, twin.get());
         return step instanceof Step.Nothing
@@ -119,7 +115,7 @@ public final class RequestPolicy {
                 : step;
     }
 
-    private static Provenance provenance(Place at, CustomResourceFact twin, String aliasUid) {
+    private static Provenance provenance(ObjectRef at, CustomResourceFact twin, String aliasUid) {
         return Provenance.of(at.namespace(), at.name(), twin.meta(), aliasUid);
     }
 
@@ -129,9 +125,9 @@ public final class RequestPolicy {
      * is set; other changes of the Failover have no effect.
      */
     public static Step request(
-            Place requestPlace,
+            ObjectRef requestPlace,
             CustomResourceFact request,
-            Place operationPlace,
+            ObjectRef operationPlace,
             Optional<CustomResourceFact> operation,
             boolean listed) {
         if (!listed) {
@@ -139,11 +135,11 @@ public final class RequestPolicy {
         }
         Optional<CustomResourceFact> ours = operation.filter(o -> madeFrom(request, o));
         boolean runs = ours.filter(o -> !hasEnded(o)).isPresent();
-        if (runs && wishesEnd(request) && !ours.get().spec().path("cancel").asBoolean()) {
+        if (runs && requestsCancel(request) && !ours.get().spec().path("cancel").asBoolean()) {
             return new Step.Cancel(operationPlace, ours.get().meta().resourceVersion());
         }
         if (request.meta().deleting()) {
-            return isHeld(request) && !runs
+            return hasFinalizer(request) && !runs
                     ? new Step.RemoveFinalizer(requestPlace, request)
                     : new Step.Nothing();
         }
@@ -151,21 +147,17 @@ public final class RequestPolicy {
             return followed(requestPlace, request, operationPlace);
         }
         if (ours.isEmpty()) {
-            if (hasEnded(request) && isHeld(request)) {
+            if (hasEnded(request) && hasFinalizer(request)) {
                 return new Step.RemoveFinalizer(requestPlace, request);
             }
             return hasEnded(operation.get())
                     ? again(requestPlace, request, operationPlace, operation.get())
-                    : refuse(
-                            requestPlace,
-                            request,
-                            "NameUsed",
-                            "a Failover of this name is running; use another name");
+                    : refuse(requestPlace, request, new RequestCause.NameRunning());
         }
         if (hasEnded(request) && !haveOneEnd(request, ours.get())) {
             // The result that the user has read stays. The operation's record is older, was created
             // after the request had ended, or was restored from a backup without its status.
-            return runs || !isHeld(request)
+            return runs || !hasFinalizer(request)
                     ? new Step.Nothing()
                     : new Step.RemoveFinalizer(requestPlace, request);
         }
@@ -174,11 +166,11 @@ public final class RequestPolicy {
         if (!mirrored.isEmpty() && !mirrored.equals(request.status())) {
             return new Step.Mirror(requestPlace, request.meta().resourceVersion(), mirrored);
         }
-        if (runs == isHeld(request)) {
+        if (runs == hasFinalizer(request)) {
             return new Step.Nothing();
         }
         return runs
-                ? new Step.Hold(requestPlace, request)
+                ? new Step.AddFinalizer(requestPlace, request)
                 : new Step.RemoveFinalizer(requestPlace, request);
     }
 
@@ -194,9 +186,9 @@ public final class RequestPolicy {
 
     /** Decides for a request that has no operation, or has none any more. */
     private static Step followed(
-            Place requestPlace, CustomResourceFact request, Place operationPlace) {
+            ObjectRef requestPlace, CustomResourceFact request, ObjectRef operationPlace) {
         if (hasEnded(request)) {
-            return isHeld(request)
+            return hasFinalizer(request)
                     ? new Step.RemoveFinalizer(requestPlace, request)
                     : new Step.Nothing();
         }
@@ -205,43 +197,31 @@ public final class RequestPolicy {
             return refuse(
                     requestPlace,
                     request,
-                    "NameTooLong",
-                    ("on the quorum cluster it is called by its cluster and namespace, too, and"
-                                    + " that is too long; use a name of at most %d characters")
-                            .formatted(requestPlace.name().length() - tooLong));
+                    new RequestCause.NameTooLong(requestPlace.name().length() - tooLong));
         }
         if (wasFollowed(request)) {
-            return refuse(
-                    requestPlace,
-                    request,
-                    "Cancelled",
-                    "its operation on the quorum cluster was deleted; make a new one");
+            return refuse(requestPlace, request, new RequestCause.OperationDeleted());
         }
         Optional<String> elsewhere = namespaceElsewhere(requestPlace, request);
         if (elsewhere.isPresent()) {
             return refuse(
                     requestPlace,
                     request,
-                    "OtherNamespace",
-                    ("a Failover made on a workload cluster moves a group of its own namespace, %s;"
-                                    + " make this one in %s, or in %s on the quorum cluster")
-                            .formatted(
-                                    requestPlace.namespace(),
-                                    elsewhere.get(),
-                                    operationPlace.namespace()));
+                    new RequestCause.OtherNamespace(
+                            requestPlace.namespace(), elsewhere.get(), operationPlace.namespace()));
         }
         if (isRestored(request)) {
-            return refuse(requestPlace, request, "Stale", FailoverOrder.RESTORED);
+            return refuse(requestPlace, request, new RequestCause.Restored());
         }
-        if (!isHeld(request)) {
+        if (!hasFinalizer(request)) {
             // The finalizer is set before the operation is created. Otherwise the user could delete
-            // the request in between, and the operation would run on.
-            return new Step.Hold(requestPlace, request);
+            // the request in between, and the operation would keep running.
+            return new Step.AddFinalizer(requestPlace, request);
         }
-        return new Step.Make(
+        return new Step.Create(
                 operationPlace,
                 request.spec(),
-                InheritedOrder.from(
+                InheritedRequest.from(
                         request,
                         Map.of(
                                 ApiGroups.ORIGIN,
@@ -255,7 +235,7 @@ public final class RequestPolicy {
     }
 
     /**
-     * Whether an order was restored from a backup after the control plane had accepted the
+     * Whether a request was restored from a backup after the control plane had accepted the
      * original: the uid in the annotation is the original's.
      */
     public static boolean isRestored(CustomResourceFact order) {
@@ -264,15 +244,16 @@ public final class RequestPolicy {
     }
 
     /**
-     * The other namespace that a request names, if any. Users may order only for groups of the
+     * The other namespace that a request names, if any. Users may fail over only groups of the
      * namespace in which they can create Failovers.
      */
-    private static Optional<String> namespaceElsewhere(Place place, CustomResourceFact request) {
+    private static Optional<String> namespaceElsewhere(
+            ObjectRef place, CustomResourceFact request) {
         return Optional.of(request.spec().path("protectionGroupNamespace").asText(""))
                 .filter(named -> !named.isEmpty() && !named.equals(place.namespace()));
     }
 
-    private static Map<String, String> marks(Place twinPlace, CustomResourceFact alias) {
+    private static Map<String, String> marks(ObjectRef twinPlace, CustomResourceFact alias) {
         Map<String, String> marks =
                 Map.of(
                         ApiGroups.ALIAS_OF,
@@ -282,7 +263,7 @@ public final class RequestPolicy {
                         FOLLOWS_GENERATION,
                         Long.toString(alias.meta().generation()));
         return twinPlace.kind().equals(ResourceKind.FAILOVER)
-                ? InheritedOrder.from(alias, marks)
+                ? InheritedRequest.from(alias, marks)
                 : marks;
     }
 
@@ -292,13 +273,13 @@ public final class RequestPolicy {
                 .equals(operation.meta().annotations().get(ApiGroups.ORIGIN_UID));
     }
 
-    /** Whether a Failover has a result. Work to clean up may still follow. */
+    /** Whether a Failover has a result. Cleanup may still follow. */
     public static boolean hasEnded(CustomResourceFact failover) {
         return failover.status().hasNonNull("state");
     }
 
     /** Whether an operation that has ended did more than a dry run or a refusal. */
-    static boolean wasCarriedOut(CustomResourceFact operation) {
+    static boolean hasRun(CustomResourceFact operation) {
         return operation.status().path("operation").hasNonNull("closedEpoch")
                 || (operation.status().path("state").asText().equals("Completed")
                         && !operation.spec().path("dryRun").asBoolean());
@@ -309,45 +290,40 @@ public final class RequestPolicy {
                 && request.status().path(FINISHED_AT).equals(operation.status().path(FINISHED_AT));
     }
 
-    private static boolean wishesEnd(CustomResourceFact request) {
+    private static boolean requestsCancel(CustomResourceFact request) {
         return request.meta().deleting() || request.spec().path("cancel").asBoolean();
     }
 
-    private static boolean isHeld(CustomResourceFact object) {
+    private static boolean hasFinalizer(CustomResourceFact object) {
         return object.finalizers().contains(ApiGroups.FINALIZER);
     }
 
-    /**
-     * A name is used up if its Failover was carried out. After a refusal the same name may be used
-     * again.
-     */
+    /** A name cannot be reused once its Failover has run. After a refusal it can. */
     private static Step again(
-            Place requestPlace,
+            ObjectRef requestPlace,
             CustomResourceFact request,
-            Place operationPlace,
+            ObjectRef operationPlace,
             CustomResourceFact earlier) {
         if (!earlier.meta().annotations().containsKey(ApiGroups.ORIGIN_UID)) {
-            return refuse(
-                    requestPlace,
-                    request,
-                    "NameUsed",
-                    "a user has created a Failover of this name on the quorum cluster; use another name");
+            return refuse(requestPlace, request, new RequestCause.NameTakenOnQuorumCluster());
         }
-        return wasCarriedOut(earlier)
+        return hasRun(earlier)
                 ? refuse(
                         requestPlace,
                         request,
-                        "NameUsed",
-                        "a Failover of this name was carried out before; use another name")
+                        new RequestCause.NameAlreadyRun(requestPlace.name(), Optional.empty()))
                 : new Step.Delete(
                         operationPlace, earlier.meta().uid(), DeletionReason.FAILOVER_RETRIED);
     }
 
     private static Step follow(
-            Place aliasPlace, CustomResourceFact alias, Place twinPlace, CustomResourceFact twin) {
+            ObjectRef aliasPlace,
+            CustomResourceFact alias,
+            ObjectRef twinPlace,
+            CustomResourceFact twin) {
         String generation = Long.toString(alias.meta().generation());
         if (!generation.equals(twin.meta().annotations().get(FOLLOWS_GENERATION))) {
-            return new Step.Respec(
+            return new Step.UpdateSpec(
                     twinPlace,
                     twin.meta().resourceVersion(),
                     alias.spec(),
@@ -363,12 +339,13 @@ public final class RequestPolicy {
         return original.status().hasNonNull("observedGeneration");
     }
 
-    private static Step refuse(
-            Place place, CustomResourceFact original, String reason, String message) {
-        boolean said =
-                message.equals(original.status().path("message").asText())
-                        || MirroredStatus.conditionSays(original.status(), message);
-        return said ? new Step.Nothing() : new Step.Refuse(place, reason, message);
+    private static Step refuse(ObjectRef place, CustomResourceFact original, RequestCause cause) {
+        Message message = Message.of(cause);
+        String text = message.text();
+        boolean reported =
+                text.equals(original.status().path("message").asText())
+                        || MirroredStatus.hasConditionMessage(original.status(), text);
+        return reported ? new Step.Nothing() : new Step.Refuse(place, message.reason(), text);
     }
 
     private RequestPolicy() {}

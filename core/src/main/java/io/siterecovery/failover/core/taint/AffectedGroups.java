@@ -8,7 +8,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Other groups that have VMs on a node whose taint is to be removed, or on their way to that node.
+ * Other groups that have VMs on a node whose taint is to be removed, or about to be scheduled
+ * there.
  *
  * @param groups groups of this deployment
  * @param others number of groups of other deployments; their names are not shown to this deployment
@@ -67,6 +68,8 @@ public record AffectedGroups(Set<GroupId> groups, int others) {
         if (others == 0) {
             return names;
         }
-        return (names.isEmpty() ? "" : names + " and ") + others + " of other deployments";
+        return (names.isEmpty() ? "" : names + " and ")
+                + others
+                + (others == 1 ? " group of another deployment" : " groups of other deployments");
     }
 }

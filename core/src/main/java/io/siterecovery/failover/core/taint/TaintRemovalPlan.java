@@ -30,7 +30,7 @@ public record TaintRemovalPlan(
         return removed.contains(taint.toString());
     }
 
-    public Set<String> passedOver() {
+    public Set<String> overridden() {
         return Set.copyOf(despite);
     }
 }

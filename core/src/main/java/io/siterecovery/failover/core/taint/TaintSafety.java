@@ -1,8 +1,8 @@
 package io.siterecovery.failover.core.taint;
 
 import io.siterecovery.events.drbd.DrbdResourceState;
-import io.siterecovery.failover.core.ownership.Claim;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.proof.Freshness;
 import io.siterecovery.failover.core.proof.Replication;
@@ -25,17 +25,14 @@ import java.util.stream.Stream;
  * Decides whether DRBD's taints prevent the start of a group, and which other groups the removal of
  * these taints would harm.
  *
- * <p>A taint affects all VMs of its node. So a taint is only removed if a VM of the group has no
- * other node, if DRBD lets the group write on this node, and if no other group of any deployment
- * has VMs there or on their way there.
+ * <p>A taint affects all VMs of its node. It is therefore removed only if a VM of the group has no
+ * other node, DRBD lets the group write on this node, and no other group of any deployment has VMs
+ * there or about to be scheduled there.
  */
 public final class TaintSafety {
 
-    /**
-     * Minimum age of the API server's answer about other groups before the API server is asked
-     * again.
-     */
-    public static final Duration ASK_AGAIN = Duration.ofSeconds(1);
+    /** How long the list of affected groups is reused before the API server is queried again. */
+    public static final Duration RECHECK_INTERVAL = Duration.ofSeconds(1);
 
     /**
      * A node of the site.
@@ -49,12 +46,12 @@ public final class TaintSafety {
      * A VM that runs or starts, as an API server reports it.
      *
      * @param node empty if the VM has no node yet
-     * @param claim claim annotation of the VM; empty if the VM has none
-     * @param member group of this deployment that lists the VM, if the VM has no claim annotation:
-     *     the VM was created again, or the control plane has not written the annotation yet
+     * @param token fencing token of the VM; empty if the VM has none
+     * @param member group of this deployment that lists the VM, if the VM has no fencing token
+     *     because it was recreated or has not been annotated yet
      */
     public record Instance(
-            Optional<String> node, Optional<Claim> claim, Optional<GroupId> member) {}
+            Optional<String> node, Optional<FencingToken> token, Optional<GroupId> member) {}
 
     /**
      * Taints that prevent VMs of the group from starting at the site. If a VM has all its disks on
@@ -62,7 +59,7 @@ public final class TaintSafety {
      *
      * @param running VMs that run at the site already
      */
-    public static List<NodeTaint> inTheWay(
+    public static List<NodeTaint> blocking(
             Replication replication,
             ClusterId site,
             Collection<SiteNode> nodes,
@@ -103,13 +100,13 @@ public final class TaintSafety {
     }
 
     /**
-     * Other groups that have VMs on the given nodes, or on their way to these nodes.
+     * Other groups that have VMs on the given nodes, or about to be scheduled there.
      *
      * @param found all VMs of the site that run or start
-     * @param underWay groups of this deployment that are moving to the site
+     * @param underWay groups of this deployment that are failing over to the site
      * @param carried whether the given nodes have disks of a group of this deployment
      */
-    public static AffectedGroups bystanders(
+    public static AffectedGroups affectedGroups(
             String deployment,
             GroupId group,
             Set<String> nodes,
@@ -123,15 +120,15 @@ public final class TaintSafety {
             if (!there) {
                 continue;
             }
-            Optional<Claim> theirs =
-                    instance.claim().filter(c -> !c.deployment().equals(deployment));
+            Optional<FencingToken> theirs =
+                    instance.token().filter(c -> !c.deployment().equals(deployment));
             if (theirs.isPresent()) {
-                // This deployment does not know the disks of other deployments. So a VM of another
-                // deployment that has no node yet counts as on its way to these nodes.
+                // The disks of other deployments are unknown here, so any of their unscheduled VMs
+                // might land on these nodes.
                 others.add(theirs.get().deployment() + "/" + theirs.get().group());
                 continue;
             }
-            instance.claim()
+            instance.token()
                     .map(claim -> GroupId.ofOwnership(claim.group()))
                     .or(instance::member)
                     .filter(id -> instance.node().isPresent() || carried.test(id))
@@ -144,12 +141,12 @@ public final class TaintSafety {
 
     /** Whether the taints may be removed now: the stored plan names every affected group. */
     public static boolean mayRemove(AffectedGroups whom, TaintRemovalPlan stored) {
-        return whom.without(stored.passedOver()).isEmpty();
+        return whom.without(stored.overridden()).isEmpty();
     }
 
     /**
-     * The plan to store next. It adds taints that other disks than the group's have caused, groups
-     * that {@code force} ignores, and the reason for waiting.
+     * The plan to store next. It adds taints that were caused by disks of other groups, the groups
+     * that {@code force} overrides, and the reason for waiting.
      */
     public static TaintRemovalPlan next(
             TaintRemovalPlan stored,
@@ -160,7 +157,8 @@ public final class TaintSafety {
             boolean forced,
             Instant now) {
         List<NodeTaint> ready = ready(taints, replication, site, now);
-        AffectedGroups whom = taints.asked().map(Taints.Asked::whom).orElse(AffectedGroups.NONE);
+        AffectedGroups whom =
+                taints.check().map(Taints.Check::affected).orElse(AffectedGroups.NONE);
         Set<String> removed = new TreeSet<>(stored.removed());
         ready.forEach(t -> removed.add(t.toString()));
         Set<String> despite = new TreeSet<>(stored.despite());
@@ -181,22 +179,21 @@ public final class TaintSafety {
      */
     public static List<NodeTaint> ready(
             Taints taints, Replication replication, ClusterId site, Instant now) {
-        return taints.inTheWay().stream()
+        return taints.blocking().stream()
                 .filter(t -> writable(replication, site, t.node(), now))
                 .toList();
     }
 
     /**
-     * Whether the API server is asked for affected groups now: before the first removal, before
-     * each further removal, and again when an answer that forbids the removal is {@link #ASK_AGAIN}
-     * old.
+     * Whether to query the API server for affected groups now: before each removal, and again once
+     * a result that forbids the removal is {@link #RECHECK_INTERVAL} old.
      */
-    public static boolean asks(Taints taints, TaintRemovalPlan stored, Instant now) {
-        return taints.asked()
+    public static boolean shouldCheck(Taints taints, TaintRemovalPlan stored, Instant now) {
+        return taints.check()
                 .map(
                         asked ->
-                                mayRemove(asked.whom(), stored)
-                                        || !asked.at().plus(ASK_AGAIN).isAfter(now))
+                                mayRemove(asked.affected(), stored)
+                                        || !asked.at().plus(RECHECK_INTERVAL).isAfter(now))
                 .orElse(true);
     }
 
@@ -210,34 +207,34 @@ public final class TaintSafety {
         return onSite.stream().filter(s -> nodes.contains(s.node())).allMatch(TaintSafety::writes);
     }
 
-    private static boolean writes(DrbdResourceState said) {
-        return !Boolean.TRUE.equals(said.forceIoFailures())
-                && said.volumes().stream().allMatch(v -> Boolean.TRUE.equals(v.quorum()));
+    private static boolean writes(DrbdResourceState state) {
+        return !Boolean.TRUE.equals(state.forceIoFailures())
+                && state.volumes().stream().allMatch(v -> Boolean.TRUE.equals(v.quorum()));
     }
 
     private static boolean writable(
             Replication replication, ClusterId site, String node, Instant now) {
         return replication.reports().stream()
                 .filter(r -> r.cluster().equals(site) && r.node().equals(node) && r.hasDisk())
-                .allMatch(r -> r.countsAt(now, Freshness.PROOF) && writes(r.state()));
+                .allMatch(r -> r.isCurrentAt(now, Freshness.PROOF) && writes(r.state()));
     }
 
     private static String waitsFor(
             Taints taints, List<NodeTaint> ready, AffectedGroups waited, String namespace) {
-        List<String> words = new ArrayList<>();
-        List<NodeTaint> own = new ArrayList<>(taints.inTheWay());
+        List<String> reasons = new ArrayList<>();
+        List<NodeTaint> own = new ArrayList<>(taints.blocking());
         own.removeAll(ready);
         if (!own.isEmpty()) {
-            words.add(
-                    "DRBD has not said that the group itself may write there: "
+            reasons.add(
+                    "DRBD has not reported this group's disks as writable on the tainted nodes: "
                             + Taints.described(own));
         }
         if (!waited.isEmpty() && !ready.isEmpty()) {
-            words.add(
+            reasons.add(
                     "other Protection Groups have running VMs there: "
                             + waited.described(namespace));
         }
-        return String.join("; ", words);
+        return String.join("; ", reasons);
     }
 
     private TaintSafety() {}

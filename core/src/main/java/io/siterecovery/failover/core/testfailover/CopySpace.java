@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
  */
 public record CopySpace(int percent) {
 
-    private static final int USUAL = 10;
+    private static final int DEFAULT_PERCENT = 10;
 
     /** The value of a ProtectionZone; 10 percent if it has none. */
     public static CopySpace of(@Nullable Integer percent) {
-        return new CopySpace(percent == null ? USUAL : percent);
+        return new CopySpace(percent == null ? DEFAULT_PERCENT : percent);
     }
 
     /** Names storage pools without enough free space for copies of these replicas. */
@@ -35,7 +35,7 @@ public record CopySpace(int percent) {
                             long needed = kib * percent / 100;
                             if (pool != null && pool.freeKib() < needed) {
                                 refusals.add(
-                                        "storage pool %s has %d MiB free; the copies need %d MiB"
+                                        "storage pool %s has %d MiB free, but the test needs %d MiB"
                                                 .formatted(
                                                         place,
                                                         pool.freeKib() / 1024,
@@ -54,7 +54,7 @@ public record CopySpace(int percent) {
             Pool pool = pools.get(size.getKey());
             if (pool != null && pool.freeKib() < size.getValue() * percent / 200) {
                 return Optional.of(
-                        "storage pool %s has only %d MiB left, which production's replicas need"
+                        "storage pool %s has only %d MiB free, which is needed for the production replicas"
                                 .formatted(size.getKey(), pool.freeKib() / 1024));
             }
         }

@@ -31,7 +31,7 @@ public record CronSchedule(
         ZoneId zone) {
 
     /** The 29th of February may be eight years away. */
-    private static final int MOST_DAYS = 366 * 8;
+    private static final int MAX_DAYS = 366 * 8;
 
     private enum Field {
         MINUTE("minute", 0, 59),
@@ -105,7 +105,7 @@ public record CronSchedule(
 
         private IllegalArgumentException wrong(String part) {
             return new IllegalArgumentException(
-                    "cron: \"%s\" is no %s; it takes %d to %d, lists (1,2), ranges (1-5) and steps (*/2)"
+                    "cron: \"%s\" is not a valid %s; use %d to %d, a list (1,2), a range (1-5) or a step (*/2)"
                             .formatted(part, words, least, most));
         }
     }
@@ -114,13 +114,13 @@ public record CronSchedule(
      * Reads an expression.
      *
      * @param zone UTC if it is absent
-     * @throws IllegalArgumentException with the fault in words for users
+     * @throws IllegalArgumentException with a user-facing message
      */
     public static CronSchedule parse(String cron, @Nullable String zone) {
         String[] fields = cron.strip().split(" +", -1);
         if (fields.length != 5) {
             throw new IllegalArgumentException(
-                    "cron has %d fields; it needs five: minute, hour, day of the month, month, day of the week"
+                    "cron has %d fields, expected 5: minute, hour, day of the month, month, day of the week"
                             .formatted(fields.length));
         }
         long weekdays = Field.WEEKDAY.read(fields[4]);
@@ -135,7 +135,8 @@ public record CronSchedule(
                         zone(zone));
         if (schedule.next(Instant.EPOCH).isEmpty()) {
             throw new IllegalArgumentException(
-                    "cron: no month in \"%s\" has a day in \"%s\"".formatted(fields[3], fields[2]));
+                    "cron: the schedule never runs, because day \"%s\" does not occur in month \"%s\""
+                            .formatted(fields[2], fields[3]));
         }
         return schedule;
     }
@@ -145,7 +146,7 @@ public record CronSchedule(
             return name == null ? ZoneOffset.UTC : ZoneId.of(name);
         } catch (DateTimeException unknown) {
             throw new IllegalArgumentException(
-                    "timeZone: there is no \"%s\"; zones are called like Europe/Berlin"
+                    "timeZone: unknown time zone \"%s\"; use an IANA name such as Europe/Berlin"
                             .formatted(name),
                     unknown);
         }
@@ -154,7 +155,7 @@ public record CronSchedule(
     /** The first time after a moment. */
     public Optional<Instant> next(Instant after) {
         LocalDate day = after.atZone(zone).toLocalDate();
-        return IntStream.range(0, MOST_DAYS)
+        return IntStream.range(0, MAX_DAYS)
                 .mapToObj(day::plusDays)
                 .filter(this::matches)
                 .flatMapToLong(date -> times(date).filter(at -> at > after.getEpochSecond()))
@@ -165,7 +166,7 @@ public record CronSchedule(
     /** The last time before this moment, or at it. */
     public Optional<Instant> latest(Instant until) {
         LocalDate day = until.atZone(zone).toLocalDate();
-        return IntStream.range(0, MOST_DAYS)
+        return IntStream.range(0, MAX_DAYS)
                 .mapToObj(day::minusDays)
                 .filter(this::matches)
                 .map(date -> times(date).filter(at -> at <= until.getEpochSecond()).max())

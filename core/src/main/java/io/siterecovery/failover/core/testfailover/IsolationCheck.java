@@ -16,9 +16,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether copies may start in a test's namespace. They have production's credentials, and a
- * NetworkPolicy alone proves nothing: some network plugins ignore it, and other policies add to
- * what it allows. So a Job must fail to reach the API service, and no other policy may allow
+ * Decides whether test VMs may start in the test namespace. They carry production credentials, and
+ * a NetworkPolicy alone guarantees nothing: some network plugins ignore it, and other policies can
+ * widen it. A Job must therefore fail to reach the API service, and no other policy may allow
  * egress.
  */
 public final class IsolationCheck {
@@ -49,7 +49,7 @@ public final class IsolationCheck {
     /** The status of a test whose volumes exist, and whose check is due. */
     public static TestFailoverStatus begin(TestFailoverStatus status) {
         return status.with(new Report(null, null, null, null, new Isolation(CHECKING, null)))
-                .in(TestFailoverPolicy.VOLUMES, "checking that the test's namespace is isolated");
+                .in(TestFailoverPolicy.VOLUMES, "checking that the test namespace is isolated");
     }
 
     /** The spec of the Job, which has the same restrictions as a probe. */
@@ -83,13 +83,13 @@ public final class IsolationCheck {
      */
     public static Isolation measured(JsonNode job, JsonNode pod, @Nullable Isolation before) {
         JsonNode ended = pod.at("/status/containerStatuses/0/state/terminated");
-        String said = ProbeJob.said(pod);
+        String said = ProbeJob.output(pod);
         String last = said.isEmpty() && before != null ? before.message() : said;
         String reason = last == null || last.isEmpty() ? null : last;
-        return switch (ProbeJob.end(job)) {
-            case "Complete" ->
+        return switch (ProbeJob.state(job)) {
+            case SUCCEEDED ->
                     new Isolation(ISOLATED, ended.path("message").asText().isBlank() ? null : said);
-            case "Failed" ->
+            case FAILED ->
                     ended.path("exitCode").asInt() == REACHED
                             ? new Isolation(
                                     NOT_ISOLATED,
@@ -102,13 +102,13 @@ public final class IsolationCheck {
                                                     JOB,
                                                     Objects.requireNonNullElse(
                                                             reason, "no pod started")));
-            default -> new Isolation(CHECKING, reason);
+            case RUNNING -> new Isolation(CHECKING, reason);
         };
     }
 
     /** The result if the cluster does not admit the Job. */
     public static Isolation refused(String why) {
-        return new Isolation(UNKNOWN, "the Job %s was refused (%.500s)".formatted(JOB, why));
+        return new Isolation(UNKNOWN, "the Job %s was rejected (%.500s)".formatted(JOB, why));
     }
 
     /** Whether the Job found the namespace isolated, so that the policies decide. */
@@ -138,7 +138,7 @@ public final class IsolationCheck {
     /** The measurement alone, for a role of an earlier release. */
     public static Isolation withoutPolicies(Isolation measured) {
         String note =
-                "other NetworkPolicies were not checked, because the control plane may not list them (apply the current rbac-workload.yaml)";
+                "other NetworkPolicies were not checked, because the control plane is not allowed to list them (apply the current rbac-workload.yaml)";
         return new Isolation(
                 measured.state(),
                 measured.message() == null ? note : measured.message() + "; " + note);
@@ -169,7 +169,7 @@ public final class IsolationCheck {
                                                 && DNS_PORTS.contains(port.path("port").asText()));
     }
 
-    /** The next status. A test that ends here says nothing about the group. */
+    /** The next status. A test that ends here is inconclusive. */
     public static TestFailoverStatus next(
             TestFailoverStatus status, Isolation result, TestIsolation settings, Instant now) {
         TestFailoverStatus noted = status.with(new Report(null, null, null, null, result));
@@ -177,17 +177,17 @@ public final class IsolationCheck {
             return noted;
         }
         if (isIsolated(result) || !settings.enforces()) {
-            return noted.in(TestFailoverPolicy.MACHINES, "starting the copies of the VMs");
+            return noted.in(TestFailoverPolicy.MACHINES, "starting the test VMs");
         }
         String remedy =
                 result.state().equals(UNKNOWN)
-                        ? "Let the cluster run this Job; if it cannot pull the image, name another one with bash in spec.testIsolation.image of the ProtectionZone"
-                        : "Correct that, or accept the risk with spec.testIsolation.policy: Warn in the ProtectionZone";
+                        ? "Allow this Job to run. If its image cannot be pulled, set spec.testIsolation.image in the ProtectionZone to another image that includes bash"
+                        : "Fix this, or accept the risk by setting spec.testIsolation.policy: Warn in the ProtectionZone";
         return TestFailoverPolicy.notBegun(
                 noted, "no VM was started: %s. %s".formatted(finding(result), remedy), now);
     }
 
-    /** What the result of a test has to say about its isolation; empty if it is complete. */
+    /** The isolation caveat for a test's result; empty if isolation is complete. */
     static Optional<String> warning(TestFailoverStatus status) {
         return Optional.ofNullable(of(status))
                 .map(
@@ -199,8 +199,8 @@ public final class IsolationCheck {
 
     private static String finding(Isolation result) {
         return (result.state().equals(NOT_ISOLATED)
-                        ? "the test's namespace is not isolated: "
-                        : "the isolation of the test's namespace is unknown: ")
+                        ? "the test namespace is not isolated: "
+                        : "could not verify that the test namespace is isolated: ")
                 + result.message();
     }
 

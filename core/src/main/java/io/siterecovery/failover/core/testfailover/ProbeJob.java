@@ -20,12 +20,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The Job that runs a probe beside the copies. It has no rights, no token and no identity. Its
- * hosts file has the names of the VMs, because the closed namespace of the test has no DNS.
+ * Builds the Job that runs a probe in the test namespace, with no privileges or service account
+ * token. Its hosts file lists the VMs, because the isolated namespace has no DNS.
  */
 public final class ProbeJob {
 
-    static final Duration USUAL = Duration.ofSeconds(30);
+    static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
     /** Additional time to schedule the pod and to fetch its image. */
     private static final Duration TO_START = Duration.ofMinutes(2);
@@ -52,7 +52,9 @@ public final class ProbeJob {
 
     /** How long the probe may take, without the start of its pod. */
     public static Duration limit(Probe probe) {
-        return probe.timeoutSeconds() == null ? USUAL : Duration.ofSeconds(probe.timeoutSeconds());
+        return probe.timeoutSeconds() == null
+                ? DEFAULT_TIMEOUT
+                : Duration.ofSeconds(probe.timeoutSeconds());
     }
 
     /**
@@ -131,32 +133,33 @@ public final class ProbeJob {
                 status);
     }
 
-    /** How the Job has ended: Complete or Failed; empty while it runs. */
-    public static String end(JsonNode job) {
+    /** The state of the Job, from its Complete or Failed condition. */
+    public static ProbeState state(JsonNode job) {
         return job.at("/status/conditions")
                 .valueStream()
                 .filter(condition -> condition.path("status").asText().equals("True"))
                 .map(condition -> condition.path("type").asText())
                 .filter(type -> type.equals("Complete") || type.equals("Failed"))
                 .findFirst()
-                .orElse("");
+                .map(type -> type.equals("Complete") ? ProbeState.SUCCEEDED : ProbeState.FAILED)
+                .orElse(ProbeState.RUNNING);
     }
 
     /** The last output of a probe's pod, or the reason for which the pod does not start. */
-    public static String said(JsonNode pod) {
+    public static String output(JsonNode pod) {
         JsonNode state = pod.at("/status/containerStatuses/0/state");
         String own = state.at("/terminated/message").asText();
         String text =
                 !own.isBlank()
                         ? own
                         : state.has("terminated")
-                                ? "ended with code " + state.at("/terminated/exitCode").asInt()
+                                ? "exited with code " + state.at("/terminated/exitCode").asInt()
                                 : state.at("/waiting/reason").asText();
         String line = text.strip().replaceAll("\\p{Cntrl}+", " ");
         return line.length() <= 500 ? line : line.substring(0, 499) + "…";
     }
 
-    /** Whether the output of a failed probe leaves open that it never reached its VM. */
+    /** Whether a failed probe may never have reached its VM. */
     public static boolean mayBeUnreachable(Probe probe, String said) {
         return probe.exec() != null || said.endsWith("no answer");
     }
@@ -168,7 +171,7 @@ public final class ProbeJob {
                 .findFirst()
                 .map(
                         probe ->
-                                "probe %s: the group has no VM %s; it has %s"
+                                "probe %s: VM %s is not a member of the group (members: %s)"
                                         .formatted(
                                                 probe.name(),
                                                 probe.vm(),

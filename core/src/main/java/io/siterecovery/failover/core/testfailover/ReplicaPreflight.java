@@ -7,8 +7,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks whether a VolumeSnapshot of the backing claim can copy the DRBD Operator's replica of a
- * disk. Each fault says what to do.
+ * Checks whether a DRBD Operator replica can be copied with a VolumeSnapshot of its backing PVC.
  */
 public final class ReplicaPreflight {
 
@@ -20,7 +19,7 @@ public final class ReplicaPreflight {
      */
     public record SnapshotClass(String name, String driver, boolean isDefault, boolean deletes) {}
 
-    /** The reason against a snapshot of a disk on a cluster. */
+    /** Why the disk cannot be snapshotted on the cluster, with the next step. */
     public static Optional<String> fault(
             String vm, String claim, Optional<DrbdVolumeStatus> replica, String cluster) {
         String disk = "disk %s of VM %s".formatted(claim, vm);
@@ -32,13 +31,13 @@ public final class ReplicaPreflight {
         String state = replica.get().diskState();
         if (!"UpToDate".equals(state)) {
             return Optional.of(
-                    "%s is %s on %s; wait until its copy there is complete"
+                    "%s is %s on %s; wait until it is UpToDate"
                             .formatted(
                                     disk, state == null ? "in an unknown state" : state, cluster));
         }
         return replica.get().backingPVC() == null
                 ? Optional.of(
-                        "the DRBD Operator on %s does not name the backingPVC of %s"
+                        "the DRBD Operator on %s reports no backingPVC for %s"
                                 .formatted(cluster, disk))
                 : Optional.empty();
     }

@@ -19,14 +19,14 @@ import java.util.Set;
  */
 public final class ScheduledTestPolicy {
 
-    private static final Duration USUAL_WINDOW = Duration.ofHours(2);
-    private static final Duration SHORTEST_WINDOW = Duration.ofMinutes(1);
-    private static final int USUAL_NUMBER = 3;
+    private static final Duration DEFAULT_WINDOW = Duration.ofHours(2);
+    private static final Duration MIN_WINDOW = Duration.ofMinutes(1);
+    private static final int DEFAULT_KEEP = 3;
     private static final DateTimeFormatter MINUTES =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmm", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     /** Limits the wait for the next time, because the clock may be set in the meantime. */
-    private static final Duration LONGEST_REST = Duration.ofHours(12);
+    private static final Duration MAX_REST = Duration.ofHours(12);
 
     /**
      * A TestFailover that the schedule has created.
@@ -34,7 +34,7 @@ public final class ScheduledTestPolicy {
      * @param due the scheduled time for which it was created
      * @param over whether nothing is left of its copies
      */
-    public record Made(String name, Instant due, boolean over) {}
+    public record ScheduledTest(String name, Instant due, boolean over) {}
 
     /**
      * The decision for a group's scheduled tests.
@@ -57,7 +57,7 @@ public final class ScheduledTestPolicy {
             CronSchedule times,
             Instant since,
             Set<String> ended,
-            List<Made> made,
+            List<ScheduledTest> made,
             Instant now) {
         Optional<Instant> due =
                 times.latest(now)
@@ -67,12 +67,12 @@ public final class ScheduledTestPolicy {
                         .filter(at -> made.stream().noneMatch(one -> one.due().equals(at)));
         List<String> surplus =
                 made.stream()
-                        .filter(Made::over)
-                        .sorted(Comparator.comparing(Made::due).reversed())
-                        .skip(Objects.requireNonNullElse(wished.keep(), USUAL_NUMBER))
-                        .map(Made::name)
+                        .filter(ScheduledTest::over)
+                        .sorted(Comparator.comparing(ScheduledTest::due).reversed())
+                        .skip(Objects.requireNonNullElse(wished.keep(), DEFAULT_KEEP))
+                        .map(ScheduledTest::name)
                         .toList();
-        Instant latest = now.plus(LONGEST_REST);
+        Instant latest = now.plus(MAX_REST);
         Instant until = times.next(now).filter(latest::isAfter).orElse(latest);
         return new Step(due, surplus, until);
     }
@@ -88,12 +88,12 @@ public final class ScheduledTestPolicy {
     /**
      * The times at which a schedule creates a test.
      *
-     * @throws IllegalArgumentException with the fault in words for users
+     * @throws IllegalArgumentException with a user-facing message
      */
     public static CronSchedule times(TestSchedule wished) {
-        if (window(wished).compareTo(SHORTEST_WINDOW) < 0) {
+        if (window(wished).compareTo(MIN_WINDOW) < 0) {
             throw new IllegalArgumentException(
-                    "window: %s is too short for a test to begin; write at least 1m"
+                    "window: %s is too short for a test to start; the minimum is 1m"
                             .formatted(wished.window()));
         }
         return CronSchedule.parse(wished.cron(), wished.timeZone());
@@ -101,15 +101,15 @@ public final class ScheduledTestPolicy {
 
     /** How long after its scheduled time a test may begin. */
     public static Duration window(TestSchedule wished) {
-        return wished.window() == null ? USUAL_WINDOW : RetentionTime.parse(wished.window());
+        return wished.window() == null ? DEFAULT_WINDOW : RetentionTime.parse(wished.window());
     }
 
     /**
      * The last scheduled time for which a result must exist by now: its window has ended, and so
      * has the time that a test may take.
      */
-    public static Optional<Instant> owed(TestSchedule wished, CronSchedule times, Instant now) {
-        return times.latest(now.minus(window(wished)).minus(TestFailoverPolicy.LONGEST));
+    public static Optional<Instant> lastDue(TestSchedule wished, CronSchedule times, Instant now) {
+        return times.latest(now.minus(window(wished)).minus(TestFailoverPolicy.MAX_DURATION));
     }
 
     private ScheduledTestPolicy() {}

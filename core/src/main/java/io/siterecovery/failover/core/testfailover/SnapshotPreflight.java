@@ -78,7 +78,7 @@ public final class SnapshotPreflight {
     /**
      * The state of LINSTOR.
      *
-     * @param online nodes whose satellite answers
+     * @param online nodes whose satellite is online
      * @param pools by {@code <node>/<pool>}
      * @param unfinished resources of which a snapshot is being taken
      * @param owners by resource, the PVC for which it was created, as {@code <namespace>/<name>};
@@ -98,7 +98,7 @@ public final class SnapshotPreflight {
     public record Verdict(Map<String, String> nodes, List<String> refusals) {}
 
     /**
-     * Judges all disks at once.
+     * Validates all disks together.
      *
      * @param site nodes of the cluster where the copies are to run
      * @param namespace of the group
@@ -136,7 +136,7 @@ public final class SnapshotPreflight {
                 refusals.add(name + " is being resized");
             }
             if (linstor.unfinished().contains(disk.resource())) {
-                refusals.add(name + ": another snapshot of it is being taken");
+                refusals.add(name + ": another snapshot is in progress");
             }
             List<Replica> usable =
                     all.stream()
@@ -180,8 +180,8 @@ public final class SnapshotPreflight {
             }
         }
         return there.isEmpty()
-                ? " has no replica on the test's cluster"
-                : " has no usable replica on the test's cluster: " + String.join(", ", there);
+                ? " has no replica on the test cluster"
+                : " has no usable replica on the test cluster: " + String.join(", ", there);
     }
 
     /**

@@ -6,11 +6,11 @@ import io.siterecovery.failover.core.testfailover.TestStep.CreateVolumes;
 import io.siterecovery.failover.core.testfailover.TestStep.Enter;
 import io.siterecovery.failover.core.testfailover.TestStep.Remove;
 import io.siterecovery.failover.core.testfailover.TestStep.RemoveFinalizer;
-import io.siterecovery.failover.core.testfailover.TestStep.Rest;
 import io.siterecovery.failover.core.testfailover.TestStep.ResumeWrites;
 import io.siterecovery.failover.core.testfailover.TestStep.StartMachines;
 import io.siterecovery.failover.core.testfailover.TestStep.TakeSnapshots;
 import io.siterecovery.failover.core.testfailover.TestStep.Verify;
+import io.siterecovery.failover.core.testfailover.TestStep.Wait;
 import io.siterecovery.model.TestFailoverStatus;
 import io.siterecovery.model.TestFailoverStatus.Report;
 import io.siterecovery.model.TestFailoverStatus.WritePause;
@@ -22,9 +22,9 @@ import java.util.Optional;
 /**
  * Decides the next step of a test failover from its stored status and the observation.
  *
- * <p>A snapshot suspends production's writes. Until the node agents confirm that writes go on, the
- * policy takes no other step: unless LINSTOR has reported success, it resumes the writes, even
- * after a snapshot that another instance ordered.
+ * <p>A snapshot suspends production writes. The policy takes no other step until the node agents
+ * confirm that writes have resumed. Unless LINSTOR reported success, it resumes them itself, even
+ * if another instance requested the snapshot.
  */
 public final class TestFailoverPolicy {
 
@@ -37,8 +37,7 @@ public final class TestFailoverPolicy {
     public static final String FAILED = "Failed";
 
     /**
-     * How long the agents may take to confirm that writes go on. After that, writes are resumed
-     * again.
+     * How long the agents have to confirm that writes have resumed before the request is repeated.
      */
     private static final Duration CONFIRMED_WITHIN = Duration.ofSeconds(5);
 
@@ -46,45 +45,47 @@ public final class TestFailoverPolicy {
      * How long writes may be suspended. LINSTOR itself needs seconds, and guests begin to report
      * errors after 30 s.
      */
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(20);
+    private static final Duration MAX_PAUSE = Duration.ofSeconds(20);
 
-    /** How soon to look for new reports of the agents, which arrive once a second. */
+    /** Poll interval for agent reports, which arrive once a second. */
     private static final Duration SOON = Duration.ofMillis(500);
 
     /** If the copies are not created and started within this time, the test has failed. */
-    public static final Duration LONGEST = Duration.ofMinutes(30);
+    public static final Duration MAX_DURATION = Duration.ofMinutes(30);
 
     /** How long a test may wait for its turn. */
-    private static final Duration LONGEST_WAIT = Duration.ofHours(24);
+    private static final Duration MAX_WAIT = Duration.ofHours(24);
 
     private static final Duration NOTHING_TO_DO = Duration.ofHours(1);
 
-    public static TestStep next(TestFailoverStatus status, TestObservation seen) {
+    public static TestStep next(TestFailoverStatus status, TestObservation observed) {
         WritePause pause = status.writePause();
         if (pause != null && pause.until() == null) {
-            return untilWritesRun(status, pause, seen);
+            return untilWritesRun(status, pause, observed);
         }
         if (status.phase() == null) {
-            return seen.deleting() ? new RemoveFinalizer() : new Enter(begun(seen));
+            return observed.deleting() ? new RemoveFinalizer() : new Enter(begun(observed));
         }
         if (status.removedAt() != null) {
-            return seen.deleting()
+            return observed.deleting()
                     ? new RemoveFinalizer()
-                    : new Rest(seen.now().plus(NOTHING_TO_DO));
+                    : new Wait(observed.now().plus(NOTHING_TO_DO));
         }
         if (status.phase().equals(CLEANING)) {
             return new Remove();
         }
-        return removal(status, seen).<TestStep>map(Enter::new).orElseGet(() -> work(status, seen));
+        return removal(status, observed)
+                .<TestStep>map(Enter::new)
+                .orElseGet(() -> work(status, observed));
     }
 
-    private static TestFailoverStatus begun(TestObservation seen) {
+    private static TestFailoverStatus begun(TestObservation observed) {
         TestFailoverStatus first =
                 new TestFailoverStatus(
                         SNAPSHOTS,
                         null,
                         "checking whether a snapshot can be taken",
-                        seen.now(),
+                        observed.now(),
                         null,
                         null,
                         null,
@@ -93,50 +94,51 @@ public final class TestFailoverPolicy {
                         null,
                         null);
         // Tools that restore backups leave out the status.
-        return seen.restored()
+        return observed.restored()
                 ? notBegun(
                         first,
-                        "restored from a backup, after it was carried out; to test the group"
-                                + " again, create another TestFailover",
-                        seen.now())
+                        "this TestFailover has already run and was restored from a backup; create a new"
+                                + " one to test the group again",
+                        observed.now())
                 : first;
     }
 
     private static TestStep untilWritesRun(
-            TestFailoverStatus status, WritePause pause, TestObservation seen) {
-        boolean running = seen.writes() == Writes.RUNNING;
-        return switch (seen.request()) {
+            TestFailoverStatus status, WritePause pause, TestObservation observed) {
+        boolean running = observed.writes() == Writes.RUNNING;
+        return switch (observed.request()) {
             case Request.UnderWay() ->
-                    isTooLong(pause, seen) ? resume(seen) : new Rest(seen.now().plus(SOON));
+                    isTooLong(pause, observed)
+                            ? resume(observed)
+                            : new Wait(observed.now().plus(SOON));
             case Request.Answered() ->
-                    seen.writes() == Writes.SUSPENDED || isTooLong(pause, seen)
-                            ? resume(seen)
-                            : new Rest(seen.now().plus(SOON));
+                    observed.writes() == Writes.SUSPENDED || isTooLong(pause, observed)
+                            ? resume(observed)
+                            : new Wait(observed.now().plus(SOON));
             case Request.Succeeded() -> {
                 if (running) {
                     yield new Enter(
-                            status.with(over(pause, seen))
+                            status.with(over(pause, observed))
                                     .in(VOLUMES, "copying the disks from their snapshots"));
                 }
-                yield seen.writes() == Writes.SUSPENDED
-                                || seen.now().isAfter(pause.since().plus(CONFIRMED_WITHIN))
-                        ? resume(seen)
-                        : new Rest(seen.now().plus(SOON));
+                yield observed.writes() == Writes.SUSPENDED
+                                || observed.now().isAfter(pause.since().plus(CONFIRMED_WITHIN))
+                        ? resume(observed)
+                        : new Wait(observed.now().plus(SOON));
             }
             case Request.Failed(String why) ->
                     running
-                            ? new Enter(failed(status.with(over(pause, seen)), why, seen))
-                            : resume(seen);
+                            ? new Enter(failed(status.with(over(pause, observed)), why, observed))
+                            : resume(observed);
             case Request.Unknown() ->
                     running
                             ? new Enter(
                                     failed(
-                                            inconclusive(status.with(over(pause, seen))),
-                                            "the control plane was restarted while the snapshot was"
-                                                    + " taken; production's writes go on. Make another"
-                                                    + " TestFailover",
-                                            seen))
-                            : resume(seen);
+                                            inconclusive(status.with(over(pause, observed))),
+                                            "the control plane restarted during the snapshot; production writes"
+                                                    + " have resumed. Create a new TestFailover",
+                                            observed))
+                            : resume(observed);
         };
     }
 
@@ -144,34 +146,34 @@ public final class TestFailoverPolicy {
      * Whether writes must be resumed now: a failover needs the disks, or guests would soon report
      * errors.
      */
-    private static boolean isTooLong(WritePause pause, TestObservation seen) {
-        return seen.givesWay().isPresent()
-                || (seen.writes() != Writes.RUNNING
-                        && seen.now().isAfter(pause.since().plus(LONGEST_PAUSE)));
+    private static boolean isTooLong(WritePause pause, TestObservation observed) {
+        return observed.preemptedBy().isPresent()
+                || (observed.writes() != Writes.RUNNING
+                        && observed.now().isAfter(pause.since().plus(MAX_PAUSE)));
     }
 
     /**
      * Resumes the writes, and repeats that until the agents confirm it. After each attempt the
      * agents get some time to report.
      */
-    private static TestStep resume(TestObservation seen) {
+    private static TestStep resume(TestObservation observed) {
         boolean justDone =
-                seen.writes() != Writes.SUSPENDED
-                        && seen.resumed()
-                                .filter(at -> seen.now().isBefore(at.plus(CONFIRMED_WITHIN)))
+                observed.writes() != Writes.SUSPENDED
+                        && observed.resumed()
+                                .filter(at -> observed.now().isBefore(at.plus(CONFIRMED_WITHIN)))
                                 .isPresent();
-        return justDone ? new Rest(seen.now().plus(SOON)) : new ResumeWrites();
+        return justDone ? new Wait(observed.now().plus(SOON)) : new ResumeWrites();
     }
 
-    private static WritePause over(WritePause pause, TestObservation seen) {
-        return new WritePause(pause.by(), pause.since(), seen.now(), seen.pausedMillis());
+    private static WritePause over(WritePause pause, TestObservation observed) {
+        return new WritePause(pause.by(), pause.since(), observed.now(), observed.pausedMillis());
     }
 
     /** If a test fails before its VMs run, its copies are useless and are removed at once. */
     private static TestFailoverStatus failed(
-            TestFailoverStatus status, String why, TestObservation seen) {
+            TestFailoverStatus status, String why, TestObservation observed) {
         return status.result() == null
-                ? status.ended(FAILED, CLEANING, why, seen.now())
+                ? status.ended(FAILED, CLEANING, why, observed.now())
                 : status.in(CLEANING, why);
     }
 
@@ -180,7 +182,7 @@ public final class TestFailoverPolicy {
         return status.ended(FAILED, CLEANING, why, now);
     }
 
-    /** The status of a test that could not begin. It says nothing about the group. */
+    /** The status of a test that could not start, and is therefore inconclusive. */
     public static TestFailoverStatus notBegun(TestFailoverStatus status, String why, Instant now) {
         return refused(inconclusive(status), why, now);
     }
@@ -190,41 +192,47 @@ public final class TestFailoverPolicy {
     }
 
     private static Optional<TestFailoverStatus> removal(
-            TestFailoverStatus status, TestObservation seen) {
-        if (status.result() == null && seen.givesWay().isPresent()) {
-            return Optional.of(failed(inconclusive(status), seen.givesWay().get(), seen));
+            TestFailoverStatus status, TestObservation observed) {
+        if (status.result() == null && observed.preemptedBy().isPresent()) {
+            return Optional.of(
+                    failed(inconclusive(status), observed.preemptedBy().get(), observed));
         }
-        if (seen.givesWay().isPresent() || seen.deleting()) {
+        if (observed.preemptedBy().isPresent() || observed.deleting()) {
             String words =
                     Objects.requireNonNullElse(status.message(), "")
-                            + seen.givesWay().map(why -> "; copies removed: " + why).orElse("");
+                            + observed.preemptedBy()
+                                    .map(why -> "; copies removed: " + why)
+                                    .orElse("");
             return Optional.of(
                     status.result() == null
-                            ? failed(inconclusive(status), "deleted before it had ended", seen)
+                            ? failed(inconclusive(status), "deleted before it finished", observed)
                             : status.in(CLEANING, words));
         }
         boolean over =
                 status.result() != null
-                        && (seen.automatic() || !seen.now().isBefore(endOfStay(status, seen)));
+                        && (observed.automatic()
+                                || !observed.now().isBefore(retentionEnd(status, observed)));
         return over
                 ? Optional.of(status.in(CLEANING, Objects.requireNonNullElse(status.message(), "")))
                 : Optional.empty();
     }
 
-    private static Instant endOfStay(TestFailoverStatus status, TestObservation seen) {
-        return Objects.requireNonNullElse(status.finishedAt(), seen.now()).plus(seen.retention());
+    private static Instant retentionEnd(TestFailoverStatus status, TestObservation observed) {
+        return Objects.requireNonNullElse(status.finishedAt(), observed.now())
+                .plus(observed.retention());
     }
 
-    private static TestStep work(TestFailoverStatus status, TestObservation seen) {
+    private static TestStep work(TestFailoverStatus status, TestObservation observed) {
         String phase = Objects.requireNonNull(status.phase());
-        Duration longest = phase.equals(SNAPSHOTS) ? LONGEST_WAIT : LONGEST;
-        if (status.result() == null && seen.now().isAfter(begun(status, seen).plus(longest))) {
+        Duration longest = phase.equals(SNAPSHOTS) ? MAX_WAIT : MAX_DURATION;
+        if (status.result() == null
+                && observed.now().isAfter(begun(status, observed).plus(longest))) {
             return new Enter(
                     failed(
                             status,
-                            "not done after %d minutes; last: %s"
+                            "timed out after %d minutes; last status: %s"
                                     .formatted(longest.toMinutes(), status.message()),
-                            seen));
+                            observed));
         }
         return switch (phase) {
             case SNAPSHOTS -> new TakeSnapshots();
@@ -234,18 +242,15 @@ public final class TestFailoverPolicy {
                             : new TestStep.CheckIsolation();
             case MACHINES -> new StartMachines();
             case VERIFYING -> new Verify();
-            default -> new Rest(endOfStay(status, seen));
+            default -> new Wait(retentionEnd(status, observed));
         };
     }
 
-    /**
-     * When the test itself began: before its snapshot was ordered, it may have waited for other
-     * tests.
-     */
-    private static Instant begun(TestFailoverStatus status, TestObservation seen) {
+    /** When the test started, excluding the time it was queued behind other tests. */
+    private static Instant begun(TestFailoverStatus status, TestObservation observed) {
         WritePause pause = status.writePause();
         return pause == null
-                ? Objects.requireNonNullElse(status.startedAt(), seen.now())
+                ? Objects.requireNonNullElse(status.startedAt(), observed.now())
                 : pause.since();
     }
 

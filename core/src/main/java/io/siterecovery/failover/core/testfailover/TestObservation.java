@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The facts about a test failover besides its status.
  *
  * @param restored whether the TestFailover comes from a backup and was begun before that
- * @param givesWay why the group needs its site for itself now, for example for a failover
+ * @param preemptedBy why the test must yield the site, for example to a failover
  * @param request the request for snapshots, if this instance sent it
  * @param writes what the node agents have reported about the disks since then
  * @param pausedMillis the longest time for which a disk took no writes; zero if it was too short to
@@ -22,7 +22,7 @@ public record TestObservation(
         Instant now,
         boolean deleting,
         boolean restored,
-        Optional<String> givesWay,
+        Optional<String> preemptedBy,
         Request request,
         Writes writes,
         @Nullable Long pausedMillis,
@@ -47,7 +47,7 @@ public record TestObservation(
         /** LINSTOR has made all snapshots, on nodes that are online. */
         record Succeeded() implements Request {}
 
-        /** LINSTOR refused, or no answer came. */
+        /** LINSTOR rejected the request or did not respond. */
         record Failed(String why) implements Request {}
     }
 
@@ -57,7 +57,7 @@ public record TestObservation(
         SUSPENDED,
         /** Not all agents have reported since the last request to LINSTOR. */
         UNKNOWN,
-        /** All agents that answer have reported since then that no disk is suspended. */
+        /** All reachable agents have since reported that no disk is suspended. */
         RUNNING
     }
 }

@@ -34,5 +34,5 @@ public sealed interface TestStep {
     record RemoveFinalizer() implements TestStep {}
 
     /** Waits for an event, but not longer than until this moment. */
-    record Rest(Instant until) implements TestStep {}
+    record Wait(Instant until) implements TestStep {}
 }

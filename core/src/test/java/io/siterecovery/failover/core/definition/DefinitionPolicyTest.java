@@ -28,7 +28,7 @@ class DefinitionPolicyTest extends DefinitionScene {
             """;
 
     @Test
-    void what_is_missing_is_made_halted_and_under_our_claim() throws Exception {
+    void a_missing_vm_is_created_halted_and_with_the_fencing_token() throws Exception {
         Step step = step(mending, ResourceKind.VIRTUAL_MACHINE, VM, null);
         assertThat(step).isInstanceOf(Step.Create.class);
         ObjectNode copy = ((Step.Create) step).copy();
@@ -40,7 +40,7 @@ class DefinitionPolicyTest extends DefinitionScene {
     }
 
     @Test
-    void what_says_the_same_is_left_alone_whoever_made_it_and_whether_it_runs() throws Exception {
+    void an_equal_object_is_left_alone_regardless_of_creator_and_power_state() throws Exception {
         ObjectNode found = (ObjectNode) yaml(VM);
         found.withObject("/metadata").put("uid", "u2");
         assertThat(step(mending, ResourceKind.VIRTUAL_MACHINE, VM, found))
@@ -48,18 +48,17 @@ class DefinitionPolicyTest extends DefinitionScene {
     }
 
     @Test
-    void drift_of_a_copy_is_mended_by_path_and_never_its_power() throws Exception {
+    void drift_of_a_copy_is_corrected_by_path_except_its_power_state() throws Exception {
         Step step = step(mending, ResourceKind.VIRTUAL_MACHINE, VM, drifted("copy-of", "u1"));
         String copied = DefinitionCopy.digest(ResourceKind.VIRTUAL_MACHINE, yaml(VM));
         assertThat(step)
                 .isInstanceOfSatisfying(
-                        Step.Mend.class,
+                        Step.Update.class,
                         mend -> {
                             assertThat(mend.late()).isFalse();
                             assertThat(mend.differences())
                                     .containsExactly(
-                                            "spec.template.spec.domain.memory.guest is 2Gi and"
-                                                    + " should be 4Gi");
+                                            "spec.template.spec.domain.memory.guest is 2Gi instead of 4Gi");
                             assertThat(withoutRecord(mend))
                                     .hasToString(
                                             "{\"spec\":{\"template\":{\"spec\":{\"domain\":{\"memory\":"
@@ -72,7 +71,7 @@ class DefinitionPolicyTest extends DefinitionScene {
     }
 
     @Test
-    void drift_is_only_told_where_the_group_wishes_so() throws Exception {
+    void drift_is_only_reported_with_drift_policy_report() throws Exception {
         assertThat(told(reporting, ResourceKind.VIRTUAL_MACHINE, VM, drifted("copy-of", "u1")))
                 .isInstanceOf(Finding.Drifted.class);
     }
@@ -82,7 +81,7 @@ class DefinitionPolicyTest extends DefinitionScene {
         assertThat(told(mending, ResourceKind.VIRTUAL_MACHINE, VM, drifted("backup", "daily")))
                 .isInstanceOf(Finding.Conflict.class);
         assertThat(step(mending, ResourceKind.VIRTUAL_MACHINE, VM, drifted("adopt", "true")))
-                .isInstanceOf(Step.Mend.class);
+                .isInstanceOf(Step.Update.class);
     }
 
     @Test
@@ -111,7 +110,7 @@ class DefinitionPolicyTest extends DefinitionScene {
                                 Optional.of(copy),
                                 Optional.of(original),
                                 Optional.empty()))
-                .isInstanceOf(Step.Mend.class);
+                .isInstanceOf(Step.Update.class);
     }
 
     @Test
@@ -141,7 +140,7 @@ class DefinitionPolicyTest extends DefinitionScene {
                                 Optional.of(original),
                                 Optional.empty()))
                 .isInstanceOfSatisfying(
-                        Step.Mend.class,
+                        Step.Update.class,
                         mend ->
                                 assertThat(mend.patch().at("/spec/dataVolumeTemplates"))
                                         .hasToString("[{\"metadata\":{\"name\":\"first\"}}]"));
@@ -176,17 +175,17 @@ class DefinitionPolicyTest extends DefinitionScene {
         notes.put(ApiGroups.COPY_OF, "u9").put(ApiGroups.COPIED_SPEC, "of something else");
         assertThat(returned(copy, original))
                 .isInstanceOfSatisfying(
-                        Step.Tell.class,
+                        Step.Report.class,
                         tell -> {
                             assertThat(tell.finding().prevents()).isTrue();
                             assertThat(Findings.described(tell.finding()))
-                                    .startsWith("VirtualMachine web was changed on both sites")
-                                    .contains("guest is 2Gi and should be 4Gi");
+                                    .startsWith("VirtualMachine web was changed at both sites")
+                                    .contains("guest is 2Gi instead of 4Gi");
                         });
 
         ObjectNode decided = original.deepCopy();
         decided.withObject("/metadata/annotations").put(ApiGroups.ADOPT, "true");
-        assertThat(returned(copy, decided)).isInstanceOf(Step.Mend.class);
+        assertThat(returned(copy, decided)).isInstanceOf(Step.Update.class);
 
         notes.put(
                 ApiGroups.COPIED_SPEC,
@@ -194,7 +193,7 @@ class DefinitionPolicyTest extends DefinitionScene {
         assertThat(returned(copy, original))
                 .as("only the copy was changed")
                 .isInstanceOfSatisfying(
-                        Step.Mend.class,
+                        Step.Update.class,
                         mend ->
                                 assertThat(withoutRecord(mend).at("/metadata/annotations"))
                                         .isEqualTo(
@@ -207,7 +206,7 @@ class DefinitionPolicyTest extends DefinitionScene {
     }
 
     /** {@link OverwriteTest} covers the record of the sync. */
-    private static JsonNode withoutRecord(Step.Mend mend) {
+    private static JsonNode withoutRecord(Step.Update mend) {
         ObjectNode patch = mend.patch().deepCopy();
         patch.withObject("/metadata/annotations").remove(ApiGroups.LAST_SYNC);
         return patch;
@@ -222,7 +221,8 @@ class DefinitionPolicyTest extends DefinitionScene {
     }
 
     @Test
-    void nothing_under_a_later_claim_is_touched_and_another_groups_is_told() throws Exception {
+    void an_object_with_a_newer_token_is_untouched_and_another_groups_is_reported()
+            throws Exception {
         ObjectNode later = drifted("copy-of", "u1");
         later.withObject("/metadata/annotations")
                 .put("siterecovery.trilio.io/claim", "prod/shop.web/5/1");
@@ -237,10 +237,10 @@ class DefinitionPolicyTest extends DefinitionScene {
     }
 
     @Test
-    void what_its_cluster_makes_of_our_write_is_noted_and_told() throws Exception {
+    void mutations_by_the_cluster_are_recorded_and_reported() throws Exception {
         ObjectNode found = drifted("copy-of", "u1");
         found.withObject("/spec/template/spec/nodeSelector").put("site", "b");
-        Step.Mend note = (Step.Mend) asMade(found);
+        Step.Update note = (Step.Update) asMade(found);
         assertThat(note.patch().properties()).as("nothing else is written").hasSize(1);
         JsonNode changes = note.patch().at("/metadata/annotations").path(ApiGroups.SITE_CHANGES);
         assertThat(changes.asText()).contains("\"nodeSelector\":{\"site\":\"b\"}");
@@ -253,14 +253,14 @@ class DefinitionPolicyTest extends DefinitionScene {
                                         .set(noted.getKey(), noted.getValue()));
         assertThat(asMade(found))
                 .isInstanceOfSatisfying(
-                        Step.Tell.class,
+                        Step.Report.class,
                         tell -> assertThat(tell.finding()).isInstanceOf(Finding.Adapted.class));
         assertThat(told(mending, ResourceKind.VIRTUAL_MACHINE, VM, found))
                 .as("also after a restart")
                 .isInstanceOf(Finding.Adapted.class);
         assertThat(step(mending, ResourceKind.VIRTUAL_MACHINE, VM.replace("4Gi", "8Gi"), found))
                 .as("the source has changed")
-                .isInstanceOf(Step.Mend.class);
+                .isInstanceOf(Step.Update.class);
     }
 
     private Step asMade(ObjectNode found) throws JsonProcessingException {
@@ -272,7 +272,7 @@ class DefinitionPolicyTest extends DefinitionScene {
     }
 
     @Test
-    void what_the_copys_site_has_changed_does_not_go_home() throws Exception {
+    void mutations_by_the_copys_site_are_not_synced_back() throws Exception {
         ObjectNode original = (ObjectNode) yaml(VM);
         original.withObject("/metadata").put("uid", "u9");
         ObjectNode copy = (ObjectNode) yaml(VM);
@@ -290,25 +290,24 @@ class DefinitionPolicyTest extends DefinitionScene {
         assertThat(returned(copy, original))
                 .as("a user has changed the VM there")
                 .isInstanceOfSatisfying(
-                        Step.Mend.class,
+                        Step.Update.class,
                         mend ->
                                 assertThat(mend.differences())
                                         .containsExactly(
-                                                "spec.template.spec.domain.memory.guest is 4Gi and"
-                                                        + " should be 6Gi"));
+                                                "spec.template.spec.domain.memory.guest is 4Gi instead of 6Gi"));
     }
 
     @Test
-    void a_tool_that_takes_disks_away_from_a_copy_prevents_a_move() throws Exception {
+    void a_tool_that_removes_disks_from_a_copy_prevents_a_failover() throws Exception {
         String disk = "volumes: [{name: root, persistentVolumeClaim: {claimName: d}}]";
         String vm = VM.replace("{domain:", "{" + disk + ", domain:");
         ObjectNode found = drifted("copy-of", "u1");
-        var mend = (Step.Mend) step(mending, ResourceKind.VIRTUAL_MACHINE, vm, found);
+        var mend = (Step.Update) step(mending, ResourceKind.VIRTUAL_MACHINE, vm, found);
         var id = pair(ResourceKind.VIRTUAL_MACHINE).id();
         Finding finding = mending.changedBack(id, yaml(vm), found, mend);
         assertThat(finding.prevents()).isTrue();
         assertThat(Findings.described(finding))
-                .startsWith("VirtualMachine web is changed back by another tool")
+                .startsWith("VirtualMachine web is reverted by another tool")
                 .contains("volumes");
         assertThat(mending.changedBack(id, yaml(VM), found, mend).prevents()).isFalse();
         String digest = DefinitionCopy.digest(ResourceKind.VIRTUAL_MACHINE, found);
@@ -320,11 +319,11 @@ class DefinitionPolicyTest extends DefinitionScene {
                                 Optional.of(digest)))
                 .as("also if our write is not repeated")
                 .isInstanceOfSatisfying(
-                        Step.Tell.class, tell -> assertThat(tell.finding().prevents()).isTrue());
+                        Step.Report.class, tell -> assertThat(tell.finding().prevents()).isTrue());
     }
 
     @Test
-    void the_copy_of_a_vm_that_is_off_gets_the_uuid_that_it_has_at_home() throws Exception {
+    void the_copy_of_a_stopped_vm_gets_the_uuid_of_its_source() throws Exception {
         String uuid = "/spec/template/spec/domain/firmware/uuid";
         Step off = step(mending, ResourceKind.VIRTUAL_MACHINE, VM, null);
         assertThat(((Step.Create) off).copy().at(uuid).asText()).hasSize(36);
@@ -344,7 +343,7 @@ class DefinitionPolicyTest extends DefinitionScene {
     }
 
     @Test
-    void what_cannot_be_copied_is_told_by_name() throws Exception {
+    void resources_that_cannot_be_synced_are_reported_by_name() throws Exception {
         assertThat(Findings.described(told(mending, ResourceKind.SECRET, null, null)))
                 .isEqualTo("Secret web does not exist on here");
         DefinitionPair secret = pair(ResourceKind.SECRET);
@@ -357,17 +356,17 @@ class DefinitionPolicyTest extends DefinitionScene {
                 "{metadata: {name: t, namespace: shop}, type: kubernetes.io/service-account-token}";
         assertThat(Findings.described(told(mending, ResourceKind.SECRET, token, null)))
                 .isEqualTo(
-                        "Secret web is not copied: it holds a token of the cluster it was made by");
+                        "Secret web is not synced: it contains a token that is valid only on its own cluster");
         String gold = "{metadata: {name: web}, value: 1000}";
         Finding priority = told(mending, ResourceKind.PRIORITY_CLASS, gold, null);
         assertThat(priority.prevents()).isTrue();
-        assertThat(Findings.described(priority)).startsWith("PriorityClass web is not copied");
+        assertThat(Findings.described(priority)).startsWith("PriorityClass web is not synced");
         assertThat(step(mending, ResourceKind.PRIORITY_CLASS, gold, yaml(gold)))
                 .isInstanceOf(Step.Nothing.class);
         assertThat(
                         Findings.described(
                                 told(mending, ResourceKind.SECRET, null, drifted("copy-of", "u"))))
-                .isEqualTo("Secret web is gone on here; the one on there is kept");
+                .isEqualTo("Secret web was deleted on here; the copy on there is kept");
     }
 
     @Test
@@ -387,10 +386,11 @@ class DefinitionPolicyTest extends DefinitionScene {
                         Optional.empty());
         assertThat(step)
                 .isInstanceOfSatisfying(
-                        Step.Tell.class,
+                        Step.Report.class,
                         tell ->
                                 assertThat(Findings.described(tell.finding()))
-                                        .endsWith("delete it on there, and it is made again"));
+                                        .endsWith(
+                                                "delete it on there; it is then recreated automatically"));
     }
 
     @Test
@@ -413,13 +413,13 @@ class DefinitionPolicyTest extends DefinitionScene {
                             Optional.of(found),
                             Optional.empty());
             if (mark.isEmpty()) {
-                assertThat(((Step.Tell) step).finding())
+                assertThat(((Step.Report) step).finding())
                         .as("the original, and no record says which of the two was edited")
                         .isInstanceOf(Finding.Contested.class);
             } else {
                 assertThat(step)
                         .isInstanceOf(
-                                mark.contains("specific") ? Step.Nothing.class : Step.Mend.class);
+                                mark.contains("specific") ? Step.Nothing.class : Step.Update.class);
             }
         }
     }
@@ -440,7 +440,7 @@ class DefinitionPolicyTest extends DefinitionScene {
                 .isInstanceOf(Step.Nothing.class);
         String device = "annotations: {k8s.v1.cni.cncf.io/resourceName: vf%d}";
         assertThat(compared(ResourceKind.NETWORK_ATTACHMENT, object, device))
-                .isInstanceOf(Step.Tell.class);
+                .isInstanceOf(Step.Report.class);
     }
 
     @ParameterizedTest

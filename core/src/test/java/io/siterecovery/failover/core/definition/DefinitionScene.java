@@ -7,22 +7,22 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.siterecovery.failover.core.definition.DefinitionPair.Backing;
-import io.siterecovery.failover.core.definition.DefinitionPair.Named;
+import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
+import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.definition.DefinitionPair.Stamp;
-import io.siterecovery.failover.core.definition.DefinitionPair.Way;
 import io.siterecovery.failover.core.definition.DefinitionPolicy.Step;
-import io.siterecovery.failover.core.ownership.Claim;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.definition.DefinitionCopy.Adaptation;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A definition at the site that holds the group, and the object at the other site. */
+/** A definition at the active site, and the object at the other site. */
 abstract class DefinitionScene {
 
-    static final Way WAY = new Way(new ClusterId("here"), new ClusterId("there"));
-    static final Claim CLAIM = new Claim("prod", "shop.web", 4, 2);
+    static final Direction WAY = new Direction(new ClusterId("here"), new ClusterId("there"));
+    static final FencingToken CLAIM = new FencingToken("prod", "shop.web", 4, 2);
 
     final DefinitionPolicy mending =
             new DefinitionPolicy(WAY, CLAIM, true, Adaptation.NONE, StandbyEdits.WHILE_STANDBY);
@@ -46,8 +46,8 @@ abstract class DefinitionScene {
             @Nullable JsonNode found)
             throws JsonProcessingException {
         Step step = step(policy, kind, source, found);
-        assertThat(step).isInstanceOf(Step.Tell.class);
-        return ((Step.Tell) step).finding();
+        assertThat(step).isInstanceOf(Step.Report.class);
+        return ((Step.Report) step).finding();
     }
 
     static Step step(
@@ -82,7 +82,7 @@ abstract class DefinitionScene {
 
     static DefinitionPair pair(ResourceKind kind) {
         return new DefinitionPair(
-                new Named(kind, "shop", "web"), "web", false, new Stamp("a"), new Stamp("b"));
+                new ObjectRef(kind, "shop", "web"), "web", false, new Stamp("a"), new Stamp("b"));
     }
 
     static JsonNode yaml(String text) throws JsonProcessingException {

@@ -11,7 +11,7 @@ import io.siterecovery.model.definition.DefinitionCopy.Adaptation;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** PersistentVolumes and their claims. */
+/** PersistentVolumes and their PVCs. */
 class DiskDefinitionsTest extends DefinitionScene {
 
     private static final String VOLUME =
@@ -71,14 +71,14 @@ class DiskDefinitionsTest extends DefinitionScene {
     }
 
     @Test
-    void a_volume_that_is_kept_for_a_claim_that_is_gone_is_freed() throws Exception {
+    void a_pv_reserved_for_a_deleted_pvc_is_freed() throws Exception {
         ObjectNode found = copy(VOLUME);
         assertThat(step(mending, ResourceKind.PERSISTENT_VOLUME, VOLUME, found))
                 .isInstanceOf(Step.Nothing.class);
         found.putObject("status").put("phase", "Released");
         assertThat(step(mending, ResourceKind.PERSISTENT_VOLUME, VOLUME, found))
                 .isInstanceOfSatisfying(
-                        Step.Mend.class,
+                        Step.Update.class,
                         mend -> {
                             assertThat(mend.late()).isTrue();
                             assertThat(mend.patch())
@@ -94,11 +94,10 @@ class DiskDefinitionsTest extends DefinitionScene {
     }
 
     @Test
-    void a_claim_is_not_copied_before_it_has_a_volume() throws Exception {
+    void a_pvc_is_not_synced_until_it_is_bound() throws Exception {
         String unbound = CLAIM_OF_A_DISK.replace("volumeName: v", "volumeName: ''");
         Finding finding = told(mending, ResourceKind.PERSISTENT_VOLUME_CLAIM, unbound, null);
-        assertThat(Findings.described(finding))
-                .endsWith("is not copied before it is bound on here");
+        assertThat(Findings.described(finding)).endsWith("is not synced until it is bound on here");
         assertThat(step(mending, ResourceKind.PERSISTENT_VOLUME_CLAIM, CLAIM_OF_A_DISK, null))
                 .isInstanceOf(Step.Create.class);
     }
@@ -112,16 +111,16 @@ class DiskDefinitionsTest extends DefinitionScene {
         found.putObject("status").put("phase", "Pending");
         assertThat(step(mending, kind, grown, found))
                 .isInstanceOfSatisfying(
-                        Step.Remake.class,
+                        Step.Recreate.class,
                         remake -> assertThat(remake.resourceVersion()).isEqualTo("9"));
         assertThat(told(reporting, kind, grown, found)).isInstanceOf(Finding.Drifted.class);
 
         found.withObject("/status").put("phase", "Lost");
-        assertThat(step(mending, kind, CLAIM_OF_A_DISK, found)).isInstanceOf(Step.Remake.class);
+        assertThat(step(mending, kind, CLAIM_OF_A_DISK, found)).isInstanceOf(Step.Recreate.class);
 
         found.withObject("/spec").put("volumeName", "v");
         found.withObject("/status").put("phase", "Bound");
-        assertThat(step(mending, kind, grown, found)).isInstanceOf(Step.Mend.class);
+        assertThat(step(mending, kind, grown, found)).isInstanceOf(Step.Update.class);
     }
 
     @Test
@@ -129,7 +128,7 @@ class DiskDefinitionsTest extends DefinitionScene {
         ObjectNode found = bound(copy(CLAIM_OF_A_DISK), "old");
         assertThat(disk(mending, CLAIM_OF_A_DISK, found, new Backing.Other("")))
                 .isInstanceOfSatisfying(
-                        Step.Remake.class,
+                        Step.Recreate.class,
                         remake -> assertThat(remake.resourceVersion()).isEqualTo("9"));
         assertThat(disk(mending, CLAIM_OF_A_DISK, found, new Backing.Alias("old")))
                 .as("the same volume by another name")
@@ -154,37 +153,37 @@ class DiskDefinitionsTest extends DefinitionScene {
         Map.of(
                         "it is replaced when no VM uses it there",
                         disk(mending, CLAIM_OF_A_DISK, copy, used),
-                        "driftPolicy of the group is Report",
+                        "the group's driftPolicy is Report",
                         disk(reporting, CLAIM_OF_A_DISK, copy, free),
-                        "it is not ours: delete it on there, and it is made again",
+                        "it is not managed by Site Recovery: delete it on there; it is then recreated automatically",
                         disk(mending, CLAIM_OF_A_DISK, theirs, free),
-                        "it is not ours: on there, remove root from spec.dataVolumeTemplates of its VM"
-                                + " and delete the DataVolume, and the claim is made again",
+                        "it is not managed by Site Recovery: on there, remove root from spec.dataVolumeTemplates of its VM"
+                                + " and delete the DataVolume; the PVC is then recreated automatically",
                         disk(mending, CLAIM_OF_A_DISK, imported, free),
-                        "it is copied when the source is bound",
+                        "it is synced once the source is bound",
                         disk(mending, unbound, copy, Backing.PLAIN))
                 .forEach(
                         (why, step) ->
                                 assertThat(step)
                                         .isInstanceOfSatisfying(
-                                                Step.Tell.class,
+                                                Step.Report.class,
                                                 tell -> {
                                                     assertThat(tell.finding().prevents()).isTrue();
                                                     assertThat(Findings.described(tell.finding()))
                                                             .contains(
-                                                                    "leads to volume old on there")
+                                                                    "refers to volume old on there")
                                                             .endsWith(why);
                                                 }));
     }
 
     @Test
-    void an_unbound_copy_that_names_no_volume_is_told_its_own() throws Exception {
+    void an_unbound_copy_without_a_volume_name_gets_one() throws Exception {
         ObjectNode found = copy(CLAIM_OF_A_DISK);
         found.withObject("/spec").remove("volumeName");
         found.putObject("status").put("phase", "Pending");
         assertThat(step(mending, ResourceKind.PERSISTENT_VOLUME_CLAIM, CLAIM_OF_A_DISK, found))
                 .isInstanceOfSatisfying(
-                        Step.Mend.class,
+                        Step.Update.class,
                         mend ->
                                 assertThat(mend.patch().at("/spec"))
                                         .hasToString("{\"volumeName\":\"v\"}"));
@@ -218,20 +217,20 @@ class DiskDefinitionsTest extends DefinitionScene {
         assertThat(state(mending, copy, false)).isEqualTo(new Step.Discard("9"));
         assertThat(state(mending, own, true)).isEqualTo(new Step.Discard("9"));
         Map.of(
-                        "it is kept because that state may be nowhere else",
+                        "it may be the only copy of that state",
                         state(mending, own, false),
-                        "driftPolicy of the group is Report",
+                        "the group's driftPolicy is Report",
                         state(reporting, own, true))
                 .forEach(
                         (why, step) ->
                                 assertThat(step)
                                         .isInstanceOfSatisfying(
-                                                Step.Tell.class,
+                                                Step.Report.class,
                                                 told -> {
                                                     assertThat(told.finding().prevents()).isTrue();
                                                     assertThat(Findings.described(told.finding()))
                                                             .contains(
-                                                                    "persistent-state-for-), or delete it",
+                                                                    "Delete it, or remove its label on that cluster: kubectl label pvc",
                                                                     why);
                                                 }));
         own.withObject("/metadata").put("deletionTimestamp", "2026-12-21T00:00:00Z");
@@ -239,7 +238,7 @@ class DiskDefinitionsTest extends DefinitionScene {
     }
 
     @Test
-    void a_claim_that_goes_when_its_vm_stops_is_told_before() throws Exception {
+    void a_terminating_pvc_is_reported_before_its_vm_stops() throws Exception {
         ObjectNode source = (ObjectNode) yaml(CLAIM_OF_A_DISK);
         source.withObject("/metadata").put("deletionTimestamp", "2026-12-21T00:00:00Z");
         assertThat(
@@ -249,12 +248,12 @@ class DiskDefinitionsTest extends DefinitionScene {
                                         ResourceKind.PERSISTENT_VOLUME_CLAIM,
                                         source.toString(),
                                         copy(CLAIM_OF_A_DISK))))
-                .contains("is being deleted on here, and goes when its VM stops")
-                .contains("create the claim again with spec.volumeName v");
+                .contains("is being deleted on here and will be removed when its VM stops")
+                .contains("recreate the PVC with spec.volumeName v");
     }
 
     @Test
-    void a_claim_that_is_being_deleted_is_copied_since_its_vm_still_writes() throws Exception {
+    void a_terminating_pvc_is_synced_since_its_vm_still_writes() throws Exception {
         ObjectNode source = (ObjectNode) yaml(CLAIM_OF_A_DISK);
         source.withObject("/metadata").put("deletionTimestamp", "2026-12-21T00:00:00Z");
         ResourceKind kind = ResourceKind.PERSISTENT_VOLUME_CLAIM;
@@ -263,7 +262,7 @@ class DiskDefinitionsTest extends DefinitionScene {
                         Step.Create.class,
                         create -> assertThat(DefinitionPolicy.isDeleting(create.copy())).isFalse());
         assertThat(step(mending, kind, source.toString(), bound(copy(CLAIM_OF_A_DISK), "former")))
-                .isInstanceOf(Step.Remake.class);
+                .isInstanceOf(Step.Recreate.class);
     }
 
     private static ObjectNode bound(ObjectNode claim, String volume) {

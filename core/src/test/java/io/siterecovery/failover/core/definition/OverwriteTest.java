@@ -108,10 +108,10 @@ class OverwriteTest extends DefinitionScene {
 
         Optional<Finding> sync(ObjectNode active, ObjectNode standby, StandbyEdits observed) {
             switch (decide(active, standby, observed)) {
-                case Step.Tell(var finding) -> {
+                case Step.Report(var finding) -> {
                     return Optional.of(finding);
                 }
-                case Step.Mend mend -> merge(standby, mend.patch());
+                case Step.Update mend -> merge(standby, mend.patch());
                 case Step.SyncIfUnused(var mend) -> merge(standby, mend.patch());
                 case Step other -> assertThat(other).isInstanceOf(Step.Nothing.class);
             }
@@ -196,7 +196,7 @@ class OverwriteTest extends DefinitionScene {
         }
 
         @Test
-        void an_immutable_original_is_not_deleted_and_the_failback_says_so() {
+        void an_immutable_original_is_not_deleted_and_the_failback_reports_it() {
             dr.put("immutable", true);
             sync(dr, home);
             edit(dr, "new");

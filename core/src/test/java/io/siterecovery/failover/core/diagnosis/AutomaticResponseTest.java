@@ -11,8 +11,8 @@ import static io.siterecovery.failover.core.Fixtures.with;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.failover.core.Fixtures;
-import io.siterecovery.failover.core.diagnosis.AutomaticResponse.Answer;
-import io.siterecovery.failover.core.diagnosis.AutomaticResponse.Seen;
+import io.siterecovery.failover.core.diagnosis.AutomaticResponse.Observed;
+import io.siterecovery.failover.core.diagnosis.AutomaticResponse.Result;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.proof.Replication;
 import io.siterecovery.failover.core.proof.Replication.GroupVolume;
@@ -26,12 +26,11 @@ import org.junit.jupiter.api.Test;
 class AutomaticResponseTest {
 
     private static final Duration DELAY = Duration.ofMinutes(1);
-    private static final Ownership AT_SOURCE =
-            Ownership.unclaimed().takenBy("us").claimedBy(SOURCE);
+    private static final Ownership AT_SOURCE = Ownership.unclaimed().takenBy("us").ownedBy(SOURCE);
 
     private Ownership ownership = AT_SOURCE;
-    private Verdict source = Verdict.SITE_DOWN;
-    private Verdict target = Verdict.HEALTHY;
+    private SiteHealth source = SiteHealth.SITE_DOWN;
+    private SiteHealth target = SiteHealth.HEALTHY;
     private boolean confirmed = true;
     private Instant since = NOW.minusSeconds(60);
     private String quorum = "majority";
@@ -39,51 +38,52 @@ class AutomaticResponseTest {
 
     @Test
     void orders_once_for_each_time_the_group_is_held() {
-        Answer.Order order = (Answer.Order) judge();
+        Result.StartFailover order = (Result.StartFailover) judge();
         assertThat(order.name()).isEqualTo("auto-" + GROUP.ownershipName() + "-1");
         assertThat(order.target()).isEqualTo(TARGET);
-        assertThat(order.reason()).startsWith("cluster1 is SiteDown");
+        assertThat(order.reason()).startsWith("cluster1 is down");
         assertThat(judge()).isEqualTo(order);
-        ownership = AT_SOURCE.close(SOURCE, TARGET, plan().lock(), plan().record()).grant(SOURCE);
+        ownership =
+                AT_SOURCE.close(SOURCE, TARGET, plan().lock(), plan().historyEntry()).grant(SOURCE);
         ownership = ownership.release();
-        assertThat(((Answer.Order) judge()).name()).endsWith("-3");
+        assertThat(((Result.StartFailover) judge()).name()).endsWith("-3");
     }
 
     @Test
     void waits_for_its_delay_and_for_the_confirmation() {
         since = NOW.minusSeconds(59);
-        assertThat(judge()).isEqualTo(new Answer.LookAgain(NOW.plusSeconds(1)));
+        assertThat(judge()).isEqualTo(new Result.Requeue(NOW.plusSeconds(1)));
         since = NOW.minusSeconds(60);
         confirmed = false;
-        assertThat(judge()).isInstanceOf(Answer.LookAgain.class);
+        assertThat(judge()).isInstanceOf(Result.Requeue.class);
     }
 
     @Test
     void does_nothing_about_anything_else_than_one_lost_site() {
-        for (Verdict other : Verdict.values()) {
-            if (other != Verdict.SITE_DOWN) {
+        for (SiteHealth other : SiteHealth.values()) {
+            if (other != SiteHealth.SITE_DOWN) {
                 source = other;
-                assertThat(judge()).as("%s", other).isEqualTo(new Answer.Nothing());
+                assertThat(judge()).as("%s", other).isEqualTo(new Result.Nothing());
             }
         }
-        source = Verdict.SITE_DOWN;
-        for (Verdict other : Verdict.values()) {
-            if (other != Verdict.HEALTHY) {
+        source = SiteHealth.SITE_DOWN;
+        for (SiteHealth other : SiteHealth.values()) {
+            if (other != SiteHealth.HEALTHY) {
                 target = other;
-                assertThat(judge()).as("%s", other).isEqualTo(new Answer.Nothing());
+                assertThat(judge()).as("%s", other).isEqualTo(new Result.Nothing());
             }
         }
-        target = Verdict.HEALTHY;
-        ownership = AT_SOURCE.close(SOURCE, TARGET, plan().lock(), plan().record());
-        assertThat(judge()).isEqualTo(new Answer.Nothing());
+        target = SiteHealth.HEALTHY;
+        ownership = AT_SOURCE.close(SOURCE, TARGET, plan().lock(), plan().historyEntry());
+        assertThat(judge()).isEqualTo(new Result.Nothing());
         ownership = Ownership.unclaimed();
-        assertThat(judge()).isEqualTo(new Answer.Nothing());
+        assertThat(judge()).isEqualTo(new Result.Nothing());
     }
 
     @Test
     void never_goes_by_less_than_a_quorum() {
         quorum = "off";
-        assertThat(judge()).isInstanceOf(Answer.LookAgain.class);
+        assertThat(judge()).isInstanceOf(Result.Requeue.class);
     }
 
     /** A user's order would leave this VM behind, too. */
@@ -91,11 +91,11 @@ class AutomaticResponseTest {
     void goes_without_a_vm_whose_data_is_not_proven_once_that_was_waited_for() {
         unproven = true;
         since = NOW.minusSeconds(89);
-        assertThat(judge()).isInstanceOf(Answer.LookAgain.class);
+        assertThat(judge()).isInstanceOf(Result.Requeue.class);
         since = NOW.minusSeconds(91);
-        assertThat(judge()).isInstanceOf(Answer.Order.class);
+        assertThat(judge()).isInstanceOf(Result.StartFailover.class);
         quorum = "off";
-        assertThat(judge()).isInstanceOf(Answer.LookAgain.class);
+        assertThat(judge()).isInstanceOf(Result.Requeue.class);
     }
 
     /** Adds a VM whose disk has no volume. */
@@ -107,9 +107,9 @@ class AutomaticResponseTest {
                 others.reports());
     }
 
-    private Answer judge() {
-        return AutomaticResponse.judge(
-                new Seen(
+    private Result judge() {
+        return AutomaticResponse.evaluate(
+                new Observed(
                         GROUP,
                         ownership,
                         TARGET,

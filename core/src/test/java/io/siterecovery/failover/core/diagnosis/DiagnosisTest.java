@@ -5,8 +5,8 @@ import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.siterecovery.failover.core.diagnosis.WitnessReports.Api;
-import io.siterecovery.failover.core.diagnosis.WitnessReports.Links;
+import io.siterecovery.failover.core.diagnosis.HealthChecks.Api;
+import io.siterecovery.failover.core.diagnosis.HealthChecks.Links;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
@@ -17,11 +17,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DiagnosisTest {
 
     private static final Instant LONG_AGO = NOW.minusSeconds(60);
-    private static final WitnessReports ALIVE =
-            new WitnessReports(
+    private static final HealthChecks ALIVE =
+            new HealthChecks(
                     TARGET, new Api(true, LONG_AGO), Optional.of(NOW), new Links.Connected(true));
-    private static final WitnessReports DEAD =
-            new WitnessReports(
+    private static final HealthChecks DEAD =
+            new HealthChecks(
                     TARGET,
                     new Api(false, LONG_AGO),
                     Optional.of(LONG_AGO),
@@ -45,12 +45,12 @@ class DiagnosisTest {
         "false, false, UNKNOWN,   UNKNOWN",
     })
     void three_witnesses_make_a_verdict(
-            boolean api, boolean agents, String links, Verdict expected) {
-        WitnessReports signs = signs(api, agents ? NOW : LONG_AGO, links);
+            boolean api, boolean agents, String links, SiteHealth expected) {
+        HealthChecks signs = signs(api, agents ? NOW : LONG_AGO, links);
         Diagnosis diagnosis = Diagnosis.of(signs, ALIVE, NOW);
-        assertThat(diagnosis.verdict()).isEqualTo(expected);
+        assertThat(diagnosis.health()).isEqualTo(expected);
         assertThat(diagnosis.confirmed()).isTrue();
-        assertThat(diagnosis.witnesses()).hasSize(3);
+        assertThat(diagnosis.healthChecks()).hasSize(3);
     }
 
     @ParameterizedTest
@@ -69,59 +69,60 @@ class DiagnosisTest {
             boolean api,
             boolean agents,
             String links,
-            Verdict expected,
+            SiteHealth expected,
             boolean named) {
         Outage outage =
                 kind.equals("kafka")
                         ? new Outage.Kafka("no broker responds", false)
                         : new Outage.Credential(SOURCE, "HTTP 401");
-        WitnessReports seen = signs(api, agents ? NOW : LONG_AGO, links);
+        HealthChecks observed = signs(api, agents ? NOW : LONG_AGO, links);
 
         Diagnosis diagnosis =
                 Diagnosis.of(
-                        new WitnessReports(
+                        new HealthChecks(
                                 SOURCE,
-                                seen.api(),
-                                seen.agents(),
-                                seen.links(),
+                                observed.api(),
+                                observed.agents(),
+                                observed.links(),
                                 Set.of(),
                                 Optional.of(outage)),
                         ALIVE,
                         NOW);
 
-        assertThat(diagnosis.verdict()).isEqualTo(expected);
+        assertThat(diagnosis.health()).isEqualTo(expected);
         assertThat(diagnosis.outage().isPresent()).isEqualTo(named);
-        assertThat(diagnosis.witnesses().contains(outage.description())).isEqualTo(named);
+        assertThat(diagnosis.healthChecks().contains(outage.description())).isEqualTo(named);
+        assertThat(diagnosis.healthChecks().getFirst().startsWith("API ")).isNotEqualTo(named);
     }
 
     @Test
     void without_any_reports_the_verdict_is_unknown() {
-        WitnessReports signs = signs(false, LONG_AGO, "CUT");
-        assertThat(Diagnosis.of(signs, DEAD, NOW).verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(Diagnosis.of(DEAD, signs, NOW).verdict()).isEqualTo(Verdict.UNKNOWN);
+        HealthChecks signs = signs(false, LONG_AGO, "CUT");
+        assertThat(Diagnosis.of(signs, DEAD, NOW).health()).isEqualTo(SiteHealth.UNKNOWN);
+        assertThat(Diagnosis.of(DEAD, signs, NOW).health()).isEqualTo(SiteHealth.UNKNOWN);
     }
 
     @Test
     void it_is_a_suspicion_until_the_last_witness_has_been_silent_for_a_while() {
         Instant lately = NOW.minusMillis(2_900);
-        for (WitnessReports signs :
-                new WitnessReports[] {
-                    new WitnessReports(
+        for (HealthChecks signs :
+                new HealthChecks[] {
+                    new HealthChecks(
                             SOURCE,
                             new Api(false, lately),
                             Optional.of(LONG_AGO),
                             new Links.Cut(LONG_AGO)),
-                    new WitnessReports(
+                    new HealthChecks(
                             SOURCE,
                             new Api(false, LONG_AGO),
                             Optional.of(LONG_AGO),
                             new Links.Cut(lately)),
                 }) {
             Diagnosis early = Diagnosis.of(signs, ALIVE, NOW);
-            assertThat(early.verdict()).isEqualTo(Verdict.SITE_DOWN);
+            assertThat(early.health()).isEqualTo(SiteHealth.SITE_DOWN);
             assertThat(early.confirmed()).isFalse();
-            assertThat(early.described()).startsWith("cluster1 is SiteDown (suspected): ");
-            Instant then = Diagnosis.lookAgain(signs, NOW).orElseThrow();
+            assertThat(early.described()).startsWith("cluster1 is down (suspected): ");
+            Instant then = Diagnosis.requeueAt(signs, NOW).orElseThrow();
             assertThat(then).isEqualTo(lately.plusSeconds(3));
             assertThat(Diagnosis.of(signs, ALIVE, then).confirmed()).isTrue();
         }
@@ -129,36 +130,36 @@ class DiagnosisTest {
 
     @Test
     void an_agent_that_speaks_is_looked_at_again_when_it_would_have_been_silent() {
-        WitnessReports signs = signs(true, NOW.minusSeconds(1), "PRIMARY");
-        assertThat(Diagnosis.lookAgain(signs, NOW)).contains(NOW.plusSeconds(2));
-        assertThat(Diagnosis.of(signs, ALIVE, NOW.plusSeconds(2)).verdict())
-                .isEqualTo(Verdict.HEALTHY);
-        assertThat(Diagnosis.of(signs, ALIVE, NOW.plusMillis(2001)).verdict())
-                .isEqualTo(Verdict.AGENTS_DOWN);
+        HealthChecks signs = signs(true, NOW.minusSeconds(1), "PRIMARY");
+        assertThat(Diagnosis.requeueAt(signs, NOW)).contains(NOW.plusSeconds(2));
+        assertThat(Diagnosis.of(signs, ALIVE, NOW.plusSeconds(2)).health())
+                .isEqualTo(SiteHealth.HEALTHY);
+        assertThat(Diagnosis.of(signs, ALIVE, NOW.plusMillis(2001)).health())
+                .isEqualTo(SiteHealth.AGENTS_DOWN);
     }
 
     @Test
     void agents_that_may_only_be_late_are_told_of_when_it_lasts() {
         Instant heard = NOW.minusSeconds(4);
         Diagnosis late = Diagnosis.of(signs(true, heard, "PRIMARY"), ALIVE, NOW);
-        assertThat(late.verdict()).isEqualTo(Verdict.AGENTS_DOWN);
-        assertThat(late.toldFrom()).isEqualTo(heard.plusSeconds(6));
+        assertThat(late.health()).isEqualTo(SiteHealth.AGENTS_DOWN);
+        assertThat(late.reportedFrom()).isEqualTo(heard.plusSeconds(6));
         Diagnosis lost = Diagnosis.of(signs(false, heard, "CUT"), ALIVE, NOW);
-        assertThat(lost.verdict()).isEqualTo(Verdict.SITE_DOWN);
-        assertThat(lost.toldFrom()).isBefore(NOW);
+        assertThat(lost.health()).isEqualTo(SiteHealth.SITE_DOWN);
+        assertThat(lost.reportedFrom()).isBefore(NOW);
     }
 
     @Test
     void a_verdict_with_unknown_connections_is_reported_when_it_lasts() {
         Diagnosis late = Diagnosis.of(signs(true, NOW, "UNKNOWN"), ALIVE, NOW);
-        assertThat(late.verdict()).isEqualTo(Verdict.HEALTHY);
-        assertThat(late.toldFrom()).isEqualTo(NOW.plusSeconds(2));
+        assertThat(late.health()).isEqualTo(SiteHealth.HEALTHY);
+        assertThat(late.reportedFrom()).isEqualTo(NOW.plusSeconds(2));
         Diagnosis lost = Diagnosis.of(signs(false, NOW, "UNKNOWN"), ALIVE, NOW);
-        assertThat(lost.toldFrom()).isBefore(NOW);
+        assertThat(lost.reportedFrom()).isBefore(NOW);
     }
 
-    private static WitnessReports signs(boolean api, Instant agents, String links) {
-        return new WitnessReports(
+    private static HealthChecks signs(boolean api, Instant agents, String links) {
+        return new HealthChecks(
                 SOURCE,
                 new Api(api, LONG_AGO),
                 Optional.of(agents),

@@ -138,7 +138,7 @@ class AgentActionsTest extends FailoverScene {
 
         world.replication = disks.get();
         AwaitingOperator waiting = (AwaitingOperator) decide(proving).next();
-        assertThat(waiting.plan().leftBehind()).isEmpty();
+        assertThat(waiting.plan().notRecovered()).isEmpty();
         assertThat(decide(waiting).effects())
                 .singleElement()
                 .isInstanceOf(RequestDrbdActions.class);
@@ -146,14 +146,14 @@ class AgentActionsTest extends FailoverScene {
         AwaitingOperator overdue =
                 new AwaitingOperator(
                         waiting.plan(), CLOSED_AT, List.of(), waiting.deadline().minusSeconds(31));
-        assertThat(((Granting) decide(overdue).next()).plan().leftBehind())
-                .extracting(LeftBehind::vm)
+        assertThat(((Granting) decide(overdue).next()).plan().notRecovered())
+                .extracting(NotRecovered::vm)
                 .containsExactly("vm");
 
         target.actions = AgentActions.MANUAL;
         world.replication = disks.get();
-        assertThat(((Granting) decide(proving).next()).plan().leftBehind())
-                .extracting(LeftBehind::vm)
+        assertThat(((Granting) decide(proving).next()).plan().notRecovered())
+                .extracting(NotRecovered::vm)
                 .containsExactly("vm");
     }
 

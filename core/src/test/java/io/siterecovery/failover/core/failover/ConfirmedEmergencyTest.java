@@ -59,13 +59,14 @@ class ConfirmedEmergencyTest extends FailoverScene {
         assertThat(now.deadline()).isEqualTo(LATER);
         assertThat(decide(now).next()).isEqualTo(now);
         assertThat(BlockingReason.of(now, world.observe(), "prod"))
-                .isEqualTo("no node agent runs them: the deployment has spec.drbdActions: Manual");
+                .isEqualTo(
+                        "node agents cannot run these commands: the deployment has spec.drbdActions: Manual");
         world.replication = replication(sourceReport());
         assertThat(decide(now).next()).isEqualTo(now);
         assertThat(BlockingReason.of(now, world.observe(), "prod"))
                 .as("it was typed, and something else is lacking")
-                .contains("waiting: no proof")
-                .contains("no node of cluster2 has reported a disk of it");
+                .contains("waiting: cannot verify")
+                .contains("no node of cluster2 has reported a replica");
         world.replication =
                 new Replication(
                         List.of(
@@ -102,7 +103,7 @@ class ConfirmedEmergencyTest extends FailoverScene {
         world.target = new Side(true, List.of(resting("vm")));
         assertThat(decide(late).next())
                 .isInstanceOfSatisfying(
-                        Granting.class, next -> assertThat(next.plan().leftBehind()).isEmpty());
+                        Granting.class, next -> assertThat(next.plan().notRecovered()).isEmpty());
     }
 
     private static Vm resting(String name) {

@@ -18,11 +18,11 @@ import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.failover.core.Fixtures;
 import io.siterecovery.failover.core.diagnosis.Diagnosis;
-import io.siterecovery.failover.core.diagnosis.Verdict;
+import io.siterecovery.failover.core.diagnosis.SiteHealth;
 import io.siterecovery.failover.core.proof.EmergencyProof.Situation;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.proof.Replication;
-import io.siterecovery.failover.core.proof.Replication.Beat;
+import io.siterecovery.failover.core.proof.Replication.Heartbeat;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import java.time.Instant;
 import java.util.List;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 
 class EmergencyPreflightTest {
 
-    private Verdict verdict = Verdict.SITE_DOWN;
+    private SiteHealth verdict = SiteHealth.SITE_DOWN;
     private String unread = "";
     private boolean deadNeighbour;
     private boolean confirmed = true;
@@ -45,51 +45,52 @@ class EmergencyPreflightTest {
     @Test
     void a_quorum_needs_no_more_words_and_no_confirmation() {
         confirmed = false;
-        assertThat(judge()).isEqualTo(new MoveCheck.Sound(Rule.Q));
+        assertThat(judge()).isEqualTo(new FailoverCheck.Passed(Rule.Q));
     }
 
     @Test
     void a_source_that_answers_is_stopped_without_a_drbd_proof() {
         quorum = "off";
         sourceAnswers = true;
-        verdict = Verdict.HEALTHY;
-        assertThat(judge()).isEqualTo(new MoveCheck.Sound(Rule.R));
+        verdict = SiteHealth.HEALTHY;
+        assertThat(judge()).isEqualTo(new FailoverCheck.Passed(Rule.R));
     }
 
     @Test
     void live_vms_behind_a_silent_api_are_left_alone_even_by_force() {
-        verdict = Verdict.API_ONLY_DOWN;
+        verdict = SiteHealth.API_ONLY_DOWN;
         for (boolean force : new boolean[] {false, true}) {
             sure = force;
-            assertWrong("ApiOnlyDown", "are alive there and writing");
+            assertWrong("ApiOnlyDown", "are still writing there");
         }
     }
 
     @Test
     void a_site_that_lost_its_power_is_not_taken_for_alive_before_drbd_can_have_noticed() {
-        verdict = Verdict.API_ONLY_DOWN;
+        verdict = SiteHealth.API_ONLY_DOWN;
         sure = true;
         since = NOW.minusSeconds(24);
         assertNotYet("ApiOnlyDown");
         since = NOW.minusSeconds(25);
-        assertWrong("ApiOnlyDown", "are alive there and writing");
+        assertWrong("ApiOnlyDown", "are still writing there");
     }
 
     @Test
     void a_state_that_is_never_safe_is_refused_despite_confirmation() {
         suspended = "fencing";
         sure = true;
-        assertWrong("NeverSafe", "I/O is suspended (fencing)");
+        assertWrong("NeverSafe", "I/O on n2 is suspended (fencing)");
         sourceAnswers = true;
-        assertWrong("NeverSafe", "I/O is suspended (fencing)");
+        assertWrong("NeverSafe", "I/O on n2 is suspended (fencing)");
     }
 
     @Test
     void without_a_quorum_it_says_what_is_not_known_and_how_to_go_on() {
         quorum = "off";
-        assertWrong("ConfirmationNeeded", "order again with force: true", "cluster1 is SiteDown");
+        assertWrong(
+                "ConfirmationNeeded", "create a new Failover with force: true", "cluster1 is down");
         sure = true;
-        assertThat(judge()).isEqualTo(new MoveCheck.Sound(Rule.F));
+        assertThat(judge()).isEqualTo(new FailoverCheck.Passed(Rule.F));
     }
 
     @Test
@@ -106,17 +107,19 @@ class EmergencyPreflightTest {
     void a_live_source_whose_objects_are_being_listed_is_not_taken_for_a_lost_one() {
         quorum = "off";
         sure = true;
-        verdict = Verdict.HEALTHY;
+        verdict = SiteHealth.HEALTHY;
         unread = "they are being listed";
         assertNotYet("NotSilentForSure");
         assertThat(judge().refusal().message())
                 .as("no diagnosis will ever call this site lost")
-                .contains("cannot read all of its objects", "switch that API server off");
+                .contains("cannot read all of its resources", "shut down the API server");
         sure = false;
         assertNotYet("NotSilentForSure");
         assertThat(judge().refusal().message())
                 .as("force would be refused, too, and VMs run on without an API server")
-                .contains("switch that API server off", "make sure that cluster1 runs nothing of");
+                .contains(
+                        "shut down the API server",
+                        "make sure that no VM of production/web-tier is running on cluster1");
     }
 
     @Test
@@ -130,20 +133,20 @@ class EmergencyPreflightTest {
     @Test
     void a_refusal_offers_force_only_where_that_helps() {
         sourceAnswers = true;
-        verdict = Verdict.HEALTHY;
+        verdict = SiteHealth.HEALTHY;
         deadNeighbour = true;
-        assertWrong("DataNotProven", "the agent of n3 is silent", "\"force\":true");
+        assertWrong("DataNotProven", "the node agent on n3 is not reporting", "\"force\":true");
         heard = false;
         assertThat(judge())
                 .isInstanceOfSatisfying(
-                        MoveCheck.NotYet.class,
+                        FailoverCheck.NotYet.class,
                         n -> assertThat(n.refusal().message()).doesNotContain("force"));
     }
 
     private void assertWrong(String reason, String... words) {
         assertThat(judge())
                 .isInstanceOfSatisfying(
-                        MoveCheck.Wrong.class,
+                        FailoverCheck.Refused.class,
                         w -> {
                             assertThat(w.why().reason()).isEqualTo(reason);
                             assertThat(w.why().message()).contains(words);
@@ -153,11 +156,11 @@ class EmergencyPreflightTest {
     private void assertNotYet(String reason) {
         assertThat(judge())
                 .isInstanceOfSatisfying(
-                        MoveCheck.NotYet.class,
+                        FailoverCheck.NotYet.class,
                         n -> assertThat(n.atTheDeadline().reason()).isEqualTo(reason));
     }
 
-    private MoveCheck judge() {
+    private FailoverCheck judge() {
         Situation situation =
                 new Situation(
                         target(),
@@ -170,7 +173,7 @@ class EmergencyPreflightTest {
                         NOW);
         Diagnosis diagnosis =
                 new Diagnosis(SOURCE, verdict, confirmed, since, NOW, List.of("x"), unread);
-        return EmergencyPreflight.judge(GROUP, situation, Optional.of(diagnosis));
+        return EmergencyPreflight.evaluate(GROUP, situation, Optional.of(diagnosis));
     }
 
     private Replication target() {
@@ -178,14 +181,14 @@ class EmergencyPreflightTest {
                 with(
                         targetReport(),
                         s -> options(peer(suspended(s, suspended, false), this::towardsSource)));
-        NodeReport seen = heard ? target : silent(target);
-        Beat longAgo = new Beat.Heard("run-1", NOW.minusSeconds(900), true);
+        NodeReport observed = heard ? target : silent(target);
+        Heartbeat longAgo = new Heartbeat.Received("run-1", NOW.minusSeconds(900), true);
         return deadNeighbour
                 ? replication(
                         sourceReport(),
-                        seen,
+                        observed,
                         new NodeReport(TARGET, "site2", "n3", target.state(), longAgo, 1))
-                : replication(sourceReport(), seen);
+                : replication(sourceReport(), observed);
     }
 
     private Peer towardsSource(Peer peer) {
@@ -194,7 +197,12 @@ class EmergencyPreflightTest {
 
     private static NodeReport silent(NodeReport r) {
         return new NodeReport(
-                r.cluster(), r.siteId(), r.node(), r.state(), new Beat.Silent(), r.seenThrough());
+                r.cluster(),
+                r.siteId(),
+                r.node(),
+                r.state(),
+                new Heartbeat.Missing(),
+                r.acknowledgedOffset());
     }
 
     private DrbdResourceState options(DrbdResourceState s) {

@@ -31,11 +31,14 @@ import io.siterecovery.failover.core.failover.Observation.Fence;
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.failover.Observation.Vm;
-import io.siterecovery.failover.core.ownership.Claim;
-import io.siterecovery.failover.core.ownership.Holder;
+import io.siterecovery.failover.core.ownership.FencingToken;
+import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.ownership.Ownership.Lock;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
+import io.siterecovery.failover.core.proof.Replication;
+import io.siterecovery.failover.core.proof.Replication.GroupVolume;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,10 +53,10 @@ class FailoverPolicyTest extends FailoverScene {
         Decision decision = decide(new Closing(plan(), LATER));
         assertThat(decision.effects()).singleElement().isInstanceOf(WriteOwnership.class);
         Ownership next = ((WriteOwnership) decision.effects().getFirst()).next();
-        assertThat(next.holder()).isEqualTo(new Holder.Moving(SOURCE, TARGET));
+        assertThat(next.owner()).isEqualTo(new Owner.Moving(SOURCE, TARGET));
         assertThat(next.epoch()).isEqualTo(AT_SOURCE.epoch() + 1);
         assertThat(next.isLockedBy("uid-1")).isTrue();
-        assertThat(next.history()).contains(plan().record());
+        assertThat(next.history()).contains(plan().historyEntry());
     }
 
     @Test
@@ -62,7 +65,7 @@ class FailoverPolicyTest extends FailoverScene {
         world.instance = "them";
         Decision decision = decide(new Closing(plan(), LATER));
         Ownership next = ((WriteOwnership) decision.effects().getFirst()).next();
-        assertThat(next.holder()).isEqualTo(new Holder.At(SOURCE));
+        assertThat(next.owner()).isEqualTo(new Owner.At(SOURCE));
         assertThat(next.actsFor("them")).isTrue();
         assertThat(next.term()).isEqualTo(AT_SOURCE.term() + 1);
     }
@@ -74,7 +77,7 @@ class FailoverPolicyTest extends FailoverScene {
                         SOURCE,
                         TARGET,
                         new Lock("other", "cluster1.production.fo-2"),
-                        new Ownership.Past("cluster1/production", "fo-2", "other"));
+                        new Ownership.HistoryEntry("cluster1/production", "fo-2", "other"));
         assertThat(decide(new Closing(plan(), LATER)).next())
                 .isInstanceOfSatisfying(
                         Failed.class,
@@ -101,7 +104,7 @@ class FailoverPolicyTest extends FailoverScene {
                                         Optional.of(CLAIM))));
         assertThat(decide(new Closing(plan(), LATER)))
                 .isEqualTo(Decision.of(new Closing(plan(), LATER)));
-        Claim older = AT_SOURCE.claim("prod", GROUP);
+        FencingToken older = AT_SOURCE.fencingToken("prod", GROUP);
         world.source =
                 new Side(
                         true,
@@ -140,7 +143,7 @@ class FailoverPolicyTest extends FailoverScene {
         world.fence = Fence.HOLDS;
         Decision moved = decide(closing);
         assertThat(moved.next()).isEqualTo(new StoppingVms(plan(), LATER));
-        assertThat(moved.effects()).containsExactly(new ReadTopicEnds());
+        assertThat(moved.effects()).isEmpty();
     }
 
     @Test
@@ -175,10 +178,56 @@ class FailoverPolicyTest extends FailoverScene {
     }
 
     @Test
-    void the_source_is_inspected_while_the_step_proving_is_stored() {
+    void finishes_a_grant_that_an_earlier_release_wrote_before_its_step_even_after_a_cancel() {
+        world.ownership = GRANTED;
+        world.cancelled = true;
+        Granting granting = new Granting(plan(), CLOSED_AT, Rule.P, LATER);
+        assertThat(decide(new Proving(plan(), CLOSED_AT, LATER))).isEqualTo(Decision.of(granting));
+        assertThat(decide(granting).next()).isInstanceOf(FailoverState.StartingVms.class);
+    }
+
+    @Test
+    void goes_on_if_an_earlier_release_stopped_the_vms_before_it_stored_that_step() {
         world.source = side(Power.DOWN);
-        assertThat(decide(new StoppingVms(plan(), LATER)).effects())
-                .containsExactly(new InspectSource(SOURCE));
+        Decision stopping = decide(new Closing(plan(), LATER));
+        assertThat(stopping).isEqualTo(Decision.of(new StoppingVms(plan(), LATER)));
+        assertThat(decide(new StoppingVms(plan(), LATER)).next()).isInstanceOf(Proving.class);
+    }
+
+    @Test
+    void vms_that_stop_at_the_deadline_of_the_failover_are_still_inspected() {
+        Duration timeout = plan().limits().failover();
+        FailoverPlan p = plan();
+        FailoverPlan late =
+                new FailoverPlan(
+                        p.uid(),
+                        p.name(),
+                        p.origin(),
+                        p.originName(),
+                        p.group(),
+                        p.source(),
+                        p.target(),
+                        p.kind(),
+                        p.forced(),
+                        PAST.minus(timeout),
+                        p.limits());
+        world.inspection = Optional.empty();
+        Proving proving = (Proving) decide(new StoppingVms(late, PAST)).next();
+        assertThat(decide(proving)).isEqualTo(Decision.of(proving, new InspectSource(SOURCE)));
+    }
+
+    @Test
+    void the_source_is_inspected_before_a_gap_that_cannot_close_ends_the_proof() {
+        Proving proving = new Proving(plan(), CLOSED_AT, LATER);
+        world.replication =
+                new Replication(
+                        List.of(
+                                new GroupVolume(
+                                        "vm", "vm-disk", Optional.empty(), 0, "is not on DRBD")),
+                        List.of());
+        assertThat(decide(proving).next()).isInstanceOf(RollingBack.class);
+        world.inspection = Optional.empty();
+        assertThat(decide(proving)).isEqualTo(Decision.of(proving, new InspectSource(SOURCE)));
     }
 
     @Test
@@ -212,7 +261,7 @@ class FailoverPolicyTest extends FailoverScene {
         assertThat(decide(new Proving(plan(), CLOSED_AT, PAST)).next())
                 .isInstanceOfSatisfying(
                         RollingBack.class,
-                        r -> assertThat(r.why().message()).contains("n1: is Primary"));
+                        r -> assertThat(r.why().message()).contains("n1 is Primary"));
     }
 
     @Test
@@ -222,7 +271,9 @@ class FailoverPolicyTest extends FailoverScene {
                 .as("to wait for that is of no use")
                 .isInstanceOfSatisfying(
                         RollingBack.class,
-                        r -> assertThat(r.why().message()).contains("PVC vm-disk of VM vm leads"));
+                        r ->
+                                assertThat(r.why().message())
+                                        .contains("PVC vm-disk of VM vm is bound to"));
     }
 
     @Test
@@ -233,7 +284,7 @@ class FailoverPolicyTest extends FailoverScene {
         world.inspection = Optional.of(nothingLeft());
         Decision decision = decide(granting);
         Ownership next = ((WriteOwnership) decision.effects().getFirst()).next();
-        assertThat(next.holder()).isEqualTo(new Holder.At(TARGET));
+        assertThat(next.owner()).isEqualTo(new Owner.At(TARGET));
         assertThat(next.epoch()).isEqualTo(CLOSED.epoch() + 1);
         assertThat(next.isLockedBy("uid-1")).isTrue();
     }

@@ -17,9 +17,9 @@ import io.siterecovery.failover.core.failover.Observation.Fence;
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.failover.Observation.Vm;
-import io.siterecovery.failover.core.ownership.Claim;
+import io.siterecovery.failover.core.ownership.FencingToken;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
 import io.siterecovery.failover.core.proof.Replication;
 import io.siterecovery.failover.core.proof.Replication.GroupVolume;
 import io.siterecovery.failover.core.proof.SourceInspection;
@@ -36,10 +36,11 @@ abstract class FailoverScene {
 
     static final Instant LATER = NOW.plusSeconds(60);
     static final Instant PAST = NOW.minusSeconds(1);
-    static final Ownership AT_SOURCE = Ownership.unclaimed().takenBy("us").claimedBy(SOURCE);
-    static final Ownership CLOSED = AT_SOURCE.close(SOURCE, TARGET, plan().lock(), plan().record());
+    static final Ownership AT_SOURCE = Ownership.unclaimed().takenBy("us").ownedBy(SOURCE);
+    static final Ownership CLOSED =
+            AT_SOURCE.close(SOURCE, TARGET, plan().lock(), plan().historyEntry());
     static final Ownership GRANTED = CLOSED.grant(TARGET);
-    static final Claim CLAIM = CLOSED.claim("prod", GROUP);
+    static final FencingToken CLAIM = CLOSED.fencingToken("prod", GROUP);
 
     static final Side SILENT = new Side(false, List.of());
     static final NodeTaint TAINT = new NodeTaint("n2", "t");
@@ -109,7 +110,7 @@ abstract class FailoverScene {
             return new Observation(
                     NOW,
                     instance,
-                    Optional.of(new OwnershipSeen("o", "1", ownership)),
+                    Optional.of(new ObservedOwnership("o", "1", ownership)),
                     source,
                     target,
                     replication,

@@ -8,9 +8,9 @@ import io.siterecovery.failover.core.failover.Effect.SetDesiredState;
 import io.siterecovery.failover.core.failover.Effect.WriteOwnership;
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.failover.Observation.Side;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.ownership.Ownership.Meant;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
+import io.siterecovery.failover.core.ownership.Ownership.DesiredPower;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -19,22 +19,22 @@ class LockReleaseTest extends FailoverScene {
     @Test
     void a_released_group_between_the_sites_returns_unless_a_vm_is_at_the_target() {
         Ownership left = CLOSED.release();
-        OwnershipSeen seen = new OwnershipSeen("o", "1", left);
+        ObservedOwnership observed = new ObservedOwnership("o", "1", left);
         Side down = side(Power.DOWN);
         Side silent = new Side(false, List.of());
-        WriteOwnership back = new WriteOwnership(seen, left.grant(SOURCE));
-        assertThat(LockRelease.giveBack(seen, down, down)).containsExactly(back);
-        assertThat(LockRelease.giveBack(seen, down, silent)).containsExactly(back);
-        assertThat(LockRelease.giveBack(seen, silent, down)).isEmpty();
-        assertThat(LockRelease.giveBack(seen, down, side(Power.UP))).isEmpty();
-        assertThat(LockRelease.giveBack(seen, down, side(Power.BETWEEN))).isEmpty();
-        OwnershipSeen locked = new OwnershipSeen("o", "1", CLOSED);
-        assertThat(LockRelease.giveBack(locked, down, down)).isEmpty();
+        WriteOwnership back = new WriteOwnership(observed, left.grant(SOURCE));
+        assertThat(LockRelease.rollBack(observed, down, down)).containsExactly(back);
+        assertThat(LockRelease.rollBack(observed, down, silent)).containsExactly(back);
+        assertThat(LockRelease.rollBack(observed, silent, down)).isEmpty();
+        assertThat(LockRelease.rollBack(observed, down, side(Power.UP))).isEmpty();
+        assertThat(LockRelease.rollBack(observed, down, side(Power.BETWEEN))).isEmpty();
+        ObservedOwnership locked = new ObservedOwnership("o", "1", CLOSED);
+        assertThat(LockRelease.rollBack(locked, down, down)).isEmpty();
     }
 
     @Test
     void without_a_grant_the_source_gets_the_group_back_before_the_lock_is_released() {
-        OwnershipSeen closed = new OwnershipSeen("o", "1", CLOSED);
+        ObservedOwnership closed = new ObservedOwnership("o", "1", CLOSED);
         assertThat(LockRelease.releaseLock(CLOSED, closed, "uid-1", false, false))
                 .containsExactly(new WriteOwnership(closed, CLOSED.release()));
         assertThat(LockRelease.releaseLock(CLOSED, closed, "uid-1", true, false))
@@ -49,10 +49,10 @@ class LockReleaseTest extends FailoverScene {
 
     @Test
     void a_site_that_cannot_be_told_does_not_keep_the_lock_and_is_told_later() {
-        OwnershipSeen granted = new OwnershipSeen("o", "1", GRANTED);
+        ObservedOwnership granted = new ObservedOwnership("o", "1", GRANTED);
         assertThat(LockRelease.releaseLock(GRANTED, granted, "uid-1", false, false))
                 .containsExactly(new WriteOwnership(granted, GRANTED.release()));
-        assertThat(GRANTED.release().isMeant(Meant.RUNNING)).isTrue();
+        assertThat(GRANTED.release().hasPendingState(DesiredPower.RUNNING)).isTrue();
         assertThat(LockRelease.releaseLock(GRANTED, granted, "uid-1", true, false))
                 .containsExactly(
                         new SetDesiredState(TARGET, true),

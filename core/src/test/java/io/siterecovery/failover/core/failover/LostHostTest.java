@@ -27,7 +27,7 @@ import io.siterecovery.failover.core.failover.Observation.Vm;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.proof.LostHosts;
 import io.siterecovery.failover.core.proof.Replication;
-import io.siterecovery.failover.core.proof.Replication.Beat;
+import io.siterecovery.failover.core.proof.Replication.Heartbeat;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.core.proof.SourceInspection;
 import java.util.List;
@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class LostHostTest extends FailoverScene {
 
     private static final NodeReport DEAD =
-            lastWord(new Beat.Heard("run-1", NOW.minusSeconds(9), true));
+            lastWord(new Heartbeat.Received("run-1", NOW.minusSeconds(9), true));
     private static final NodeReport ALONE = alone(ConnectionState.CONNECTING);
 
     @Test
@@ -82,7 +82,7 @@ class LostHostTest extends FailoverScene {
     @Test
     void a_host_with_a_live_agent_or_connection_is_not_lost() {
         assertThat(lost(DEAD, ALONE)).containsExactly("n1");
-        assertThat(lost(lastWord(new Beat.Heard("run-1", NOW, true)), ALONE)).isEmpty();
+        assertThat(lost(lastWord(new Heartbeat.Received("run-1", NOW, true)), ALONE)).isEmpty();
         assertThat(lost(DEAD, alone(ConnectionState.CONNECTED))).isEmpty();
         assertThat(lost(DEAD)).isEmpty();
     }
@@ -96,11 +96,11 @@ class LostHostTest extends FailoverScene {
 
     @Test
     void a_host_that_never_told_of_the_disks_is_lost_if_its_agent_is_silent() {
-        assertThat(neverHeard(new Beat.Silent(), ALONE)).containsExactly("n1");
-        assertThat(neverHeard(new Beat.Heard("run-1", NOW.minusSeconds(9), true), ALONE))
+        assertThat(neverHeard(new Heartbeat.Missing(), ALONE)).containsExactly("n1");
+        assertThat(neverHeard(new Heartbeat.Received("run-1", NOW.minusSeconds(9), true), ALONE))
                 .containsExactly("n1");
-        assertThat(neverHeard(new Beat.Heard("run-1", NOW, true), ALONE)).isEmpty();
-        assertThat(neverHeard(new Beat.Silent(), alone(ConnectionState.CONNECTED))).isEmpty();
+        assertThat(neverHeard(new Heartbeat.Received("run-1", NOW, true), ALONE)).isEmpty();
+        assertThat(neverHeard(new Heartbeat.Missing(), alone(ConnectionState.CONNECTED))).isEmpty();
     }
 
     /** KubeVirt names no node for a VMI before its guest begins. */
@@ -123,20 +123,22 @@ class LostHostTest extends FailoverScene {
     /** A user has to act, so half a minute of waiting would not help. */
     @Test
     void a_host_that_was_just_heard_may_come_back_and_one_that_is_silent_for_long_does_not() {
-        NodeReport lately = lastWord(new Beat.Heard("run-1", NOW.minusSeconds(9), true));
-        NodeReport longAgo = lastWord(new Beat.Heard("run-1", NOW.minusSeconds(11), true));
-        assertThat(LostHosts.stayAway(replication(lately, ALONE), Set.of("n1"), NOW)).isFalse();
-        assertThat(LostHosts.stayAway(replication(longAgo, ALONE), Set.of("n1"), NOW)).isTrue();
+        NodeReport lately = lastWord(new Heartbeat.Received("run-1", NOW.minusSeconds(9), true));
+        NodeReport longAgo = lastWord(new Heartbeat.Received("run-1", NOW.minusSeconds(11), true));
+        assertThat(LostHosts.areConfirmedLost(replication(lately, ALONE), Set.of("n1"), NOW))
+                .isFalse();
+        assertThat(LostHosts.areConfirmedLost(replication(longAgo, ALONE), Set.of("n1"), NOW))
+                .isTrue();
     }
 
-    private static Set<String> neverHeard(Beat beat, NodeReport witness) {
-        Replication seen = replication(witness);
+    private static Set<String> neverHeard(Heartbeat heartbeat, NodeReport witness) {
+        Replication observed = replication(witness);
         Replication with =
                 new Replication(
-                        seen.volumes(),
-                        seen.reports(),
+                        observed.volumes(),
+                        observed.reports(),
                         Set.of(),
-                        List.of(new Replication.Host(SOURCE, "n1", beat)));
+                        List.of(new Replication.Host(SOURCE, "n1", heartbeat)));
         return LostHosts.of(with, SOURCE, TARGET, NOW);
     }
 
@@ -146,8 +148,9 @@ class LostHostTest extends FailoverScene {
                 new StopObstacles(Map.of("n1", Set.of("db", "web")), List.of(), List.of());
         Refusal refusal = stuck.onLostHosts(GROUP, SOURCE, TARGET).orElseThrow();
         assertThat(refusal.message())
-                .startsWith("db, web cannot be stopped on cluster1: the host n1 does not answer\n")
-                .contains("make sure that n1 is off")
+                .startsWith(
+                        "db, web cannot be stopped on cluster1 because node n1 is unreachable\n")
+                .contains("make sure that node n1 is powered off")
                 .contains("\"force\":true");
     }
 
@@ -155,14 +158,14 @@ class LostHostTest extends FailoverScene {
         return LostHosts.of(replication(reports), SOURCE, TARGET, NOW);
     }
 
-    private static NodeReport lastWord(Beat beat) {
+    private static NodeReport lastWord(Heartbeat heartbeat) {
         NodeReport at = with(sourceReport(), s -> role(s, Role.PRIMARY));
-        return new NodeReport(SOURCE, "site1", "n1", at.state(), beat, 50);
+        return new NodeReport(SOURCE, "site1", "n1", at.state(), heartbeat, 50);
     }
 
     private static NodeReport neighbour(ConnectionState connection) {
-        NodeReport seen = alone(connection);
-        return new NodeReport(SOURCE, "site1", "n1b", seen.state(), seen.beat(), 50);
+        NodeReport observed = alone(connection);
+        return new NodeReport(SOURCE, "site1", "n1b", observed.state(), observed.heartbeat(), 50);
     }
 
     private static NodeReport alone(ConnectionState connection) {

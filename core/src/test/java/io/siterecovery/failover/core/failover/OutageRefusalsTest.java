@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.failover.core.diagnosis.Diagnosis;
 import io.siterecovery.failover.core.diagnosis.Outage;
-import io.siterecovery.failover.core.diagnosis.Verdict;
+import io.siterecovery.failover.core.diagnosis.SiteHealth;
 import io.siterecovery.failover.core.failover.FailoverState.Failed;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.taint.Taints;
 import io.siterecovery.model.FailoverSpec;
 import java.time.Instant;
@@ -32,6 +33,12 @@ class OutageRefusalsTest {
         "kafka,        true,  false, Pending,       Pending",
         "kafka,        true,  false, DataNotProven, KafkaUnavailable",
         "reconnecting, true,  true,  Pending,       Pending",
+        "kafka,        true,  true,  Accepted,      KafkaUnavailable",
+        "kafka,        true,  false, Accepted,      Pending",
+        "kafka,        true,  false, AcceptedLate,  KafkaUnavailable",
+        "kafka,        false, false, Accepted,      Closing",
+        "reconnecting, true,  false, Accepted,      Pending",
+        "credential,   true,  false, Accepted,      Closing",
     })
     void an_outage_replaces_only_the_refusals_that_it_causes(
             String kind, boolean confirmed, boolean dryRun, String preflight, String expected) {
@@ -42,15 +49,15 @@ class OutageRefusalsTest {
         Diagnosis site =
                 new Diagnosis(
                         SITE,
-                        Verdict.UNKNOWN,
+                        SiteHealth.UNKNOWN,
                         confirmed,
                         NOW,
                         NOW,
                         List.of(),
                         "",
                         Optional.of(outage));
-        Preflight.Seen seen =
-                new Preflight.Seen(
+        Preflight.Observed observed =
+                new Preflight.Observed(
                         NOW,
                         true,
                         new Preflight.Subject.Unknown(),
@@ -60,16 +67,35 @@ class OutageRefusalsTest {
                         Limits.DEFAULT);
         FailoverSpec spec =
                 new FailoverSpec("shop", null, "dr", "planned", false, null, dryRun, false);
-        FailoverOrder order =
-                new FailoverOrder("uid", "name", "quorum/dr-prod", "name", NOW, spec, false);
+        FailoverRequest order =
+                new FailoverRequest("uid", "name", "quorum/dr-prod", "name", NOW, spec, false);
+        Pending pending = new Pending(preflight.endsWith("Late") ? NOW.minusSeconds(1) : NOW);
+        FailoverPlan plan =
+                new FailoverPlan(
+                        "uid",
+                        "name",
+                        "quorum/dr-prod",
+                        "name",
+                        new GroupId("production", "shop"),
+                        new ClusterId("cluster1"),
+                        SITE,
+                        order.kind(),
+                        false,
+                        NOW,
+                        Limits.DEFAULT);
         FailoverState judged =
-                preflight.equals("Pending")
-                        ? new Pending(NOW)
-                        : new Failed(new Refusal(preflight, "why"), false);
+                switch (preflight) {
+                    case "Pending" -> pending;
+                    case "Accepted", "AcceptedLate" -> new FailoverState.Closing(plan, NOW);
+                    default -> new Failed(new Refusal(preflight, "why"), false);
+                };
 
-        FailoverState next = OutageRefusals.explain(judged, order, seen, "prod");
+        FailoverState next = OutageRefusals.explain(pending, judged, order, observed, "prod");
 
-        assertThat(next instanceof Failed failed ? failed.why().reason() : "Pending")
+        assertThat(
+                        next instanceof Failed failed
+                                ? failed.why().reason()
+                                : next.getClass().getSimpleName())
                 .isEqualTo(expected);
     }
 }

@@ -15,24 +15,24 @@ import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
 import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.core.Fixtures;
-import io.siterecovery.failover.core.failover.GroupSeen.Health;
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.failover.Observation.Vm;
+import io.siterecovery.failover.core.failover.ObservedGroup.Health;
 import io.siterecovery.failover.core.failover.Preflight.Subject;
-import io.siterecovery.failover.core.ownership.Claim;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.failover.core.ownership.Ownership.HistoryEntry;
 import io.siterecovery.failover.core.ownership.Ownership.Lock;
-import io.siterecovery.failover.core.ownership.Ownership.Past;
 import io.siterecovery.failover.core.proof.Replication;
 import io.siterecovery.failover.core.proof.Replication.GroupVolume;
 import io.siterecovery.failover.core.proof.Resync;
 import io.siterecovery.failover.core.taint.AffectedGroups;
 import io.siterecovery.failover.core.taint.NodeTaint;
 import io.siterecovery.failover.core.taint.Taints;
-import io.siterecovery.failover.core.taint.Taints.Asked;
+import io.siterecovery.failover.core.taint.Taints.Check;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +63,7 @@ final class PossibleObservations {
     static final List<Taints> TAINTS =
             List.of(
                     Taints.NONE,
-                    Taints.seen(List.of(new NodeTaint("n2", "t"))),
+                    Taints.observed(List.of(new NodeTaint("n2", "t"))),
                     tainted(AffectedGroups.NONE),
                     tainted(new AffectedGroups(Set.of(new GroupId("a", "b")), 0)),
                     tainted(new AffectedGroups(Set.of(), 1)));
@@ -71,44 +71,45 @@ final class PossibleObservations {
     private static final List<MissingPrerequisite> LACKING =
             List.of(new MissingPrerequisite(Optional.of("vm"), "PVC x", false));
 
-    private static final Ownership AT_SOURCE =
-            Ownership.unclaimed().takenBy("us").claimedBy(SOURCE);
+    private static final Ownership AT_SOURCE = Ownership.unclaimed().takenBy("us").ownedBy(SOURCE);
     private static final Ownership CLOSED =
-            AT_SOURCE.close(SOURCE, TARGET, plan().lock(), plan().record());
+            AT_SOURCE.close(SOURCE, TARGET, plan().lock(), plan().historyEntry());
 
     /** Held by the target, with the VM left behind. */
     private static final Ownership BEHIND =
             AT_SOURCE
-                    .close(SOURCE, TARGET, new Lock("x", "x"), new Past("c/n", "x", "x"))
+                    .close(SOURCE, TARGET, new Lock("x", "x"), new HistoryEntry("c/n", "x", "x"))
                     .grant(TARGET, Set.of("vm"));
 
-    private static final Claim CLAIM = CLOSED.claim("prod", GROUP);
+    private static final FencingToken CLAIM = CLOSED.fencingToken("prod", GROUP);
 
     static final List<Ownership> OWNERSHIPS =
             List.of(
                     Ownership.unclaimed(),
                     AT_SOURCE,
                     AT_SOURCE.takenBy("them"),
-                    AT_SOURCE.close(SOURCE, TARGET, new Lock("x", "x"), new Past("c/n", "x", "x")),
+                    AT_SOURCE.close(
+                            SOURCE, TARGET, new Lock("x", "x"), new HistoryEntry("c/n", "x", "x")),
                     CLOSED,
                     CLOSED.takenBy("them"),
                     CLOSED.release(),
                     CLOSED.grant(TARGET),
                     CLOSED.grant(TARGET).release(),
                     CLOSED.grant(SOURCE),
-                    Ownership.unclaimed().takenBy("us").claimedBy(TARGET),
+                    Ownership.unclaimed().takenBy("us").ownedBy(TARGET),
                     AT_SOURCE.lockedBy(
-                            plan().lock(), new Past(plan().origin(), plan().originName(), "y")),
+                            plan().lock(),
+                            new HistoryEntry(plan().origin(), plan().originName(), "y")),
                     BEHIND.release(),
-                    BEHIND.recall(plan().lock(), plan().record(), Set.of("vm")));
+                    BEHIND.recall(plan().lock(), plan().historyEntry(), Set.of("vm")));
 
     private static final List<Health> HEALTHS =
             List.of(
-                    new Health(Health.Verdict.HEALTHY, ""),
-                    new Health(Health.Verdict.DEGRADED, ""),
-                    new Health(Health.Verdict.UNKNOWN, ""),
+                    new Health(Health.State.HEALTHY, ""),
+                    new Health(Health.State.DEGRADED, ""),
+                    new Health(Health.State.UNKNOWN, ""),
                     new Health(
-                            Health.Verdict.DEGRADED,
+                            Health.State.DEGRADED,
                             "",
                             Optional.of(new Resync(1, Optional.empty()))));
 
@@ -122,8 +123,8 @@ final class PossibleObservations {
                 for (List<MissingPrerequisite> missing :
                         List.of(List.<MissingPrerequisite>of(), LACKING)) {
                     for (Map<ClusterId, Side> sides : sides()) {
-                        GroupSeen group =
-                                new GroupSeen(
+                        ObservedGroup group =
+                                new ObservedGroup(
                                         Optional.of(ownership),
                                         failure,
                                         health,
@@ -146,8 +147,8 @@ final class PossibleObservations {
         return groups;
     }
 
-    private static GroupSeen frozen(Ownership ownership) {
-        return new GroupSeen(
+    private static ObservedGroup frozen(Ownership ownership) {
+        return new ObservedGroup(
                 Optional.of(ownership),
                 Optional.empty(),
                 HEALTHS.getFirst(),
@@ -162,8 +163,8 @@ final class PossibleObservations {
     }
 
     /** A healthy group for which planned failovers are refused. */
-    private static GroupSeen refused(Ownership ownership, String reason) {
-        return new GroupSeen(
+    private static ObservedGroup refused(Ownership ownership, String reason) {
+        return new ObservedGroup(
                 Optional.of(ownership),
                 Optional.empty(),
                 HEALTHS.getFirst(),
@@ -189,7 +190,7 @@ final class PossibleObservations {
     private static Subject emergency(Ownership ownership, Replication replication) {
         return new Subject.Known(
                 GROUP,
-                new GroupSeen(
+                new ObservedGroup(
                         Optional.of(ownership),
                         Optional.empty(),
                         HEALTHS.getFirst(),
@@ -215,8 +216,8 @@ final class PossibleObservations {
     }
 
     private static Taints tainted(AffectedGroups whom) {
-        return Taints.seen(List.of(new NodeTaint("n2", "t")))
-                .answered(Optional.of(new Asked(NOW, whom)));
+        return Taints.observed(List.of(new NodeTaint("n2", "t")))
+                .withCheck(Optional.of(new Check(NOW, whom)));
     }
 
     private static Replication target(UnaryOperator<DrbdResourceState> change) {

@@ -13,21 +13,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.siterecovery.failover.core.diagnosis.Diagnosis;
 import io.siterecovery.failover.core.failover.FailoverState.Failed;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
-import io.siterecovery.failover.core.failover.GroupSeen.Health;
-import io.siterecovery.failover.core.failover.GroupSeen.Health.Verdict;
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.failover.Observation.Vm;
-import io.siterecovery.failover.core.failover.Preflight.Seen;
+import io.siterecovery.failover.core.failover.ObservedGroup.Health;
+import io.siterecovery.failover.core.failover.ObservedGroup.Health.State;
+import io.siterecovery.failover.core.failover.Preflight.Observed;
 import io.siterecovery.failover.core.failover.Preflight.Subject;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.failover.core.ownership.Ownership.HistoryEntry;
 import io.siterecovery.failover.core.ownership.Ownership.Lock;
-import io.siterecovery.failover.core.ownership.Ownership.Past;
 import io.siterecovery.failover.core.taint.AffectedGroups;
 import io.siterecovery.failover.core.taint.NodeTaint;
 import io.siterecovery.failover.core.taint.Taints;
-import io.siterecovery.failover.core.taint.Taints.Asked;
+import io.siterecovery.failover.core.taint.Taints.Check;
 import io.siterecovery.model.FailoverSpec;
 import java.time.Instant;
 import java.util.List;
@@ -40,16 +40,16 @@ import org.jspecify.annotations.Nullable;
 /** An order to move a healthy group, unless a test changes it. */
 abstract class PreflightScene {
 
-    static final Ownership AT_SOURCE = Ownership.unclaimed().takenBy("us").claimedBy(SOURCE);
+    static final Ownership AT_SOURCE = Ownership.unclaimed().takenBy("us").ownedBy(SOURCE);
     static final Lock OTHER = new Lock("other", "cluster1.production.other");
-    static final Past PAST = new Past("cluster1/production", "other", "other");
+    static final HistoryEntry PAST = new HistoryEntry("cluster1/production", "other", "other");
     static final Side UP = side(Power.UP);
     static final Side DOWN = side(Power.DOWN);
     static final Side SILENT = new Side(false, List.of());
 
     Ownership ownership = AT_SOURCE;
     Optional<String> failure = Optional.empty();
-    Health health = new Health(Verdict.HEALTHY, "");
+    Health health = new Health(State.HEALTHY, "");
     @Nullable String partial;
     List<MissingPrerequisite> missing = List.of();
     Side source = UP;
@@ -78,8 +78,8 @@ abstract class PreflightScene {
 
     void tainted(AffectedGroups whom) {
         taints =
-                Taints.seen(List.of(new NodeTaint("n2", "t")))
-                        .answered(Optional.of(new Asked(NOW, whom)));
+                Taints.observed(List.of(new NodeTaint("n2", "t")))
+                        .withCheck(Optional.of(new Check(NOW, whom)));
     }
 
     void assertRefused(String reason, String... words) {
@@ -105,8 +105,8 @@ abstract class PreflightScene {
     }
 
     FailoverState judge(Pending pending) {
-        FailoverOrder order =
-                new FailoverOrder(
+        FailoverRequest order =
+                new FailoverRequest(
                         plan().uid(),
                         plan().name(),
                         plan().origin(),
@@ -123,8 +123,8 @@ abstract class PreflightScene {
                                 cancel,
                                 partial),
                         restored);
-        Seen seen =
-                new Seen(
+        Observed observed =
+                new Observed(
                         NOW,
                         worldKnown,
                         subject.orElse(new Subject.Known(GROUP, group(_ -> true), this::part)),
@@ -134,7 +134,7 @@ abstract class PreflightScene {
                         Limits.DEFAULT,
                         crowded,
                         leaving);
-        return Preflight.judge(pending, order, seen);
+        return Preflight.evaluate(pending, order, observed);
     }
 
     private Optional<Diagnosis> diagnosis(ClusterId site) {
@@ -142,7 +142,7 @@ abstract class PreflightScene {
                 ? Optional.of(
                         new Diagnosis(
                                 site,
-                                io.siterecovery.failover.core.diagnosis.Verdict.SITE_DOWN,
+                                io.siterecovery.failover.core.diagnosis.SiteHealth.SITE_DOWN,
                                 true,
                                 NOW,
                                 NOW,
@@ -150,12 +150,12 @@ abstract class PreflightScene {
                 : Optional.empty();
     }
 
-    GroupSeen part(Set<String> vms) {
+    ObservedGroup part(Set<String> vms) {
         return group(vms::contains);
     }
 
-    GroupSeen group(Predicate<String> which) {
-        return new GroupSeen(
+    ObservedGroup group(Predicate<String> which) {
+        return new ObservedGroup(
                 Optional.of(ownership),
                 failure,
                 health,

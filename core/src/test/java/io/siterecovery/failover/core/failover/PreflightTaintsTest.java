@@ -4,12 +4,12 @@ import static io.siterecovery.failover.core.Fixtures.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
-import io.siterecovery.failover.core.failover.FailoverState.Rehearsed;
+import io.siterecovery.failover.core.failover.FailoverState.DryRunPassed;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.taint.AffectedGroups;
 import io.siterecovery.failover.core.taint.NodeTaint;
 import io.siterecovery.failover.core.taint.Taints;
-import io.siterecovery.failover.core.taint.Taints.Asked;
+import io.siterecovery.failover.core.taint.Taints.Check;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -36,7 +36,7 @@ class PreflightTaintsTest extends PreflightScene {
         force = true;
         assertThat(judge())
                 .isInstanceOfSatisfying(
-                        Rehearsed.class,
+                        DryRunPassed.class,
                         r ->
                                 assertThat(r.remarks().getFirst())
                                         .contains("t on n2 would be removed", "db, x/y"));
@@ -47,8 +47,8 @@ class PreflightTaintsTest extends PreflightScene {
     @Test
     void a_taint_whose_cause_is_over_is_given_time_to_go() {
         taints =
-                Taints.seen(List.of(new NodeTaint("n2", "t")), true)
-                        .answered(Optional.of(new Asked(NOW, new AffectedGroups(Set.of(), 1))));
+                Taints.observed(List.of(new NodeTaint("n2", "t")), true)
+                        .withCheck(Optional.of(new Check(NOW, new AffectedGroups(Set.of(), 1))));
         assertWaitsThenRefused("UnsafeToRemoveTaints");
     }
 
@@ -58,20 +58,20 @@ class PreflightTaintsTest extends PreflightScene {
         tainted(new AffectedGroups(Set.of(new GroupId("production", "db")), 2));
         assertRefused(
                 "UnsafeToRemoveTaints",
-                "Conflicting PGs: db and 2 of other deployments",
-                "force does not");
+                "Conflicting PGs: db and 2 groups of other deployments",
+                "force cannot override");
     }
 
     @Test
     void groups_protected_by_a_taint_are_checked_before_any_change() {
-        taints = Taints.seen(List.of(new NodeTaint("n2", "t")));
+        taints = Taints.observed(List.of(new NodeTaint("n2", "t")));
         assertWaitsThenRefused("TaintsNotChecked");
         tainted(AffectedGroups.NONE);
         assertThat(judge()).isInstanceOf(Closing.class);
         dryRun = true;
         assertThat(judge())
                 .isInstanceOfSatisfying(
-                        Rehearsed.class,
+                        DryRunPassed.class,
                         r ->
                                 assertThat(r.remarks())
                                         .containsExactly(

@@ -8,16 +8,16 @@ import static io.siterecovery.failover.core.Fixtures.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
+import io.siterecovery.failover.core.failover.FailoverState.DryRunPassed;
 import io.siterecovery.failover.core.failover.FailoverState.Failed;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
-import io.siterecovery.failover.core.failover.FailoverState.Rehearsed;
 import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
-import io.siterecovery.failover.core.failover.GroupSeen.Health;
-import io.siterecovery.failover.core.failover.GroupSeen.Health.Verdict;
 import io.siterecovery.failover.core.failover.Observation.Power;
+import io.siterecovery.failover.core.failover.ObservedGroup.Health;
+import io.siterecovery.failover.core.failover.ObservedGroup.Health.State;
 import io.siterecovery.failover.core.failover.Preflight.Subject;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.ownership.Ownership.Past;
+import io.siterecovery.failover.core.ownership.Ownership.HistoryEntry;
 import io.siterecovery.failover.core.proof.Resync;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +31,7 @@ class PreflightTest extends PreflightScene {
     @Test
     void an_order_that_a_backup_brings_back_without_its_status_moves_nothing() {
         restored = true;
-        assertRefused("Stale", "make a new Failover");
+        assertRefused("Stale", "create a new Failover");
     }
 
     @Test
@@ -56,8 +56,8 @@ class PreflightTest extends PreflightScene {
     @Test
     void a_dry_run_says_what_would_be_and_leads_to_no_step() {
         dryRun = true;
-        assertThat(judge()).isInstanceOf(Rehearsed.class);
-        health = new Health(Verdict.DEGRADED, "volume disk-1: SyncTarget");
+        assertThat(judge()).isInstanceOf(DryRunPassed.class);
+        health = new Health(State.DEGRADED, "volume disk-1: SyncTarget");
         missing = List.of(lacks("vm", "PVC disk-2"));
         failure = Optional.of("VM vm-3 does not exist");
         assertRefused("GroupFailed", "vm-3", "disk-2", "disk-1");
@@ -66,18 +66,18 @@ class PreflightTest extends PreflightScene {
     @Test
     void all_faults_are_listed_not_the_first_only() {
         missing = List.of(lacks("vm", "PVC disk-2"));
-        health = new Health(Verdict.DEGRADED, "volume disk-1: SyncTarget");
+        health = new Health(State.DEGRADED, "volume disk-1: SyncTarget");
         assertRefused("DefinitionsMissing", "PVC disk-2", "volume disk-1");
     }
 
     @Test
     void a_mistyped_name_is_told_with_the_command_that_corrects_it() {
         missing = List.of(new MissingPrerequisite(Optional.of("wbe"), "VM wbe", true));
-        health = new Health(Verdict.DEGRADED, "disk ? of VM wbe");
+        health = new Health(State.DEGRADED, "disk ? of VM wbe");
         failure = Optional.of("VM wbe does not exist");
         assertRefused(
                 "GroupFailed",
-                "no site has a VM wbe: correct the name with kubectl edit pg web-tier -n production");
+                "neither site has a VM named wbe; correct or remove the name with kubectl edit pg web-tier -n production");
         Failed refused = (Failed) judge();
         assertThat(refused.why().next()).containsOnlyOnce("kubectl describe");
     }
@@ -93,13 +93,15 @@ class PreflightTest extends PreflightScene {
                 .isInstanceOfSatisfying(
                         Closing.class,
                         c ->
-                                assertThat(c.plan().leftBehind())
+                                assertThat(c.plan().notRecovered())
                                         .singleElement()
                                         .satisfies(
                                                 l -> {
                                                     assertThat(l.vm()).isEqualTo("vm-2");
                                                     assertThat(l.why())
-                                                            .contains("no site has", "take it out");
+                                                            .contains(
+                                                                    "neither site has",
+                                                                    "remove it");
                                                 }));
         missing = List.of(lacks("vm-2", "PVC disk-2"));
         Pending early = new Pending(NOW.plusSeconds(1));
@@ -108,13 +110,14 @@ class PreflightTest extends PreflightScene {
         dryRun = true;
         assertThat(judge())
                 .isInstanceOfSatisfying(
-                        Rehearsed.class,
+                        DryRunPassed.class,
                         r ->
                                 assertThat(r.remarks().getFirst())
                                         .contains(
-                                                "vm-2: cluster2 lacks PVC disk-2", "order again"));
+                                                "vm-2: cluster2 is missing PVC disk-2",
+                                                "fail over to cluster2 again"));
         missing = List.of(lacks("vm-2", "PVC disk-2"), lacks("vm", "VM vm"));
-        assertRefused("DefinitionsMissing", "lacks VM vm; cluster2 lacks PVC disk-2");
+        assertRefused("DefinitionsMissing", "is missing VM vm; cluster2 is missing PVC disk-2");
         type = "planned";
         missing = List.of(lacks("vm-2", "PVC disk-2"));
         assertRefused("DefinitionsMissing", "PVC disk-2");
@@ -124,7 +127,7 @@ class PreflightTest extends PreflightScene {
     void a_planned_move_goes_whole_unless_it_may_leave_vms_behind() {
         target = both(Power.DOWN);
         missing = List.of(lacks("vm-2", "PVC disk-2"));
-        assertRefused("DefinitionsMissing", "leave vm-2 behind", "partial: Allow");
+        assertRefused("DefinitionsMissing", "leave vm-2 stopped at both sites", "partial: Allow");
         partial = "Refuse";
         assertRefused("DefinitionsMissing", "PVC disk-2");
         partial = "Allow";
@@ -133,7 +136,7 @@ class PreflightTest extends PreflightScene {
                         Closing.class,
                         c -> {
                             assertThat(c.plan().isEmergency()).isFalse();
-                            assertThat(LeftBehind.names(c.plan().leftBehind()))
+                            assertThat(NotRecovered.names(c.plan().notRecovered()))
                                     .containsExactly("vm-2");
                         });
         refused = Optional.of("cordoned");
@@ -170,7 +173,7 @@ class PreflightTest extends PreflightScene {
     @Test
     void a_group_that_is_still_being_copied_is_told_how_long() {
         Resync resync = new Resync(3L << 29, Optional.of(Duration.ofSeconds(40)));
-        health = new Health(Verdict.DEGRADED, "volume disk-1: SyncTarget", Optional.of(resync));
+        health = new Health(State.DEGRADED, "volume disk-1: SyncTarget", Optional.of(resync));
         assertRefused("Reprotecting", "volume disk-1", "1.5 GiB left, about 40 s");
     }
 
@@ -178,7 +181,7 @@ class PreflightTest extends PreflightScene {
     void a_silent_site_hides_nothing_of_what_else_is_found() {
         target = SILENT;
         missing = List.of(lacks("vm", "PVC disk-2"));
-        health = new Health(Verdict.DEGRADED, "volume disk-1: Connecting");
+        health = new Health(State.DEGRADED, "volume disk-1: Connecting");
         assertWaitsThenRefused("NotAnswering");
         assertThat(judge(new Pending(NOW.minusSeconds(1))))
                 .isInstanceOfSatisfying(
@@ -188,20 +191,20 @@ class PreflightTest extends PreflightScene {
                                         .contains("volume disk-1: Connecting")
                                         .doesNotContain("disk-2"));
         failure = Optional.of("VM vm-3 does not exist");
-        assertRefused("GroupFailed", "vm-3", TARGET + " did not answer", "volume disk-1");
+        assertRefused("GroupFailed", "vm-3", TARGET + " is unreachable", "volume disk-1");
     }
 
     @Test
     void known_faults_are_refused_at_once() {
         subject = Optional.of(new Subject.Unknown());
-        assertRefused("UnknownGroup", "no ProtectionGroup web-tier", "kubectl get pg -A");
+        assertRefused("UnknownGroup", "ProtectionGroup web-tier not found", "kubectl get pg -A");
         subject = Optional.of(new Subject.Unknown(List.of(new GroupId("production", "web-tear"))));
-        assertRefused("UnknownGroup", "web-tier; did you mean production/web-tear?");
+        assertRefused("UnknownGroup", "web-tier not found; did you mean production/web-tear?");
         subject = Optional.of(new Subject.Ambiguous(List.of(GROUP, new GroupId("b", "web-tier"))));
         assertRefused("AmbiguousGroup", GROUP.toString(), "b/web-tier");
         subject = Optional.empty();
         orderedAt = NOW.minusSeconds(301);
-        assertRefused("Stale", "make a new Failover");
+        assertRefused("Stale", "create a new Failover");
         orderedAt = NOW;
         cancel = true;
         assertRefused("Cancelled", "nothing was changed");
@@ -225,7 +228,8 @@ class PreflightTest extends PreflightScene {
 
     @Test
     void a_name_is_not_carried_out_twice() {
-        Past before = new Past(plan().origin(), plan().originName(), "an-earlier-uid");
+        HistoryEntry before =
+                new HistoryEntry(plan().origin(), plan().originName(), "an-earlier-uid");
         ownership = AT_SOURCE.close(SOURCE, TARGET, OTHER, before).grant(TARGET).release();
         assertRefused("NameUsed", "use another name");
     }
@@ -233,7 +237,7 @@ class PreflightTest extends PreflightScene {
     @Test
     void at_its_target_it_is_refused_only_while_all_of_it_runs_there() {
         wanted = SOURCE;
-        assertRefused("AlreadyThere", "already runs on");
+        assertRefused("AlreadyThere", "is already running on");
         source = side(Power.BETWEEN);
         assertThat(judge())
                 .isInstanceOfSatisfying(

@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.failover.core.diagnosis.Diagnosis;
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
+import io.siterecovery.failover.core.failover.FailoverState.DryRunPassed;
 import io.siterecovery.failover.core.failover.FailoverState.Failed;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
-import io.siterecovery.failover.core.failover.FailoverState.Rehearsed;
-import io.siterecovery.failover.core.failover.GroupSeen.Health;
-import io.siterecovery.failover.core.failover.GroupSeen.Health.Verdict;
+import io.siterecovery.failover.core.failover.ObservedGroup.Health;
+import io.siterecovery.failover.core.failover.ObservedGroup.Health.State;
 import io.siterecovery.failover.core.failover.Preflight.Subject;
 import io.siterecovery.failover.core.ownership.Ownership;
 import java.time.Duration;
@@ -29,7 +29,7 @@ class PreflightWaitsTest extends PreflightScene {
         crowded = Optional.of("2 failovers are under way");
         assertThat(judge()).isInstanceOf(Pending.class);
         dryRun = true;
-        assertThat(judge()).isInstanceOf(Rehearsed.class);
+        assertThat(judge()).isInstanceOf(DryRunPassed.class);
         dryRun = false;
         type = "emergency";
         force = true;
@@ -70,9 +70,9 @@ class PreflightWaitsTest extends PreflightScene {
 
     @Test
     void unknown_facts_are_awaited_until_the_deadline() {
-        health = new Health(Verdict.UNKNOWN, "the agent of node1 is silent");
+        health = new Health(State.UNKNOWN, "the node agent on node1 is not reporting");
         assertWaitsThenRefused("ReplicationNotHealthy");
-        health = new Health(Verdict.HEALTHY, "");
+        health = new Health(State.HEALTHY, "");
         source = SILENT;
         assertWaitsThenRefused("NotAnswering");
         source = UP;
@@ -113,17 +113,17 @@ class PreflightWaitsTest extends PreflightScene {
     @Test
     void an_order_that_a_lost_site_makes_impossible_is_refused_at_once_with_the_one_that_helps() {
         String emergency =
-                "type on cluster2: echo '{\"apiVersion\":\"siterecovery.trilio.io/v1alpha1\"";
+                "run on cluster2: echo '{\"apiVersion\":\"siterecovery.trilio.io/v1alpha1\"";
         source = SILENT;
         lost = Set.of(SOURCE);
-        assertRefused("NotAnswering", "cluster1 did not answer", emergency);
+        assertRefused("NotAnswering", "cluster1 is unreachable", emergency);
         wanted = SOURCE;
         for (String each : List.of("planned", "emergency")) {
             type = each;
             assertRefused(
                     "NotAnswering",
-                    "production/web-tier is on cluster1 already, and that site is lost",
-                    "to start it on cluster2, " + emergency);
+                    "cluster1 is already the active site of production/web-tier, and it is down",
+                    "to recover the group on cluster2, " + emergency);
         }
         wanted = TARGET;
         type = "planned";
@@ -133,29 +133,31 @@ class PreflightWaitsTest extends PreflightScene {
 
     @Test
     void a_target_that_answers_and_cannot_be_read_is_not_called_silent() {
-        Diagnosis seen =
+        Diagnosis observed =
                 new Diagnosis(
                         TARGET,
-                        io.siterecovery.failover.core.diagnosis.Verdict.HEALTHY,
+                        io.siterecovery.failover.core.diagnosis.SiteHealth.HEALTHY,
                         true,
                         NOW,
                         NOW,
                         List.of(),
                         "watch interrupted: VolumeAttachment.storage.k8s.io");
         assertThat(
-                        PreflightRefusals.targetSilent(TARGET, Map.of(TARGET, Optional.of(seen)))
+                        new Refusal(
+                                        Readiness.targetUnavailable(
+                                                TARGET, Map.of(TARGET, Optional.of(observed))))
                                 .message())
-                .startsWith("cluster2 answers, but the control plane cannot read all")
+                .startsWith("cluster2 is reachable, but the control plane cannot read all")
                 .contains("VolumeAttachment");
-        assertThat(PreflightRefusals.targetSilent(TARGET, Map.of()).message())
-                .startsWith("cluster2 did not answer");
+        assertThat(new Refusal(Readiness.targetUnavailable(TARGET, Map.of())).message())
+                .startsWith("cluster2 is unreachable");
     }
 
     @Test
     void a_refusal_has_the_command_that_helps() {
         source = SILENT;
         String emergency =
-                "type on cluster2: echo '{\"apiVersion\":\"siterecovery.trilio.io/v1alpha1\"";
+                "run on cluster2: echo '{\"apiVersion\":\"siterecovery.trilio.io/v1alpha1\"";
         assertThat(refusal()).contains(emergency).doesNotContain("force");
         source = UP;
         target = SILENT;
@@ -166,7 +168,7 @@ class PreflightWaitsTest extends PreflightScene {
         assertThat(refusal()).contains(emergency);
         ownership = AT_SOURCE.close(SOURCE, TARGET, OTHER, PAST);
         assertThat(refusal())
-                .contains("type on cluster1: kubectl patch failover other -n production --type")
+                .contains("run on cluster1: kubectl patch failover other -n production --type")
                 .contains("'{\"spec\":{\"cancel\":true}}'");
     }
 

@@ -18,10 +18,10 @@ import io.siterecovery.events.drbd.Generation;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.failover.core.SampleReplica;
 import io.siterecovery.failover.core.failover.FailoverState.Completed;
+import io.siterecovery.failover.core.failover.FailoverState.DryRunPassed;
 import io.siterecovery.failover.core.failover.FailoverState.Failed;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
-import io.siterecovery.failover.core.failover.FailoverState.Rehearsed;
-import io.siterecovery.failover.core.failover.GroupSeen.Health;
+import io.siterecovery.failover.core.failover.ObservedGroup.Health;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.proof.AgentActions;
@@ -131,7 +131,7 @@ class ReprotectionTest {
     @Test
     void nothing_is_requested_in_a_dry_run_during_a_failover_or_for_a_frozen_group() {
         dryRun = true;
-        assertThat(judge(PENDING)).isInstanceOf(Rehearsed.class);
+        assertThat(judge(PENDING)).isInstanceOf(DryRunPassed.class);
         assertThat(commands()).isEmpty();
         dryRun = false;
         frozen = Optional.of("vm carries a later fencing token");
@@ -147,14 +147,14 @@ class ReprotectionTest {
     }
 
     private FailoverState judge(Pending pending) {
-        return Preflight.judge(pending, order(), seen());
+        return Preflight.evaluate(pending, order(), seen());
     }
 
     private List<DrbdCommand> commands() {
         return Reprotection.commands(order(), seen());
     }
 
-    private FailoverOrder order() {
+    private FailoverRequest order() {
         FailoverSpec spec =
                 new FailoverSpec(
                         GROUP.name(),
@@ -167,15 +167,15 @@ class ReprotectionTest {
                         null,
                         null,
                         new FailoverSpec.Reprotect(approved));
-        return new FailoverOrder("uid-1", "repair", "cluster2/production", "repair", NOW, spec);
+        return new FailoverRequest("uid-1", "repair", "cluster2/production", "repair", NOW, spec);
     }
 
-    private Preflight.Seen seen() {
-        GroupSeen group =
-                new GroupSeen(
+    private Preflight.Observed seen() {
+        ObservedGroup group =
+                new ObservedGroup(
                         Optional.of(ownership),
                         Optional.empty(),
-                        new Health(Health.Verdict.DEGRADED, ""),
+                        new Health(Health.State.DEGRADED, ""),
                         List.of(),
                         Map.of(),
                         replication(loser.report(), winner.report()),
@@ -184,7 +184,7 @@ class ReprotectionTest {
                         frozen,
                         List.of(),
                         StopObstacles.NOTHING);
-        return new Preflight.Seen(
+        return new Preflight.Observed(
                 NOW,
                 true,
                 new Preflight.Subject.Known(GROUP, group),

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.TestInstance.Lifecycle;
 class StateDiagramTest {
 
     private static final Path PAGE = Path.of("..", "docs", "safety.md");
-    private static final Path RUNBOOK = Path.of("..", "docs", "runbook.md");
+    private static final Path REASONS = Path.of("..", "docs", "status.md");
     private static final String BEGIN = "<!-- states, drawn from the code -->\n";
     private static final String END = "<!-- end of states -->\n";
 
@@ -35,12 +35,12 @@ class StateDiagramTest {
     }
 
     @Test
-    void the_runbook_says_what_to_do_about_every_refusal() throws IOException {
-        String runbook = Files.readString(RUNBOOK);
+    void the_manual_explains_every_refusal() throws IOException {
+        String page = Files.readString(REASONS);
         assertThat(transitions.reasons())
                 .filteredOn(reason -> !reason.contains(" "))
                 .isNotEmpty()
-                .allSatisfy(reason -> assertThat(runbook).contains("`" + reason + "`"));
+                .allSatisfy(reason -> assertThat(page).contains("`" + reason + "`"));
     }
 
     private String picture() {

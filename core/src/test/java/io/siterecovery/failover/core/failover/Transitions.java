@@ -9,28 +9,28 @@ import static io.siterecovery.failover.core.Fixtures.plan;
 import static io.siterecovery.failover.core.Fixtures.replication;
 
 import io.siterecovery.failover.core.diagnosis.Diagnosis;
-import io.siterecovery.failover.core.diagnosis.Verdict;
+import io.siterecovery.failover.core.diagnosis.SiteHealth;
 import io.siterecovery.failover.core.failover.FailoverPlan.Kind;
 import io.siterecovery.failover.core.failover.FailoverState.Active;
 import io.siterecovery.failover.core.failover.FailoverState.AwaitingOperator;
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
 import io.siterecovery.failover.core.failover.FailoverState.Completed;
+import io.siterecovery.failover.core.failover.FailoverState.DryRunPassed;
 import io.siterecovery.failover.core.failover.FailoverState.Failed;
 import io.siterecovery.failover.core.failover.FailoverState.Granting;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.failover.FailoverState.Proving;
-import io.siterecovery.failover.core.failover.FailoverState.Rehearsed;
 import io.siterecovery.failover.core.failover.FailoverState.RemovingTaints;
 import io.siterecovery.failover.core.failover.FailoverState.RollingBack;
 import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
 import io.siterecovery.failover.core.failover.FailoverState.StoppingVms;
 import io.siterecovery.failover.core.failover.Observation.Fence;
 import io.siterecovery.failover.core.failover.Observation.Side;
-import io.siterecovery.failover.core.failover.Preflight.Seen;
+import io.siterecovery.failover.core.failover.Preflight.Observed;
 import io.siterecovery.failover.core.failover.Preflight.Subject;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.proof.Replication;
 import io.siterecovery.failover.core.proof.SourceInspection;
@@ -59,9 +59,9 @@ final class Transitions {
     private static final List<Optional<Diagnosis>> DIAGNOSES =
             List.of(
                     Optional.empty(),
-                    diagnosis(Verdict.API_ONLY_DOWN, true),
-                    diagnosis(Verdict.SITE_DOWN, false),
-                    diagnosis(Verdict.SITE_DOWN, true));
+                    diagnosis(SiteHealth.API_ONLY_DOWN, true),
+                    diagnosis(SiteHealth.SITE_DOWN, false),
+                    diagnosis(SiteHealth.SITE_DOWN, true));
 
     private static final List<Boolean> EITHER = List.of(false, true);
 
@@ -98,7 +98,7 @@ final class Transitions {
                 new Granting(plan, CLOSED_AT, Rule.P, deadline),
                 new RemovingTaints(plan, TaintRemovalPlan.until(deadline)),
                 new StartingVms(plan, deadline),
-                new RollingBack(plan, new Refusal("left between the sites", ""), deadline));
+                new RollingBack(plan, new Refusal("no active site", ""), deadline));
     }
 
     private void orders() {
@@ -115,7 +115,7 @@ final class Transitions {
         }
     }
 
-    private void seen(FailoverOrder order) {
+    private void seen(FailoverRequest order) {
         for (Instant deadline : List.of(PAST, LATER)) {
             Pending pending = new Pending(deadline);
             for (Optional<ClusterId> target :
@@ -138,7 +138,7 @@ final class Transitions {
 
     private void judge(
             Pending pending,
-            FailoverOrder order,
+            FailoverRequest order,
             Optional<ClusterId> target,
             boolean worldKnown,
             Subject subject) {
@@ -158,14 +158,15 @@ final class Transitions {
 
     private FailoverState judge(
             Pending pending,
-            FailoverOrder order,
+            FailoverRequest order,
             Optional<ClusterId> target,
             boolean worldKnown,
             Subject subject,
             Map<ClusterId, Optional<Diagnosis>> clusters,
             Taints taints) {
-        Seen seen = new Seen(NOW, worldKnown, subject, target, clusters, taints, Limits.DEFAULT);
-        FailoverState next = Preflight.judge(pending, order, seen);
+        Observed observed =
+                new Observed(NOW, worldKnown, subject, target, clusters, taints, Limits.DEFAULT);
+        FailoverState next = Preflight.evaluate(pending, order, observed);
         way(pending, next);
         return next;
     }
@@ -173,12 +174,12 @@ final class Transitions {
     /** The deployment has reached its limit of concurrent failovers. */
     private void crowded(
             Pending pending,
-            FailoverOrder order,
+            FailoverRequest order,
             Optional<ClusterId> target,
             Subject subject,
             Map<ClusterId, Optional<Diagnosis>> clusters) {
-        Seen seen =
-                new Seen(
+        Observed observed =
+                new Observed(
                         NOW,
                         true,
                         subject,
@@ -188,7 +189,7 @@ final class Transitions {
                         Limits.DEFAULT,
                         Optional.of("5 are under way"),
                         Optional.empty());
-        way(pending, Preflight.judge(pending, order, seen));
+        way(pending, Preflight.evaluate(pending, order, observed));
     }
 
     private void observations(Active state) {
@@ -251,11 +252,12 @@ final class Transitions {
                                 PossibleObservations.TAINTS.getFirst(),
                                 PossibleObservations.TAINTS.getLast())
                         : List.of(Taints.NONE)) {
-            Observation seen =
+            Observation observed =
                     new Observation(
                             NOW,
                             "us",
-                            Optional.ofNullable(ownership).map(o -> new OwnershipSeen("o", "1", o)),
+                            Optional.ofNullable(ownership)
+                                    .map(o -> new ObservedOwnership("o", "1", o)),
                             sides.getOrDefault(SOURCE, PossibleObservations.SILENT),
                             sides.getOrDefault(TARGET, PossibleObservations.SILENT),
                             replication,
@@ -269,7 +271,7 @@ final class Transitions {
                             cancelled,
                             taints,
                             frozen ? Optional.of("a higher claim") : Optional.empty());
-            way(state, FailoverPolicy.decide(state, seen, "prod").next());
+            way(state, FailoverPolicy.decide(state, observed, "prod").next());
         }
     }
 
@@ -291,16 +293,16 @@ final class Transitions {
                         List.of(from.getClass(), to.getClass()),
                         _ -> new ConcurrentSkipListSet<>());
         switch (to) {
-            case Failed(_, boolean undone) when undone -> whys.add("given back");
+            case Failed(_, boolean undone) when undone -> whys.add("rolled back");
             case Failed(var why, _) -> whys.add(why.reason());
             case RollingBack r -> whys.add(r.why().reason());
-            case Pending _, Active _, Completed _, Rehearsed _ -> {}
+            case Pending _, Active _, Completed _, DryRunPassed _ -> {}
         }
     }
 
-    private static FailoverOrder order(
+    private static FailoverRequest order(
             String type, boolean force, boolean dryRun, boolean cancel, Instant orderedAt) {
-        return new FailoverOrder(
+        return new FailoverRequest(
                 plan().uid(),
                 plan().name(),
                 plan().origin(),
@@ -310,7 +312,7 @@ final class Transitions {
                         GROUP.name(), null, TARGET.name(), type, force, null, dryRun, cancel));
     }
 
-    private static Optional<Diagnosis> diagnosis(Verdict verdict, boolean confirmed) {
+    private static Optional<Diagnosis> diagnosis(SiteHealth verdict, boolean confirmed) {
         return Optional.of(new Diagnosis(SOURCE, verdict, confirmed, NOW, NOW, List.of()));
     }
 

@@ -19,9 +19,9 @@ import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
 import io.siterecovery.failover.core.failover.FailoverState.StoppingVms;
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.failover.Observation.Side;
-import io.siterecovery.failover.core.ownership.Holder;
+import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.ownership.Ownership.Meant;
+import io.siterecovery.failover.core.ownership.Ownership.DesiredPower;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import java.util.List;
 import java.util.Optional;
@@ -56,18 +56,24 @@ class UnfinishedFailoverTest extends FailoverScene {
     @Test
     void undo_grants_back_and_waits_until_the_vms_are_seen_running() {
         Decision back = decide(UNDO);
-        assertThat(((WriteOwnership) back.effects().getFirst()).next().holder())
-                .isEqualTo(new Holder.At(SOURCE));
+        assertThat(((WriteOwnership) back.effects().getFirst()).next().owner())
+                .isEqualTo(new Owner.At(SOURCE));
         world.ownership = CLOSED.grant(SOURCE);
         world.source = side(Power.DOWN);
         assertThat(decide(UNDO).effects()).containsExactly(new SetDesiredState(SOURCE, true));
         world.source = side(Power.UP);
-        assertThat(decide(UNDO).next())
-                .isEqualTo(
-                        new Failed(
-                                new Refusal(
-                                        "X", "x; given back to " + SOURCE + ", where all VMs run"),
-                                true));
+        assertRolledBack(decide(UNDO), "x; rolled back to cluster1, where all VMs are running");
+    }
+
+    private static void assertRolledBack(Decision decision, String message) {
+        assertThat(decision.next())
+                .isInstanceOfSatisfying(
+                        Failed.class,
+                        failed -> {
+                            assertThat(failed.rolledBack()).isTrue();
+                            assertThat(failed.why().reason()).isEqualTo("X");
+                            assertThat(failed.why().message()).isEqualTo(message);
+                        });
     }
 
     @Test
@@ -86,7 +92,7 @@ class UnfinishedFailoverTest extends FailoverScene {
         assertThat(decide(new RollingBack(plan(), why, Optional.of(List.of("web")), PAST)).next())
                 .isInstanceOfSatisfying(
                         Failed.class,
-                        f -> assertThat(f.why().message()).contains("db, web (waits for db)"));
+                        f -> assertThat(f.why().message()).contains("db, web (waiting for db)"));
     }
 
     @Test
@@ -99,21 +105,15 @@ class UnfinishedFailoverTest extends FailoverScene {
     @Test
     void a_group_stopped_on_purpose_stays_stopped_after_a_rollback() {
         world.ownership = AT_SOURCE;
-        world.source = new Side(true, side(Power.DOWN).vms(), Meant.STOPPED, false);
+        world.source = new Side(true, side(Power.DOWN).vms(), DesiredPower.STOPPED, false);
         Decision close = decide(new Closing(plan(), LATER));
         Ownership closed = ((WriteOwnership) close.effects().getFirst()).next();
         world.ownership = closed.grant(SOURCE);
         Decision undone = decide(UNDO);
         assertThat(undone.effects()).isEmpty();
-        assertThat(undone.next())
-                .isEqualTo(
-                        new Failed(
-                                new Refusal(
-                                        "X",
-                                        "x; given back to cluster1, where it stays stopped, as it"
-                                                + " was"),
-                                true));
-        assertThat(closed.grant(TARGET).isMeant(Meant.RUNNING)).isTrue();
+        assertRolledBack(
+                undone, "x; rolled back to cluster1, where the group stays stopped as before");
+        assertThat(closed.grant(TARGET).hasPendingState(DesiredPower.RUNNING)).isTrue();
     }
 
     @Test
@@ -158,7 +158,7 @@ class UnfinishedFailoverTest extends FailoverScene {
                             f ->
                                     assertThat(f.why().message())
                                             .contains(
-                                                    "runs nowhere",
+                                                    "has no active site",
                                                     "\"targetCluster\":\"cluster2\"",
                                                     "\"namespace\":\"dr-prod\"",
                                                     "kubectl create -f -"));

@@ -20,9 +20,9 @@ import io.siterecovery.failover.core.failover.Observation.Fence;
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.failover.Observation.Vm;
-import io.siterecovery.failover.core.ownership.Claim;
+import io.siterecovery.failover.core.ownership.FencingToken;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
 import io.siterecovery.failover.core.taint.Taints;
 import io.siterecovery.model.FailoverStatus.MemberProgress;
 import java.time.Instant;
@@ -39,9 +39,9 @@ class VmProgressTest {
     private static final Ownership CLOSED =
             Ownership.unclaimed()
                     .takenBy("us")
-                    .claimedBy(SOURCE)
-                    .close(SOURCE, TARGET, plan().lock(), plan().record());
-    private static final Claim CLAIM = CLOSED.claim("prod", plan().group());
+                    .ownedBy(SOURCE)
+                    .close(SOURCE, TARGET, plan().lock(), plan().historyEntry());
+    private static final FencingToken CLAIM = CLOSED.fencingToken("prod", plan().group());
 
     private Side source = new Side(true, List.of());
     private Side target = new Side(true, List.of());
@@ -91,7 +91,7 @@ class VmProgressTest {
     @Test
     void progress_names_each_vm_left_behind_with_its_reason() {
         source = side(vm("db", Power.UP), vm("web", Power.UP));
-        FailoverPlan plan = plan().leaving(List.of(new LeftBehind("web", "why")));
+        FailoverPlan plan = plan().withNotRecovered(List.of(new NotRecovered("web", "why")));
         assertThat(progress(new Closing(plan, LATER), new StoppingVms(plan, LATER), 0, List.of()))
                 .containsExactly(
                         at(SOURCE.name(), "db", "Running", null),
@@ -108,12 +108,12 @@ class VmProgressTest {
     @Test
     void a_stuck_step_says_what_it_waits_for() {
         source = side(vm("db", Power.BETWEEN), vm("web", Power.DOWN));
-        assertThat(BlockingReason.of(STOPPING, seen(), "prod")).isEqualTo("not yet: db");
+        assertThat(BlockingReason.of(STOPPING, seen(), "prod")).isEqualTo("not stopped yet: db");
         Proving proving = new Proving(plan(), CLOSED_AT, LATER);
         assertThat(BlockingReason.of(proving, seen(), "prod"))
                 .isEqualTo(
-                        "waiting: no proof that cluster2 has all data of production/web-tier\n"
-                                + "Seen: cluster1 still runs: db");
+                        "waiting: cannot verify that cluster2 has all the data of production/web-tier\n"
+                                + "Seen: VMs are still running on cluster1: db");
         source = side(vm("db", Power.DOWN));
         assertThat(BlockingReason.of(proving, seen(), "prod")).contains("no node of cluster2");
     }
@@ -127,7 +127,7 @@ class VmProgressTest {
         return new Observation(
                 NOW,
                 "us",
-                Optional.of(new OwnershipSeen("o", "1", CLOSED)),
+                Optional.of(new ObservedOwnership("o", "1", CLOSED)),
                 source,
                 target,
                 replication(sourceReport()),

@@ -9,7 +9,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.failover.core.SampleReplica;
-import io.siterecovery.failover.core.group.GroupObservation.Operation;
+import io.siterecovery.failover.core.failover.FailoverStep;
+import io.siterecovery.failover.core.group.model.GroupObservation.Operation;
+import io.siterecovery.failover.core.group.power.DrbdRepairs;
 import io.siterecovery.failover.core.proof.AgentActions;
 import io.siterecovery.failover.core.proof.DrbdCommand;
 import io.siterecovery.model.Condition;
@@ -59,15 +61,15 @@ class DrbdRepairsTest extends GroupScene {
     }
 
     @Test
-    void a_frozen_source_is_released_only_in_an_emergency_and_after_its_vm_was_told_to_stop() {
+    void a_frozen_source_is_released_only_in_an_emergency_and_after_its_vm_is_halted() {
         one.role = Role.PRIMARY;
         one.open = true;
         one.suspended = "quorum";
         source.vmRuns = false;
         assertThat(due()).as("the active site").isEmpty();
-        moving("StoppingVMs");
+        moving(FailoverStep.STOPPING_VMS);
         assertThat(due()).as("a planned failover").isEmpty();
-        operation = Optional.of(new Operation("uid-1", "StoppingVMs", true));
+        operation = Optional.of(new Operation("uid-1", FailoverStep.STOPPING_VMS, true));
         assertThat(due()).containsExactly("on n1: drbdadm secondary --force pvc-1");
         source.vmRuns = true;
         assertThat(due()).as("not told to stop").isEmpty();
@@ -97,6 +99,15 @@ class DrbdRepairsTest extends GroupScene {
         assertThat(shown("ReadyForFailover").message()).contains("drbdadm disconnect pvc-1:n3");
 
         one.to("n3").down(CONNECTING);
+        assertThat(due()).isEmpty();
+    }
+
+    @Test
+    void a_late_heartbeat_does_not_drop_a_repair() {
+        two.to("n3").outOfSync = 4096;
+        two.heardAt = NOW.minusSeconds(4);
+        assertThat(due()).hasSize(1);
+        two.heardAt = NOW.minusSeconds(11);
         assertThat(due()).isEmpty();
     }
 

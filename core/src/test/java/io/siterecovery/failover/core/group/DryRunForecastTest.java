@@ -8,12 +8,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.failover.core.diagnosis.Diagnosis;
-import io.siterecovery.failover.core.diagnosis.Verdict;
-import io.siterecovery.failover.core.failover.FailoverOrder;
+import io.siterecovery.failover.core.diagnosis.SiteHealth;
+import io.siterecovery.failover.core.failover.FailoverRequest;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.failover.Limits;
 import io.siterecovery.failover.core.failover.Preflight;
 import io.siterecovery.failover.core.failover.Preflight.Subject;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.status.DryRunForecast;
+import io.siterecovery.failover.core.group.status.GroupReport;
 import io.siterecovery.failover.core.proof.Layout;
 import io.siterecovery.failover.core.proof.LostSource;
 import io.siterecovery.failover.core.taint.Taints;
@@ -67,7 +70,7 @@ class DryRunForecastTest extends GroupScene {
         assertThat(first().outcome()).isEqualTo(Forecast.NEEDS_CONFIRMATION);
         assertThat(Objects.requireNonNull(missing.forecast()).outcome())
                 .isEqualTo(Forecast.BLOCKED);
-        assertThat(missing.reason()).contains("no site has a VM of this name");
+        assertThat(missing.reason()).contains("neither site has a VM with this name");
     }
 
     @Test
@@ -110,23 +113,23 @@ class DryRunForecastTest extends GroupScene {
     private DryRunForecast forecast() {
         GroupObservation group = observe();
         Instant since = NOW.minusSeconds(60);
-        Preflight.Seen seen =
-                new Preflight.Seen(
+        Preflight.Observed observed =
+                new Preflight.Observed(
                         NOW,
                         true,
                         new Subject.Known(
                                 GROUP,
-                                new GroupReport(group).asOrderedTo(Optional.of(TARGET), true),
+                                new GroupReport(group).preflightInput(Optional.of(TARGET), true),
                                 vms ->
                                         new GroupReport(group.of(vms))
-                                                .asOrderedTo(Optional.of(TARGET), true)),
+                                                .preflightInput(Optional.of(TARGET), true)),
                         Optional.of(TARGET),
                         Map.of(
                                 SOURCE,
                                 Optional.of(
                                         new Diagnosis(
                                                 SOURCE,
-                                                Verdict.SITE_DOWN,
+                                                SiteHealth.SITE_DOWN,
                                                 true,
                                                 since,
                                                 since,
@@ -135,8 +138,8 @@ class DryRunForecastTest extends GroupScene {
                                 Optional.empty()),
                         Taints.NONE,
                         Limits.DEFAULT);
-        FailoverOrder order =
-                new FailoverOrder(
+        FailoverRequest order =
+                new FailoverRequest(
                         "uid-9",
                         "check",
                         "cluster2/ns",
@@ -152,7 +155,10 @@ class DryRunForecastTest extends GroupScene {
                                 true,
                                 false));
         return DryRunForecast.of(
-                        order, seen, Preflight.judge(new Pending(since), order, seen), group)
+                        order,
+                        observed,
+                        Preflight.evaluate(new Pending(since), order, observed),
+                        group)
                 .orElseThrow();
     }
 }

@@ -8,20 +8,21 @@ import static io.siterecovery.failover.core.Fixtures.TARGET;
 import static io.siterecovery.failover.core.Fixtures.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.siterecovery.failover.core.failover.FailoverOrder;
+import io.siterecovery.failover.core.failover.FailoverRequest;
 import io.siterecovery.failover.core.failover.FailoverState;
+import io.siterecovery.failover.core.failover.FailoverState.DryRunPassed;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
-import io.siterecovery.failover.core.failover.FailoverState.Rehearsed;
-import io.siterecovery.failover.core.failover.GroupSeen;
-import io.siterecovery.failover.core.failover.GroupSeen.Health;
 import io.siterecovery.failover.core.failover.Limits;
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.failover.Observation.Vm;
+import io.siterecovery.failover.core.failover.ObservedGroup;
+import io.siterecovery.failover.core.failover.ObservedGroup.Health;
 import io.siterecovery.failover.core.failover.Preflight;
-import io.siterecovery.failover.core.failover.Preflight.Seen;
+import io.siterecovery.failover.core.failover.Preflight.Observed;
 import io.siterecovery.failover.core.failover.Preflight.Subject;
 import io.siterecovery.failover.core.failover.StopObstacles;
+import io.siterecovery.failover.core.group.model.ReplicationHealth;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.proof.EmergencyProof;
 import io.siterecovery.failover.core.proof.EmergencyProof.Situation;
@@ -50,9 +51,11 @@ class DryRunWarningsTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("rows")
-    void a_dry_run_finds_what_the_proof_would(Row row) {
+    void a_dry_run_finds_what_replication_verification_would(Row row) {
         FailoverState end = dryRun(row.replication(), "planned", false);
-        assertThat(end instanceof Rehearsed).as("%s", end).isEqualTo(row.fault() != Fault.LASTING);
+        assertThat(end instanceof DryRunPassed)
+                .as("%s", end)
+                .isEqualTo(row.fault() != Fault.LASTING);
     }
 
     /** The source answers, so an emergency stops its VMs like a planned failover. */
@@ -61,7 +64,7 @@ class DryRunWarningsTest {
     void so_does_that_of_an_emergency(Row row, boolean force) {
         SourceInspection gone = new SourceInspection(List.of(), List.of(), List.of());
         Evidence evidence =
-                EmergencyProof.judge(
+                EmergencyProof.evaluate(
                         new Situation(
                                 row.replication(),
                                 SOURCE,
@@ -75,7 +78,9 @@ class DryRunWarningsTest {
         boolean fails = !evidence.holds() && row.fault() == Fault.LASTING;
         // A dry run waits for a late heartbeat.
         boolean waits = row.fault() == Fault.TOO_EARLY && end instanceof Pending;
-        assertThat(end instanceof Rehearsed || waits).as("%s, %s", end, evidence).isEqualTo(!fails);
+        assertThat(end instanceof DryRunPassed || waits)
+                .as("%s, %s", end, evidence)
+                .isEqualTo(!fails);
     }
 
     static Stream<Arguments> emergencies() {
@@ -87,9 +92,9 @@ class DryRunWarningsTest {
                 new ReplicationHealth(
                                 replication, List.of(SOURCE, TARGET), Optional.of(SOURCE), NOW)
                         .verdict();
-        GroupSeen group =
-                new GroupSeen(
-                        Optional.of(Ownership.unclaimed().takenBy("us").claimedBy(SOURCE)),
+        ObservedGroup group =
+                new ObservedGroup(
+                        Optional.of(Ownership.unclaimed().takenBy("us").ownedBy(SOURCE)),
                         Optional.empty(),
                         health,
                         List.of(),
@@ -100,8 +105,8 @@ class DryRunWarningsTest {
                         Optional.empty(),
                         List.of(),
                         StopObstacles.NOTHING);
-        Seen seen =
-                new Seen(
+        Observed observed =
+                new Observed(
                         NOW,
                         true,
                         new Subject.Known(GROUP, group),
@@ -109,11 +114,11 @@ class DryRunWarningsTest {
                         Map.of(SOURCE, Optional.empty(), TARGET, Optional.empty()),
                         Taints.NONE,
                         Limits.DEFAULT);
-        return Preflight.judge(new Pending(NOW.plusSeconds(30)), order(type, force), seen);
+        return Preflight.evaluate(new Pending(NOW.plusSeconds(30)), order(type, force), observed);
     }
 
-    private static FailoverOrder order(String type, boolean force) {
-        return new FailoverOrder(
+    private static FailoverRequest order(String type, boolean force) {
+        return new FailoverRequest(
                 plan().uid(),
                 plan().name(),
                 plan().origin(),

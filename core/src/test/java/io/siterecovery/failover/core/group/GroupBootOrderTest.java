@@ -13,15 +13,22 @@ import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.failover.core.definition.Findings;
-import io.siterecovery.failover.core.group.GroupEffect.PatchVm;
-import io.siterecovery.failover.core.group.GroupEffect.Power;
-import io.siterecovery.failover.core.group.GroupObservation.Copy;
-import io.siterecovery.failover.core.group.GroupObservation.Definition;
-import io.siterecovery.failover.core.group.GroupObservation.Operation;
-import io.siterecovery.failover.core.group.GroupObservation.Site;
+import io.siterecovery.failover.core.failover.FailoverStep;
+import io.siterecovery.failover.core.group.model.DeploymentRestrictions;
+import io.siterecovery.failover.core.group.model.DrbdTaints;
+import io.siterecovery.failover.core.group.model.FailoverDurations;
+import io.siterecovery.failover.core.group.model.GroupEffect.PatchVm;
+import io.siterecovery.failover.core.group.model.GroupEffect.Power;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
+import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
+import io.siterecovery.failover.core.group.model.GroupObservation.Operation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.power.Sides;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ProtectionGroupSpec;
 import io.siterecovery.model.ProtectionGroupStatus;
@@ -44,10 +51,9 @@ class GroupBootOrderTest {
     private static final ProtectionGroupStatus NO_STATUS =
             new ProtectionGroupStatus(
                     null, null, null, null, null, null, null, null, null, null, null, null, null);
-    private static final Ownership AT_SOURCE =
-            Ownership.unclaimed().takenBy("us").claimedBy(SOURCE);
+    private static final Ownership AT_SOURCE = Ownership.unclaimed().takenBy("us").ownedBy(SOURCE);
     private static final Ownership CLOSED =
-            AT_SOURCE.close(SOURCE, TARGET, plan().lock(), plan().record());
+            AT_SOURCE.close(SOURCE, TARGET, plan().lock(), plan().historyEntry());
     private static final Ownership AT_TARGET = CLOSED.grant(TARGET);
 
     private enum Vm {
@@ -89,7 +95,7 @@ class GroupBootOrderTest {
     }
 
     @Test
-    void others_wait_for_the_agent_in_the_guest_where_that_is_wished() {
+    void dependents_wait_for_the_guest_agent_if_configured() {
         granted();
         dbReadiness = "GuestAgent";
         target.put("db", Vm.READY);
@@ -102,8 +108,8 @@ class GroupBootOrderTest {
 
     @Test
     void a_vm_may_have_a_timeout_of_its_own() {
-        GroupObservation seen = observe();
-        assertThat(seen.side(seen.sites().getLast()).vms())
+        GroupObservation observed = observe();
+        assertThat(new Sides(observed).of(observed.sites().getLast()).vms())
                 .filteredOn(vm -> vm.startTimeout().isPresent())
                 .singleElement()
                 .satisfies(
@@ -114,7 +120,7 @@ class GroupBootOrderTest {
     }
 
     @Test
-    void waiting_vms_get_their_claim_before_their_turn() {
+    void waiting_vms_get_their_fencing_token_before_they_start() {
         granted();
         assertThat(powered(Power.AS_IT_IS))
                 .filteredOn(vm -> vm.endsWith(TARGET.name()))
@@ -131,7 +137,7 @@ class GroupBootOrderTest {
     }
 
     @Test
-    void a_vm_that_is_told_to_stop_is_not_ready_though_it_is_still_seen() {
+    void a_halted_vm_is_not_ready_although_it_still_runs() {
         granted();
         target.put("db", Vm.TOLD_TO_STOP);
         assertThat(powered(Power.START)).containsExactly("db on " + TARGET);
@@ -159,10 +165,10 @@ class GroupBootOrderTest {
     }
 
     @Test
-    void a_wish_for_stopped_is_followed_in_reverse_order() {
+    void desired_state_stopped_stops_vms_in_reverse_order() {
         desired = "stopped";
         assertThat(powered(Power.STOP)).containsExactly("web on " + SOURCE);
-        assertThat(members()).containsEntry("db", "Running: is stopped after web");
+        assertThat(members()).containsEntry("db", "Running: stops after web");
     }
 
     @Test
@@ -178,18 +184,18 @@ class GroupBootOrderTest {
     }
 
     @Test
-    void says_of_each_vm_whom_it_waits_for() {
+    void reports_what_each_vm_is_waiting_for() {
         granted();
         target.put("db", Vm.RUNS);
         assertThat(members())
                 .containsEntry("db", "Running: not ready")
-                .containsEntry("app", "Waiting: waits for db")
-                .containsEntry("web", "Waiting: waits for db");
+                .containsEntry("app", "Waiting: waiting for db")
+                .containsEntry("web", "Waiting: waiting for db");
         target.put("db", Vm.READY);
         assertThat(members())
                 .containsEntry("db", "Running: null")
                 .containsEntry("app", "Stopped: null")
-                .containsEntry("web", "Waiting: waits for app");
+                .containsEntry("web", "Waiting: waiting for app");
     }
 
     @Test
@@ -207,13 +213,13 @@ class GroupBootOrderTest {
     private void granted() {
         all(source, Vm.OFF);
         ownership = AT_TARGET;
-        operation = Optional.of(new Operation("uid-1", "StartingVMs"));
+        operation = Optional.of(new Operation("uid-1", FailoverStep.STARTING_VMS));
     }
 
     private void stopping(boolean emergency) {
         ownership = CLOSED;
         marked = CLOSED;
-        operation = Optional.of(new Operation("uid-1", "StoppingVMs", emergency));
+        operation = Optional.of(new Operation("uid-1", FailoverStep.STOPPING_VMS, emergency));
     }
 
     private static void all(Map<String, Vm> site, Vm state) {
@@ -239,7 +245,7 @@ class GroupBootOrderTest {
     }
 
     private Map<String, String> members() {
-        ClusterId holder = ownership.holder().isAt(TARGET) ? TARGET : SOURCE;
+        ClusterId holder = ownership.owner().isAt(TARGET) ? TARGET : SOURCE;
         return Objects.requireNonNull(status(holder).virtualMachines()).stream()
                 .collect(Collectors.toMap(MemberStatus::name, m -> m.state() + ": " + m.reason()));
     }
@@ -267,20 +273,20 @@ class GroupBootOrderTest {
                 GROUP,
                 true,
                 Optional.of(new Definition(Optional.of(SOURCE), meta(Map.of()), spec)),
-                Optional.of(new OwnershipSeen("o", "1", ownership)),
+                Optional.of(new ObservedOwnership("o", "1", ownership)),
                 operation,
                 List.of(site(SOURCE, source, spec), site(TARGET, target, spec)),
                 replication(),
                 DrbdTaints.NONE,
                 Findings.NONE,
-                PastMoves.NONE,
-                DeploymentRestrictions.GOOD,
+                FailoverDurations.NONE,
+                DeploymentRestrictions.NONE,
                 List.of());
     }
 
     private Site site(ClusterId cluster, Map<String, Vm> vms, ProtectionGroupSpec spec) {
-        String claim = marked.claim("prod", GROUP).toString();
-        boolean fenced = !ownership.holder().isAt(cluster);
+        String claim = marked.fencingToken("prod", GROUP).toString();
+        boolean fenced = !ownership.owner().isAt(cluster);
         Map<String, String> fence = new HashMap<>();
         vms.keySet().forEach(vm -> fence.put(vm, claim));
         return new Site(

@@ -6,18 +6,23 @@ import static io.siterecovery.failover.core.Fixtures.TARGET;
 import static io.siterecovery.failover.core.Fixtures.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.siterecovery.failover.core.group.GroupEffect.Fence;
-import io.siterecovery.failover.core.group.GroupEffect.MakeCopy;
-import io.siterecovery.failover.core.group.GroupEffect.Means;
-import io.siterecovery.failover.core.group.GroupEffect.PatchVm;
-import io.siterecovery.failover.core.group.GroupEffect.Power;
-import io.siterecovery.failover.core.group.GroupEffect.Unfence;
-import io.siterecovery.failover.core.group.GroupEffect.UpdateCopy;
-import io.siterecovery.failover.core.group.GroupEffect.WriteOwnership;
-import io.siterecovery.failover.core.group.GroupEffect.WriteStatus;
-import io.siterecovery.failover.core.group.GroupObservation.Operation;
+import io.siterecovery.failover.core.failover.FailoverStep;
+import io.siterecovery.failover.core.group.model.DrbdTaints;
+import io.siterecovery.failover.core.group.model.GroupEffect;
+import io.siterecovery.failover.core.group.model.GroupEffect.Fence;
+import io.siterecovery.failover.core.group.model.GroupEffect.MakeCopy;
+import io.siterecovery.failover.core.group.model.GroupEffect.Means;
+import io.siterecovery.failover.core.group.model.GroupEffect.PatchVm;
+import io.siterecovery.failover.core.group.model.GroupEffect.Power;
+import io.siterecovery.failover.core.group.model.GroupEffect.Unfence;
+import io.siterecovery.failover.core.group.model.GroupEffect.UpdateCopy;
+import io.siterecovery.failover.core.group.model.GroupEffect.WriteOwnership;
+import io.siterecovery.failover.core.group.model.GroupEffect.WriteStatus;
+import io.siterecovery.failover.core.group.model.GroupObservation.Operation;
+import io.siterecovery.failover.core.group.power.Fallback;
+import io.siterecovery.failover.core.group.status.GroupReport;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.ownership.Ownership.Meant;
+import io.siterecovery.failover.core.ownership.Ownership.DesiredPower;
 import io.siterecovery.failover.core.taint.NodeTaint;
 import java.util.List;
 import java.util.Map;
@@ -28,14 +33,14 @@ import org.junit.jupiter.api.Test;
 class GroupPolicyTest extends GroupScene {
 
     @Test
-    void a_vm_that_lives_only_where_the_group_is_not_held_is_left_alone_and_told() {
+    void a_vm_that_exists_only_at_the_standby_site_is_left_alone_and_reported() {
         settled();
         source.down().exists = false;
         target.up().claim = Optional.empty();
         target.fencedBy = Optional.empty();
         assertThat(actions()).isEmpty();
         assertThat(condition(statuses().getFirst(), "ValidationFailed").message())
-                .contains("VM vm is on cluster2 only, and the group is held by cluster1");
+                .contains("VM vm exists only on cluster2, but the active site is cluster1");
         assertThat(condition(statuses().getFirst(), "SplitBrainSuspected").status())
                 .isEqualTo("False");
         assertThat(condition(statuses().getFirst(), "Fenced").status()).isEqualTo("True");
@@ -52,7 +57,7 @@ class GroupPolicyTest extends GroupScene {
     }
 
     @Test
-    void a_vm_that_the_holder_has_too_or_that_was_ever_ours_is_held() {
+    void a_vm_that_the_active_site_also_has_or_that_was_ever_managed_is_kept_stopped() {
         settled();
         target.up().claim = Optional.empty();
         target.fencedBy = Optional.empty();
@@ -69,7 +74,7 @@ class GroupPolicyTest extends GroupScene {
     }
 
     @Test
-    void a_vm_that_comes_to_the_holder_is_not_started_while_it_still_runs_elsewhere() {
+    void a_vm_new_to_the_active_site_is_not_started_while_it_still_runs_elsewhere() {
         settled();
         source.down();
         target.up().claim = Optional.empty();
@@ -113,9 +118,9 @@ class GroupPolicyTest extends GroupScene {
                         PatchVm.class, p -> assertThat(p.power()).isEqualTo(Power.STOP));
     }
 
-    /** A write that was decided while the site held the group may still arrive. */
+    /** A write that was decided while the site was active may still arrive. */
     @Test
-    void marks_of_a_site_that_was_silent_at_close_are_renewed() {
+    void tokens_of_a_site_that_was_unreachable_during_fencing_are_renewed() {
         ownership = Optional.of(AT_TARGET);
         target.up().marked(AT_TARGET);
         source.marked(CLOSED).fenced(CLOSED).copied = true;
@@ -130,13 +135,15 @@ class GroupPolicyTest extends GroupScene {
 
     /** Each write for a VM of the target would delay its start. */
     @Test
-    void marks_of_the_target_are_not_renewed_during_a_move() {
+    void tokens_of_the_target_are_not_renewed_during_a_failover() {
         target.up().marked(AT_TARGET);
         source.marked(CLOSED).fenced(CLOSED).copied = true;
-        operation = Optional.of(new Operation("uid-1", "Proving"));
+        operation = Optional.of(new Operation("uid-1", FailoverStep.PROVING));
         ownership =
                 Optional.of(
-                        AT_TARGET.release().close(TARGET, SOURCE, plan().lock(), plan().record()));
+                        AT_TARGET
+                                .release()
+                                .close(TARGET, SOURCE, plan().lock(), plan().historyEntry()));
         assertThat(actions()).noneMatch(action -> on(action, SOURCE));
     }
 
@@ -147,35 +154,35 @@ class GroupPolicyTest extends GroupScene {
         target.vmRuns = true;
         PatchVm patch = only(PatchVm.class);
         assertThat(patch.power()).isEqualTo(Power.STOP);
-        assertThat(patch.claim()).isEqualTo(AT_SOURCE.claim("prod", GROUP));
+        assertThat(patch.claim()).isEqualTo(AT_SOURCE.fencingToken("prod", GROUP));
     }
 
     @Test
     void while_closing_every_source_mark_is_renewed_and_nothing_is_stopped_yet() {
         settled();
-        moving("Closing");
+        moving(FailoverStep.CLOSING);
         List<GroupEffect> actions = actions();
         assertThat(actions).hasSize(2).allMatch(e -> on(e, SOURCE));
         assertThat(actions)
                 .filteredOn(PatchVm.class::isInstance)
                 .hasSize(1)
                 .allMatch(e -> ((PatchVm) e).power() == Power.AS_IT_IS)
-                .allMatch(e -> ((PatchVm) e).claim().equals(CLOSED.claim("prod", GROUP)));
+                .allMatch(e -> ((PatchVm) e).claim().equals(CLOSED.fencingToken("prod", GROUP)));
     }
 
     @Test
-    void stops_the_source_when_the_failover_says_so_even_if_a_tool_wishes_it_running() {
+    void a_failover_stops_the_source_even_if_its_desired_state_is_running() {
         settled();
-        moving("StoppingVMs");
+        moving(FailoverStep.STOPPING_VMS);
         source.marked(CLOSED).fenced(CLOSED);
         desired = "running";
         assertThat(only(PatchVm.class).power()).isEqualTo(Power.STOP);
     }
 
     @Test
-    void a_guest_is_quiesced_only_where_that_is_wished_and_its_agent_answers() {
+    void a_guest_is_quiesced_only_if_configured_and_its_agent_is_connected() {
         settled();
-        moving("StoppingVMs");
+        moving(FailoverStep.STOPPING_VMS);
         source.marked(CLOSED).fenced(CLOSED);
         source.agentAnswers = true;
         assertThat(only(PatchVm.class).means()).isEqualTo(Means.SPEC);
@@ -187,9 +194,9 @@ class GroupPolicyTest extends GroupScene {
         assertThat(only(PatchVm.class).means()).isEqualTo(Means.SHUTDOWN_WITHOUT_AGENT);
         assertThat(Fallback.of(only(PatchVm.class)).orElseThrow().message())
                 .startsWith(
-                        "The guest is shut down instead of quiesced: its agent is not connected.");
+                        "The guest is shut down instead of quiesced: the guest agent is not connected.");
         source.agentAnswers = true;
-        operation = Optional.of(new Operation("uid-1", "StoppingVMs", true));
+        operation = Optional.of(new Operation("uid-1", FailoverStep.STOPPING_VMS, true));
         assertThat(only(PatchVm.class).means())
                 .as("an emergency asks no guest")
                 .isEqualTo(Means.SPEC);
@@ -209,7 +216,7 @@ class GroupPolicyTest extends GroupScene {
     @Test
     void starts_nothing_while_the_group_is_moving() {
         settled();
-        moving("Proving");
+        moving(FailoverStep.PROVING);
         source.marked(CLOSED).fenced(CLOSED).down();
         target.copyDesires = "running";
         assertThat(actions()).isEmpty();
@@ -219,36 +226,36 @@ class GroupPolicyTest extends GroupScene {
     void opens_the_fence_first_and_starts_only_when_it_is_seen_open() {
         settled();
         ownership = Optional.of(AT_TARGET);
-        operation = Optional.of(new Operation("uid-1", "StartingVMs"));
+        operation = Optional.of(new Operation("uid-1", FailoverStep.STARTING_VMS));
         source.marked(CLOSED).fenced(CLOSED).down();
         assertThat(only(Unfence.class).vms()).containsExactly("vm");
         target.fencedBy = Optional.empty();
         PatchVm start = only(PatchVm.class);
         assertThat(start.power()).isEqualTo(Power.START);
         assertThat(start.cluster()).isEqualTo(TARGET);
-        assertThat(start.claim()).isEqualTo(AT_TARGET.claim("prod", GROUP));
+        assertThat(start.claim()).isEqualTo(AT_TARGET.fencingToken("prod", GROUP));
     }
 
     @Test
     void starts_nothing_before_taints_are_out_of_the_way() {
         granted();
         taints = new DrbdTaints(false, Map.of(TARGET, List.of(new NodeTaint("n2", "t"))));
-        for (String step : List.of("Granting", "RemovingTaints")) {
+        for (FailoverStep step : List.of(FailoverStep.GRANTING, FailoverStep.REMOVING_TAINTS)) {
             operation = Optional.of(new Operation("uid-1", step));
             assertThat(actions()).isEmpty();
         }
-        operation = Optional.of(new Operation("uid-1", "StartingVMs"));
+        operation = Optional.of(new Operation("uid-1", FailoverStep.STARTING_VMS));
         assertThat(only(PatchVm.class).power()).isEqualTo(Power.START);
         assertThat(only(PatchVm.class).tolerates()).isEmpty();
         taints = DrbdTaints.NONE;
-        operation = Optional.of(new Operation("uid-1", "Granting"));
+        operation = Optional.of(new Operation("uid-1", FailoverStep.GRANTING));
         assertThat(only(PatchVm.class).power()).as("no taint, no wait").isEqualTo(Power.START);
     }
 
     @Test
     void tolerates_the_taints_that_are_there_where_that_is_the_policy() {
         granted();
-        operation = Optional.of(new Operation("uid-1", "Granting"));
+        operation = Optional.of(new Operation("uid-1", FailoverStep.GRANTING));
         taints = new DrbdTaints(true, Map.of(TARGET, List.of(new NodeTaint("n2", "t"))));
         assertThat(only(PatchVm.class).power()).isEqualTo(Power.START);
         assertThat(only(PatchVm.class).tolerates()).containsExactly("t");
@@ -260,7 +267,7 @@ class GroupPolicyTest extends GroupScene {
     @Test
     void in_an_emergency_vms_tolerate_what_may_come() {
         granted();
-        operation = Optional.of(new Operation("uid-1", "Granting", true));
+        operation = Optional.of(new Operation("uid-1", FailoverStep.GRANTING, true));
         taints =
                 new DrbdTaints(false, Map.of(TARGET, List.of(new NodeTaint("n2", "t"))))
                         .toleratingAll(Set.of("t", "u"));
@@ -271,7 +278,7 @@ class GroupPolicyTest extends GroupScene {
     }
 
     @Test
-    void a_wish_for_stopped_on_the_holders_side_is_followed() {
+    void desired_state_stopped_applies_at_the_active_site() {
         settled();
         desired = "stopped";
         assertThat(only(PatchVm.class).power()).isEqualTo(Power.STOP);
@@ -282,7 +289,7 @@ class GroupPolicyTest extends GroupScene {
     /** The backup of the group is from the time before it moved. */
     @Test
     void a_restored_group_stops_nothing_where_it_runs() {
-        Ownership atTarget = Ownership.unclaimed().takenBy("us").claimedBy(TARGET);
+        Ownership atTarget = Ownership.unclaimed().takenBy("us").ownedBy(TARGET);
         ownership = Optional.of(atTarget);
         desired = "stopped";
         source.marked(atTarget).fenced(atTarget);
@@ -295,10 +302,10 @@ class GroupPolicyTest extends GroupScene {
     @Test
     void a_vm_stopped_at_the_other_site_is_named_in_the_same_round() {
         settled();
-        assertThat(decision().together()).isEmpty();
+        assertThat(decision().actionsWithUrgentStatuses()).isEmpty();
         target.up();
         writesAt(TARGET);
-        assertThat(decision().together())
+        assertThat(decision().actionsWithUrgentStatuses())
                 .anyMatch(e -> e instanceof PatchVm p && p.power() == Power.STOP)
                 .filteredOn(WriteStatus.class::isInstance)
                 .hasSize(2)
@@ -314,11 +321,13 @@ class GroupPolicyTest extends GroupScene {
         settled();
         source.vmRuns = false;
         assertThat(statuses()).isNotEmpty();
-        assertThat(decision().together()).singleElement().isInstanceOf(PatchVm.class);
+        assertThat(decision().actionsWithUrgentStatuses())
+                .singleElement()
+                .isInstanceOf(PatchVm.class);
     }
 
     @Test
-    void a_site_that_could_not_be_told_is_told_when_it_returns_and_its_vms_run_until_then() {
+    void a_pending_desired_state_is_written_when_the_site_returns_and_its_vms_run_until_then() {
         ownership = Optional.of(AT_TARGET.release());
         source.marked(AT_TARGET).fenced(AT_TARGET);
         target.marked(AT_TARGET).copied = true;
@@ -341,9 +350,10 @@ class GroupPolicyTest extends GroupScene {
     @Test
     void a_group_that_was_stopped_on_purpose_is_not_started_by_an_undo() {
         Ownership closed =
-                AT_SOURCE.close(SOURCE, TARGET, plan().lock(), plan().record(), Meant.STOPPED);
+                AT_SOURCE.close(
+                        SOURCE, TARGET, plan().lock(), plan().historyEntry(), DesiredPower.STOPPED);
         ownership = Optional.of(closed.grant(SOURCE));
-        operation = Optional.of(new Operation("uid-1", "RollingBack"));
+        operation = Optional.of(new Operation("uid-1", FailoverStep.ROLLING_BACK));
         desired = "stopped";
         source.marked(closed.grant(SOURCE));
         target.marked(closed).fenced(closed).copied = true;
@@ -358,7 +368,7 @@ class GroupPolicyTest extends GroupScene {
     }
 
     @Test
-    void vms_left_behind_stay_fenced_and_stopped_at_the_holder() {
+    void unrecovered_vms_stay_fenced_and_stopped_at_the_active_site() {
         ownership = Optional.of(CLOSED.grant(TARGET, Set.of("vm")).release().settled());
         source.down().marked(CLOSED).fenced(CLOSED);
         target.down().marked(CLOSED).fenced(CLOSED).copied = true;
@@ -371,7 +381,7 @@ class GroupPolicyTest extends GroupScene {
         target.down().fencedBy = Optional.empty();
         assertThat(only(Fence.class).vms()).containsExactly("vm");
         assertThat(condition(statuses().getLast(), "LeftBehind").message())
-                .contains("vm: order again to cluster2");
+                .contains("vm: to start it, request another failover to cluster2");
         ownership = Optional.of(AT_TARGET);
         assertThat(only(PatchVm.class).power()).isEqualTo(Power.START);
     }
@@ -381,13 +391,13 @@ class GroupPolicyTest extends GroupScene {
      * afterwards.
      */
     @Test
-    void a_vm_added_while_the_other_site_is_silent_needs_an_order_with_proof() {
+    void a_vm_added_while_the_other_site_is_unreachable_needs_a_verified_failover() {
         ownership = Optional.of(AT_TARGET.settled());
         source.up().known = false;
         target.down().copied = true;
         assertThat(actions()).as("it may run over there").isEmpty();
         assertThat(condition(statuses().getFirst(), "LeftBehind").message())
-                .contains("vm: order again to cluster2");
+                .contains("vm: to start it, request another failover to cluster2");
         assertThat(leftBehindAsOrdered()).containsExactly("vm");
         source.known = true;
         assertThat(leftBehindAsOrdered()).as("it is stopped there, and follows").isEmpty();
@@ -407,16 +417,16 @@ class GroupPolicyTest extends GroupScene {
 
     private Set<String> leftBehindAsOrdered() {
         return new GroupReport(observe())
-                .asOrderedTo(Optional.of(TARGET), true)
+                .preflightInput(Optional.of(TARGET), true)
                 .ownership()
                 .orElseThrow()
-                .leftBehind();
+                .notRecovered();
     }
 
     @Test
-    void a_recalled_vm_is_claimed_at_the_source_before_the_target_is_unfenced() {
+    void a_recalled_vm_gets_its_token_at_the_source_before_the_target_is_unfenced() {
         Ownership left = CLOSED.grant(TARGET, Set.of("vm")).release();
-        Ownership recalled = left.recall(plan().lock(), plan().record(), Set.of());
+        Ownership recalled = left.recall(plan().lock(), plan().historyEntry(), Set.of());
         ownership = Optional.of(recalled);
         source.up().marked(left).fenced(left);
         target.down().marked(left).fenced(left).copied = true;

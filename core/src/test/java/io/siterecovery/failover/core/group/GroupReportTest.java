@@ -10,12 +10,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.siterecovery.failover.core.definition.DefinitionPair.Named;
+import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.definition.Finding;
 import io.siterecovery.failover.core.definition.Findings;
-import io.siterecovery.failover.core.failover.GroupSeen;
-import io.siterecovery.failover.core.group.GroupEffect.WriteStatus;
-import io.siterecovery.failover.core.group.GroupObservation.Operation;
+import io.siterecovery.failover.core.failover.FailoverStep;
+import io.siterecovery.failover.core.failover.ObservedGroup;
+import io.siterecovery.failover.core.group.model.DrbdTaints;
+import io.siterecovery.failover.core.group.model.GroupEffect.WriteStatus;
+import io.siterecovery.failover.core.group.model.GroupObservation.Operation;
+import io.siterecovery.failover.core.group.status.GroupReport;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Ownership;
@@ -39,13 +42,13 @@ import org.junit.jupiter.api.Test;
 class GroupReportTest extends GroupScene {
 
     @Test
-    void what_is_told_waits_for_work_that_is_under_way() {
+    void status_writes_wait_for_pending_work() {
         settled();
-        assertThat(decision().isUnderWay()).as("definitions were not compared yet").isTrue();
+        assertThat(decision().isInProgress()).as("definitions were not compared yet").isTrue();
         definitions = new Findings(Optional.of(TARGET), true, 1, List.of());
-        assertThat(decision().isUnderWay()).as("all is done").isFalse();
+        assertThat(decision().isInProgress()).as("all is done").isFalse();
         source.claim = Optional.empty();
-        assertThat(decision().isUnderWay()).as("a VM is to be marked").isTrue();
+        assertThat(decision().isInProgress()).as("a VM is to be marked").isTrue();
     }
 
     @Test
@@ -71,16 +74,16 @@ class GroupReportTest extends GroupScene {
     }
 
     @Test
-    void on_the_standby_a_claim_may_be_unbound_but_not_lost() {
+    void on_the_standby_a_pvc_may_be_unbound_but_not_lost() {
         settled();
         target.claimPhase = "Pending";
         assertThat(statuses().getLast().status().state()).isEqualTo("Active");
         target.noNode = Optional.of("labels zone=a");
         assertThat(ready().reason()).isEqualTo("NoFitNode");
         assertThat(ready().status()).as("waiting does not help").isEqualTo("False");
-        assertThat(ready().message())
-                .contains("a node for VM vm (it needs one with labels zone=a)");
-        GroupSeen inEmergency = new GroupReport(observe()).asOrderedTo(Optional.of(TARGET), true);
+        assertThat(ready().message()).contains("a node for VM vm (requires labels zone=a)");
+        ObservedGroup inEmergency =
+                new GroupReport(observe()).preflightInput(Optional.of(TARGET), true);
         assertThat(inEmergency.missingAtTarget())
                 .as("an emergency starts it all the same")
                 .isEmpty();
@@ -93,9 +96,7 @@ class GroupReportTest extends GroupScene {
         assertThat(there.status().state()).isEqualTo("Failed");
         assertThat(condition(there, "ValidationFailed").message())
                 .isEqualTo(
-                        "PVC vm-disk for VM vm is Lost on "
-                                + TARGET
-                                + ": its volume is gone there");
+                        "PVC vm-disk for VM vm is Lost on " + TARGET + ": its PV no longer exists");
     }
 
     @Test
@@ -105,7 +106,7 @@ class GroupReportTest extends GroupScene {
         target.claimPhase = "Pending";
         target.volumePhase = "Available";
         ownership = Optional.of(AT_TARGET);
-        operation = Optional.of(new Operation("uid-1", "StartingVMs"));
+        operation = Optional.of(new Operation("uid-1", FailoverStep.STARTING_VMS));
         assertThat(statuses())
                 .hasSize(2)
                 .allSatisfy(
@@ -122,7 +123,7 @@ class GroupReportTest extends GroupScene {
         settled();
         source.sharedFiles = true;
         assertThat(condition(statuses().getFirst(), "ValidationFailed").message())
-                .startsWith("PVC vm-disk for VM vm: is a file system for many nodes")
+                .startsWith("PVC vm-disk for VM vm: is a ReadWriteMany file system")
                 .contains("volumeMode: Block");
         source.stateOf = "vm";
         assertThat(condition(statuses().getFirst(), "ValidationFailed").message())
@@ -136,16 +137,16 @@ class GroupReportTest extends GroupScene {
         settled();
         assertThat(ready().message()).doesNotContain("Lost", "Released", "placementCount");
         target.claimPhase = "Lost";
-        assertThat(ready().message()).contains("a PVC vm-disk that can be bound (it is Lost)");
+        assertThat(ready().message()).contains("a usable PVC vm-disk (it is Lost)");
         target.claimPhase = "Pending";
         target.volumePhase = "Released";
         assertThat(ready().message()).contains("kubectl patch pv pvc-1 --type merge -p");
         target.volumePhase = "Available";
         target.claimGoes = true;
-        assertThat(ready().message()).contains("a PVC vm-disk that stays (it is being deleted)");
+        assertThat(ready().message()).contains("a usable PVC vm-disk (it is being deleted)");
         target.claimGoes = false;
         target.placementCount = "1";
-        assertThat(ready().message()).contains("nothing prevents");
+        assertThat(ready().message()).contains("ready for a planned failover");
         replication = replication(sourceReport());
         assertThat(ready().message())
                 .contains("on cluster2, PVC vm-disk for VM vm: Storage class linstor");
@@ -161,7 +162,7 @@ class GroupReportTest extends GroupScene {
                             assertThat(ready.status()).isEqualTo("False");
                             assertThat(ready.message())
                                     .contains("PVC vm-disk for VM vm: is being deleted")
-                                    .contains("create the PVC again with spec.volumeName pvc-1");
+                                    .contains("recreate the PVC with spec.volumeName pvc-1");
                         });
     }
 
@@ -200,24 +201,24 @@ class GroupReportTest extends GroupScene {
     }
 
     @Test
-    void a_paused_group_says_that_its_definitions_are_left_alone() {
+    void a_paused_group_reports_that_its_resources_are_not_synced() {
         settled();
         paused = true;
         assertThat(condition(statuses().getFirst(), "Synced").reason()).isEqualTo("Paused");
-        assertThat(ready().message()).contains("paused", "may be older");
+        assertThat(ready().message()).contains("paused", "may be out of date");
     }
 
     @Test
     void definitions_that_differ_there_are_part_of_the_readiness() {
         settled();
-        Named vm = new Named(ResourceKind.VIRTUAL_MACHINE, GROUP.namespace(), "vm");
+        ObjectRef vm = new ObjectRef(ResourceKind.VIRTUAL_MACHINE, GROUP.namespace(), "vm");
         definitions = found(new Finding.Drifted(vm, List.of("memory")));
         assertThat(ready().status()).isEqualTo("True");
-        assertThat(ready().message()).contains("not all definitions there", "Synced");
+        assertThat(ready().message()).contains("some resources are out of sync", "Synced");
         definitions = found(new Finding.Conflict(vm, List.of("volumes"), true));
         assertThat(ready().status()).isEqualTo("False");
         assertThat(ready().message())
-                .contains("VirtualMachine vm is not ours")
+                .contains("VirtualMachine vm differs and is not managed by Site Recovery")
                 .doesNotContain("lacks");
         definitions =
                 new Findings(Optional.of(TARGET), true, 1, List.of(), List.of("VM vm would wait"));
@@ -226,7 +227,7 @@ class GroupReportTest extends GroupScene {
     }
 
     @Test
-    void a_vm_that_is_wished_on_and_down_says_what_its_cluster_says() {
+    void a_vm_that_should_run_but_is_down_reports_its_kubevirt_status() {
         settled();
         source.instanceRuns = false;
         source.printableStatus = "CrashLoopBackOff";
@@ -242,16 +243,17 @@ class GroupReportTest extends GroupScene {
         assertThat(statuses().getFirst().status().warnings())
                 .singleElement()
                 .asString()
-                .startsWith("VM vm: PVC extra was added to the running guest only");
+                .startsWith("VM vm: PVC extra is hot-plugged into the running instance only");
         assertThat(ready().status()).isEqualTo("True");
-        assertThat(ready().message()).contains("PVC extra was added to the running guest only");
+        assertThat(ready().message())
+                .contains("PVC extra is hot-plugged into the running instance only");
         target.claimPhase = "Lost";
         assertThat(ready().status()).isEqualTo("Unknown");
         assertThat(ready().message()).contains("Lost", "PVC extra");
     }
 
     @Test
-    void a_silent_site_is_left_alone_and_makes_nothing_failed() {
+    void an_unreachable_site_is_left_alone_and_does_not_fail_validation() {
         settled();
         source.known = false;
         source.vmRuns = false;
@@ -260,7 +262,7 @@ class GroupReportTest extends GroupScene {
     }
 
     @Test
-    void a_frozen_group_says_the_way_out() {
+    void a_frozen_group_reports_how_to_unfreeze_it() {
         settled();
         source.marked(AT_TARGET);
         assertThat(condition(statuses().getFirst(), "Owned").message())
@@ -272,10 +274,11 @@ class GroupReportTest extends GroupScene {
     }
 
     /**
-     * Deleting the GroupOwnership would not help: a holder is selected only if both sites answer.
+     * Deleting the GroupOwnership would not help: an active site is selected only if both are
+     * reachable.
      */
     @Test
-    void while_a_site_is_lost_a_user_can_name_the_last_holder() {
+    void while_a_site_is_down_a_user_can_set_the_active_site() {
         settled();
         source.known = false;
         target.copied = true;
@@ -284,7 +287,11 @@ class GroupReportTest extends GroupScene {
                 "kubectl patch groupownership %s -n dr-prod --type merge -p '{\"spec\":{\"holder\":{\"at\":\"%s\""
                         .formatted(GROUP.ownershipName(), TARGET);
         assertThat(condition(statuses().getFirst(), "Owned").message())
-                .contains("If " + SOURCE + " is off for sure, type on the quorum cluster: " + patch)
+                .contains(
+                        "If you are sure that "
+                                + SOURCE
+                                + " is down, run on the quorum cluster: "
+                                + patch)
                 .doesNotContain("delete");
         source.known = true;
         source.complete = false;
@@ -297,12 +304,12 @@ class GroupReportTest extends GroupScene {
                 .contains(patch, "\"epoch\":" + (AT_TARGET.epoch() + 1))
                 .as("an outdated command changes nothing")
                 .contains("\"metadata\":{\"resourceVersion\":\"1\"}}'")
-                .doesNotContain("not yet seen running");
+                .doesNotContain("no active site yet");
         source.up().marked(AT_TARGET);
         target.vmRuns = false;
         assertThat(condition(statuses().getFirst(), "Owned").message())
                 .as("both have the same claim, and the lost site ran the VM")
-                .contains("To order an emergency, first type on the quorum cluster")
+                .contains("Before you request an emergency failover, run on the quorum cluster")
                 .contains("{\"at\":\"" + SOURCE + "\"", "\"meant\":\"running\"");
     }
 
@@ -332,7 +339,7 @@ class GroupReportTest extends GroupScene {
     }
 
     @Test
-    void a_group_that_is_left_between_the_sites_says_so_and_what_to_type() {
+    void an_interrupted_failover_is_reported_with_the_command_to_run() {
         ownership = Optional.of(CLOSED);
         assertThat(condition(statuses().getFirst(), "Owned").reason()).isEqualTo("Moving");
         ownership = Optional.of(CLOSED.release());
@@ -340,8 +347,8 @@ class GroupReportTest extends GroupScene {
         assertThat(owned.reason()).isEqualTo("LeftBetween");
         assertThat(owned.message())
                 .contains(
-                        "runs nowhere",
-                        "as soon as that answers",
+                        "not running at either site",
+                        "once cluster1 is reachable",
                         "\"failoverType\":\"emergency\"");
     }
 

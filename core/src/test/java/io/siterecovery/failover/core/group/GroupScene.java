@@ -24,18 +24,27 @@ import io.siterecovery.events.cluster.VolumeAttachmentFact;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.failover.core.Fixtures;
 import io.siterecovery.failover.core.definition.Findings;
-import io.siterecovery.failover.core.group.GroupEffect.Fence;
-import io.siterecovery.failover.core.group.GroupEffect.PatchVm;
-import io.siterecovery.failover.core.group.GroupEffect.WriteStatus;
-import io.siterecovery.failover.core.group.GroupObservation.Copy;
-import io.siterecovery.failover.core.group.GroupObservation.Definition;
-import io.siterecovery.failover.core.group.GroupObservation.Operation;
-import io.siterecovery.failover.core.group.GroupObservation.Site;
-import io.siterecovery.failover.core.group.Member.Disk;
-import io.siterecovery.failover.core.ownership.Claim;
+import io.siterecovery.failover.core.failover.FailoverStep;
+import io.siterecovery.failover.core.group.membership.SpecReconciliation;
+import io.siterecovery.failover.core.group.model.DeploymentRestrictions;
+import io.siterecovery.failover.core.group.model.DrbdTaints;
+import io.siterecovery.failover.core.group.model.FailoverDurations;
+import io.siterecovery.failover.core.group.model.GroupEffect;
+import io.siterecovery.failover.core.group.model.GroupEffect.Fence;
+import io.siterecovery.failover.core.group.model.GroupEffect.PatchVm;
+import io.siterecovery.failover.core.group.model.GroupEffect.WriteStatus;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
+import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
+import io.siterecovery.failover.core.group.model.GroupObservation.Operation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.model.Member.Disk;
+import io.siterecovery.failover.core.group.model.PowerSwitch;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.FencingToken;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
 import io.siterecovery.failover.core.proof.Replication;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.Condition;
@@ -58,13 +67,14 @@ import org.jspecify.annotations.Nullable;
  * A group of one VM on two sites, as GroupPolicy observes it. Each test changes the relevant
  * values.
  */
-abstract class GroupScene {
+public abstract class GroupScene {
 
     static final ProtectionGroupStatus NO_STATUS =
             new ProtectionGroupStatus(
                     null, null, null, null, null, null, null, null, null, null, null, null, null);
-    static final Ownership AT_SOURCE = Ownership.unclaimed().takenBy("us").claimedBy(SOURCE);
-    static final Ownership CLOSED = AT_SOURCE.close(SOURCE, TARGET, plan().lock(), plan().record());
+    static final Ownership AT_SOURCE = Ownership.unclaimed().takenBy("us").ownedBy(SOURCE);
+    static final Ownership CLOSED =
+            AT_SOURCE.close(SOURCE, TARGET, plan().lock(), plan().historyEntry());
     static final Ownership AT_TARGET = CLOSED.grant(TARGET);
 
     final World source = new World(SOURCE);
@@ -82,10 +92,10 @@ abstract class GroupScene {
     Optional<ClusterId> writtenAt = Optional.of(SOURCE);
     Findings definitions = Findings.NONE;
     DrbdTaints taints = DrbdTaints.NONE;
-    DeploymentRestrictions standing = DeploymentRestrictions.GOOD;
-    Replication replication = replication(sourceReport(), targetReport());
+    DeploymentRestrictions standing = DeploymentRestrictions.NONE;
+    protected Replication replication = replication(sourceReport(), targetReport());
 
-    void settled() {
+    protected void settled() {
         source.up().marked(AT_SOURCE);
         target.marked(AT_SOURCE).fenced(AT_SOURCE).copied = true;
     }
@@ -104,7 +114,7 @@ abstract class GroupScene {
                                 .toArray(Replication.NodeReport[]::new));
     }
 
-    void moving(String step) {
+    void moving(FailoverStep step) {
         ownership = Optional.of(CLOSED);
         operation = Optional.of(new Operation("uid-1", step));
     }
@@ -142,7 +152,7 @@ abstract class GroupScene {
                 .orElseThrow();
     }
 
-    GroupObservation observe() {
+    protected GroupObservation observe() {
         ProtectionGroupSpec spec = spec(desired);
         return new GroupObservation(
                 NOW,
@@ -151,13 +161,13 @@ abstract class GroupScene {
                 GROUP,
                 true,
                 Optional.of(new Definition(writtenAt, definition(), spec)),
-                ownership.map(o -> new OwnershipSeen("o", "1", o)),
+                ownership.map(o -> new ObservedOwnership("o", "1", o)),
                 operation,
                 List.of(source.site(spec, false), target.site(spec(target.copyDesires), true)),
                 replication,
                 taints,
                 definitions,
-                PastMoves.NONE,
+                FailoverDurations.NONE,
                 standing,
                 tests);
     }
@@ -229,8 +239,8 @@ abstract class GroupScene {
         @Nullable List<String> addedClaims;
         String instancePhase = "Running";
         Instant instanceStarted = NOW;
-        Optional<Claim> claim = Optional.empty();
-        Optional<Claim> fencedBy = Optional.empty();
+        Optional<FencingToken> claim = Optional.empty();
+        Optional<FencingToken> fencedBy = Optional.empty();
         Optional<Boolean> fenceHolds = Optional.of(true);
         ProtectionGroupStatus status = NO_STATUS;
 
@@ -259,12 +269,12 @@ abstract class GroupScene {
         }
 
         World marked(Ownership by) {
-            claim = Optional.of(by.claim("prod", GROUP));
+            claim = Optional.of(by.fencingToken("prod", GROUP));
             return this;
         }
 
         World fenced(Ownership by) {
-            fencedBy = Optional.of(by.claim("prod", GROUP));
+            fencedBy = Optional.of(by.fencingToken("prod", GROUP));
             return this;
         }
 

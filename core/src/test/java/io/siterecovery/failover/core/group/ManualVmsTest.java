@@ -2,9 +2,12 @@ package io.siterecovery.failover.core.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.siterecovery.failover.core.group.GroupEffect.Means;
-import io.siterecovery.failover.core.group.GroupEffect.PatchVm;
-import io.siterecovery.failover.core.group.GroupEffect.Power;
+import io.siterecovery.failover.core.failover.FailoverStep;
+import io.siterecovery.failover.core.group.model.GroupEffect.Means;
+import io.siterecovery.failover.core.group.model.GroupEffect.PatchVm;
+import io.siterecovery.failover.core.group.model.GroupEffect.Power;
+import io.siterecovery.failover.core.group.power.Fallback;
+import io.siterecovery.failover.core.group.power.PowerNotice;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +33,7 @@ class ManualVmsTest extends GroupScene {
     }
 
     @Test
-    void a_lost_request_is_repeated_and_is_not_taken_for_the_wish_of_the_owner() {
+    void a_lost_start_request_is_repeated_and_is_not_mistaken_for_an_owner_stop() {
         requested();
         PatchVm again = only(PatchVm.class);
         assertThat(again.power()).isEqualTo(Power.START);
@@ -41,9 +44,9 @@ class ManualVmsTest extends GroupScene {
     }
 
     @Test
-    void a_vm_that_moves_before_its_request_was_carried_out_is_started_at_the_target() {
+    void a_vm_that_fails_over_with_a_pending_start_request_starts_at_the_target() {
         requested();
-        moving("StoppingVMs");
+        moving(FailoverStep.STOPPING_VMS);
         source.marked(CLOSED).fenced(CLOSED);
         assertThat(only(PatchVm.class).power()).isEqualTo(Power.STOP);
     }

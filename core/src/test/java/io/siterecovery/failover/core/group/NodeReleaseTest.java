@@ -5,6 +5,8 @@ import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.siterecovery.failover.core.failover.FailoverStep;
+import io.siterecovery.failover.core.group.power.NodeRelease;
 import io.siterecovery.failover.core.ownership.Ownership;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +40,7 @@ class NodeReleaseTest extends GroupScene {
     }
 
     @Test
-    void facts_of_a_silent_site_release_no_node() {
+    void facts_of_an_unreachable_site_release_no_node() {
         source.known = false;
         assertThat(release()).isEmpty();
     }
@@ -49,8 +51,8 @@ class NodeReleaseTest extends GroupScene {
     }
 
     @Test
-    void while_the_group_moves_its_vms_have_to_be_off_at_both_sites() {
-        moving("Proving");
+    void during_a_failover_the_vms_must_be_off_at_both_sites() {
+        moving(FailoverStep.PROVING);
         source.marked(CLOSED);
         target.down().marked(CLOSED);
         assertThat(release()).isEqualTo(ONCE_VM_IS_OFF);
@@ -59,7 +61,7 @@ class NodeReleaseTest extends GroupScene {
     }
 
     @Test
-    void vms_may_run_at_the_site_that_holds_the_group() {
+    void vms_may_run_at_the_active_site() {
         source.up().fencedBy = Optional.empty();
         target.down().marked(AT_SOURCE);
         ownership = Optional.of(AT_SOURCE);

@@ -3,10 +3,15 @@ package io.siterecovery.failover.core.group;
 import static io.siterecovery.failover.core.Fixtures.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.siterecovery.failover.core.failover.FailoverStep;
 import io.siterecovery.failover.core.failover.Observation;
-import io.siterecovery.failover.core.group.GroupEffect.PatchVm;
-import io.siterecovery.failover.core.group.GroupEffect.Power;
-import io.siterecovery.failover.core.group.GroupObservation.Definition;
+import io.siterecovery.failover.core.group.model.GroupEffect.PatchVm;
+import io.siterecovery.failover.core.group.model.GroupEffect.Power;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
+import io.siterecovery.failover.core.group.model.PowerSwitch;
+import io.siterecovery.failover.core.group.power.PowerConflict;
+import io.siterecovery.failover.core.group.power.PowerNotice;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,7 +42,7 @@ class PendingStartsTest extends GroupScene {
         vmPower = "Owner";
         settled();
         pending(source, strategy);
-        moving("StoppingVMs");
+        moving(FailoverStep.STOPPING_VMS);
         source.marked(CLOSED).fenced(CLOSED);
         assertThat(only(PatchVm.class).power()).isEqualTo(Power.STOP);
         assertThat(PowerSwitch.runsByRequestOnly(only(PatchVm.class).seen())).isTrue();
@@ -77,7 +82,7 @@ class PendingStartsTest extends GroupScene {
 
     private Observation.Power powerAtSource() {
         GroupObservation.Site site = observe().site(source.cluster).orElseThrow();
-        return site.members().getFirst().powerMeant(site);
+        return site.members().getFirst().effectivePower(site);
     }
 
     @Test
@@ -99,7 +104,7 @@ class PendingStartsTest extends GroupScene {
         target.copied = true;
         target.copyDesires = "running";
         target.up().marked(AT_TARGET).switchedBack = "3/" + NOW;
-        assertThat(observe().definition().filter(Definition::wishesStopped)).isPresent();
+        assertThat(observe().definition().filter(Definition::desiresStopped)).isPresent();
         assertThat(PowerConflict.condition(observe())).isEmpty();
         target.down();
         assertThat(PowerConflict.condition(observe())).isPresent();

@@ -10,8 +10,11 @@ import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.failover.core.Fixtures;
-import io.siterecovery.failover.core.group.GroupEffect.PatchVm;
-import io.siterecovery.failover.core.group.GroupEffect.Power;
+import io.siterecovery.failover.core.failover.FailoverStep;
+import io.siterecovery.failover.core.group.model.GroupEffect.PatchVm;
+import io.siterecovery.failover.core.group.model.GroupEffect.Power;
+import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.model.PowerSwitch;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.definition.DefinitionCopy;
@@ -123,7 +126,7 @@ class PowerMatrixTest extends GroupScene {
         source.notedPower = "off";
         target.notedPower = "off";
         if (move != Move.EMERGENCY) {
-            moving("StoppingVMs");
+            moving(FailoverStep.STOPPING_VMS);
             source.marked(CLOSED).fenced(CLOSED);
             actions().forEach(effect -> source.apply((PatchVm) effect));
         }
@@ -185,7 +188,7 @@ class PowerMatrixTest extends GroupScene {
             this.runs = runs;
         }
 
-        /** Keeps the VM running, like GroupPolicy at the site that holds the group. */
+        /** Keeps the VM running, like GroupPolicy at the active site. */
         void holdRunning() {
             for (int looks = 0; looks < 4; looks++) {
                 if (PowerSwitch.isOff(member())) {

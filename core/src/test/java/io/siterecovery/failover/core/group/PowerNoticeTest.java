@@ -4,8 +4,11 @@ import static io.siterecovery.failover.core.Fixtures.GROUP;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.siterecovery.failover.core.group.GroupEffect.PatchVm;
-import io.siterecovery.failover.core.group.GroupEffect.Power;
+import io.siterecovery.failover.core.failover.FailoverStep;
+import io.siterecovery.failover.core.group.model.GroupEffect.PatchVm;
+import io.siterecovery.failover.core.group.model.GroupEffect.Power;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.power.PowerNotice;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -20,41 +23,42 @@ class PowerNoticeTest extends GroupScene {
                 .isEqualTo(
                         "StartedByProtectionGroup started: ProtectionGroup "
                                 + GROUP
-                                + " has desiredState: running. To stop it, change that for the"
-                                + " whole group");
+                                + " has desiredState: running. To stop this VM, change the group's desiredState");
     }
 
     @Test
     void events_of_vms_stopped_by_a_failover_name_it() {
         settled();
-        moving("StoppingVMs");
+        moving(FailoverStep.STOPPING_VMS);
         source.marked(CLOSED).fenced(CLOSED);
-        assertThat(told(Power.STOP)).contains("stopped: Failover ", " moves ", "from cluster1 to");
+        assertThat(told(Power.STOP))
+                .contains("stopped: Failover ", " is failing over ", "from cluster1 to");
         ownership = Optional.of(AT_TARGET);
         source.up();
-        assertThat(told(Power.STOP)).contains("runs on cluster2, and on one site only");
+        assertThat(told(Power.STOP)).contains("is active on cluster2 and can run at only one site");
     }
 
     @Test
-    void a_vm_that_was_left_behind_is_told_why_it_may_not_run() {
+    void an_event_explains_why_an_unrecovered_vm_may_not_run() {
         settled();
         ownership = Optional.of(CLOSED.grant(TARGET, Set.of("vm")));
         target.up();
         source.down();
         assertThat(told(Power.STOP))
-                .contains("it was left behind when ProtectionGroup " + GROUP + " was moved");
+                .contains(
+                        "this VM was not recovered when ProtectionGroup " + GROUP + " failed over");
     }
 
     private String told(Power power) {
-        GroupObservation seen = observe();
+        GroupObservation observed = observe();
         PatchVm patch =
-                GroupPolicy.decide(seen).actions().stream()
+                GroupPolicy.decide(observed).actions().stream()
                         .filter(PatchVm.class::isInstance)
                         .map(PatchVm.class::cast)
                         .filter(p -> p.power() == power)
                         .findFirst()
                         .orElseThrow();
-        PowerNotice notice = PowerNotice.of(seen, patch);
+        PowerNotice notice = PowerNotice.of(observed, patch);
         return notice.reason() + " " + notice.message();
     }
 }

@@ -8,14 +8,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.failover.core.definition.Findings;
 import io.siterecovery.failover.core.failover.Refusal;
-import io.siterecovery.failover.core.group.GroupEffect.Settle;
-import io.siterecovery.failover.core.group.GroupEffect.UpdateCopy;
-import io.siterecovery.failover.core.group.GroupObservation.Copy;
-import io.siterecovery.failover.core.group.GroupObservation.Definition;
-import io.siterecovery.failover.core.group.GroupObservation.Site;
+import io.siterecovery.failover.core.group.membership.SpecReconciliation;
+import io.siterecovery.failover.core.group.model.DeploymentRestrictions;
+import io.siterecovery.failover.core.group.model.DrbdTaints;
+import io.siterecovery.failover.core.group.model.FailoverDurations;
+import io.siterecovery.failover.core.group.model.GroupEffect;
+import io.siterecovery.failover.core.group.model.GroupEffect.Settle;
+import io.siterecovery.failover.core.group.model.GroupEffect.UpdateCopy;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
+import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
+import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.group.status.GroupReport;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
 import io.siterecovery.failover.core.proof.Replication;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ProtectionGroupSpec;
@@ -71,7 +78,7 @@ class QuorumEditsTest {
         assertThat(refusal(true)).isEmpty();
         assertThat(refusal(false).orElseThrow().reason()).isEqualTo("Contested");
         assertThat(refusal(false).orElseThrow().message())
-                .contains("on " + TARGET + " was edited", "virtualMachines[b]", "-n dr-prod");
+                .contains("was edited on " + TARGET, "virtualMachines[b]", "-n dr-prod");
     }
 
     @Test
@@ -98,7 +105,7 @@ class QuorumEditsTest {
 
         assertThat(List.of(original.spec, active.spec, standby.spec))
                 .containsExactly(EDITED, EDITED, OTHER);
-        assertThat(refusal(false).orElseThrow().message()).contains("on " + SOURCE + " was edited");
+        assertThat(refusal(false).orElseThrow().message()).contains("was edited on " + SOURCE);
     }
 
     @Test
@@ -111,7 +118,7 @@ class QuorumEditsTest {
 
         assertThat(List.of(original.spec, active.spec, standby.spec))
                 .containsExactly(BEFORE, EDITED, BEFORE);
-        assertThat(refusal(false).orElseThrow().message()).contains("was set back");
+        assertThat(refusal(false).orElseThrow().message()).contains("then reverted");
     }
 
     @Test
@@ -152,11 +159,11 @@ class QuorumEditsTest {
     }
 
     private Optional<Refusal> refusal(boolean emergency) {
-        return new GroupReport(observe()).asOrderedTo(Optional.of(SOURCE), emergency).refused();
+        return new GroupReport(observe()).preflightInput(Optional.of(SOURCE), emergency).refused();
     }
 
     private GroupObservation observe() {
-        Ownership ownership = Ownership.unclaimed().takenBy("us").claimedBy(TARGET);
+        Ownership ownership = Ownership.unclaimed().takenBy("us").ownedBy(TARGET);
         return new GroupObservation(
                 NOW,
                 "prod",
@@ -165,14 +172,14 @@ class QuorumEditsTest {
                 true,
                 Optional.of(
                         new Definition(Optional.empty(), original.seen().meta(), original.spec)),
-                Optional.of(new OwnershipSeen("o", "1", ownership)),
+                Optional.of(new ObservedOwnership("o", "1", ownership)),
                 Optional.empty(),
                 List.of(site(SOURCE, standby), site(TARGET, active)),
                 new Replication(List.of(), List.of()),
                 DrbdTaints.NONE,
                 Findings.NONE,
-                PastMoves.NONE,
-                DeploymentRestrictions.GOOD,
+                FailoverDurations.NONE,
+                DeploymentRestrictions.NONE,
                 List.of());
     }
 

@@ -2,6 +2,7 @@ package io.siterecovery.failover.core.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.siterecovery.failover.core.group.membership.ReplicaPlacement;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -19,9 +19,11 @@ import io.siterecovery.events.drbd.DrbdResourceState.Volume;
 import io.siterecovery.events.drbd.ReplicationState;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.Word;
-import io.siterecovery.failover.core.group.GroupObservation.Site;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.group.status.ReplicaRebuild;
 import io.siterecovery.failover.core.proof.Replication;
-import io.siterecovery.failover.core.proof.Replication.Beat;
+import io.siterecovery.failover.core.proof.Replication.Heartbeat;
 import io.siterecovery.failover.core.proof.Replication.Host;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.model.Condition;
@@ -83,7 +85,8 @@ class ReplicaRebuildTest extends GroupScene {
                                 new Host(
                                         SOURCE,
                                         "n1",
-                                        new Beat.Heard("run", NOW.minusSeconds(60), true))));
+                                        new Heartbeat.Received(
+                                                "run", NOW.minusSeconds(60), true))));
         assertThat(rebuild().orElseThrow().reason()).isEqualTo("AgentsMissing");
         assertThat(commands()).isEmpty();
     }
@@ -167,7 +170,7 @@ class ReplicaRebuildTest extends GroupScene {
     private static Optional<List<Host>> agents(String... nodes) {
         return Optional.of(
                 Stream.of(nodes)
-                        .map(n -> new Host(SOURCE, n, new Beat.Heard("run-1", NOW, true)))
+                        .map(n -> new Host(SOURCE, n, new Heartbeat.Received("run-1", NOW, true)))
                         .toList());
     }
 
@@ -180,8 +183,8 @@ class ReplicaRebuildTest extends GroupScene {
     }
 
     private Optional<Condition> rebuild() {
-        GroupObservation seen = observe();
-        Site old = seen.sites().getFirst();
+        GroupObservation observed = observe();
+        Site old = observed.sites().getFirst();
         Site replaced =
                 new Site(
                         old.cluster(),
@@ -190,25 +193,25 @@ class ReplicaRebuildTest extends GroupScene {
                         old.copy(),
                         old.members(),
                         old.fence(),
-                        old.fenceHolds(),
+                        old.fenceEnforced(),
                         Set.of(),
                         newNodes);
         return ReplicaRebuild.condition(
                 new GroupObservation(
-                        seen.now(),
-                        seen.deployment(),
-                        seen.instanceId(),
-                        seen.group(),
+                        observed.now(),
+                        observed.deployment(),
+                        observed.instanceId(),
+                        observed.group(),
                         true,
-                        seen.definition(),
-                        seen.ownership(),
-                        seen.operation(),
-                        List.of(replaced, seen.sites().getLast()),
-                        seen.replication(),
-                        seen.taints(),
-                        seen.definitions(),
-                        seen.past(),
-                        seen.standing(),
-                        seen.tested()));
+                        observed.definition(),
+                        observed.ownership(),
+                        observed.operation(),
+                        List.of(replaced, observed.sites().getLast()),
+                        observed.replication(),
+                        observed.taints(),
+                        observed.definitions(),
+                        observed.past(),
+                        observed.restrictions(),
+                        observed.tested()));
     }
 }

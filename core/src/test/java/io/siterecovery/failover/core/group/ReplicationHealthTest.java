@@ -20,8 +20,9 @@ import io.siterecovery.events.drbd.ReplicationState;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.core.Fixtures;
-import io.siterecovery.failover.core.failover.GroupSeen.Health;
-import io.siterecovery.failover.core.failover.GroupSeen.Health.Verdict;
+import io.siterecovery.failover.core.failover.ObservedGroup.Health;
+import io.siterecovery.failover.core.failover.ObservedGroup.Health.State;
+import io.siterecovery.failover.core.group.model.ReplicationHealth;
 import io.siterecovery.failover.core.proof.Replication;
 import io.siterecovery.failover.core.proof.Replication.GroupVolume;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
@@ -41,12 +42,10 @@ class ReplicationHealthTest {
     void every_volume_is_named_with_all_that_is_wrong_with_it() {
         GroupVolume unknown = new GroupVolume("vm", "c", Optional.empty(), 0, "no PV is known");
         Health health = of(Stream.of(unknown, disk("a"), disk("b")).toList());
-        assertThat(health.verdict()).isEqualTo(Verdict.DEGRADED);
+        assertThat(health.state()).isEqualTo(State.DEGRADED);
         assertThat(health.reason())
                 .isEqualTo(
-                        "disk a of VM vm: disk on n2 is Inconsistent, no node of cluster1 has"
-                                + " reported it (DRBD pvc-1); disk b of VM vm: disk on n2 is"
-                                + " Inconsistent, no node of cluster1 has reported it (DRBD pvc-1);"
+                        "disk a of VM vm: the disk on n2 is Inconsistent, no node of cluster1 has reported this disk (DRBD pvc-1); disk b of VM vm: the disk on n2 is Inconsistent, no node of cluster1 has reported this disk (DRBD pvc-1);"
                                 + " disk c of VM vm: no PV is known");
     }
 
@@ -58,7 +57,7 @@ class ReplicationHealthTest {
     }
 
     @Test
-    void a_claim_is_listed_once_though_only_one_site_knows_its_disk() {
+    void a_pvc_is_listed_once_though_only_one_site_knows_its_disk() {
         GroupVolume unbound = new GroupVolume("vm", "a", Optional.empty(), 0, "no PV is known");
         Replication replication =
                 new Replication(List.of(unbound, disk("a"), disk("b")), List.of(BROKEN));
@@ -89,7 +88,7 @@ class ReplicationHealthTest {
         NodeReport first = with(sourceReport(), s -> Fixtures.peers(s, List.of(peers)));
         NodeReport second =
                 new NodeReport(
-                        SOURCE, "site1", "n0", Fixtures.state("n0", "n1"), first.beat(), 100);
+                        SOURCE, "site1", "n0", Fixtures.state("n0", "n1"), first.heartbeat(), 100);
         return new ReplicationHealth(
                         Fixtures.replication(first, second),
                         List.of(SOURCE, TARGET),
@@ -125,20 +124,20 @@ class ReplicationHealthTest {
     void suspended_writes_of_a_running_vm_degrade_replication() {
         NodeReport stuck = with(sourceReport(), s -> suspended(s, "user", false));
         Replication idle = Fixtures.replication(stuck, targetReport());
-        assertThat(health(idle).verdict()).isEqualTo(Verdict.HEALTHY);
+        assertThat(health(idle).state()).isEqualTo(State.HEALTHY);
         Replication running =
                 Fixtures.replication(with(stuck, s -> role(s, Role.PRIMARY)), targetReport());
         assertThat(health(running))
                 .isEqualTo(
                         new Health(
-                                Verdict.DEGRADED,
+                                State.DEGRADED,
                                 "disk vm-disk of VM vm: I/O on n1 is suspended (user) (DRBD"
                                         + " pvc-1)"));
     }
 
     /** As long as another node of the site has a disk, the group can move. */
     @Test
-    void a_failed_disk_is_told_apart_from_one_that_never_was() {
+    void a_failed_disk_is_distinguished_from_a_diskless_replica() {
         Volume failed = new Volume(0, Word.of(DiskState.DISKLESS), true, false, 0L, 0L, false);
         NodeReport broken = with(targetReport(), s -> volume(s, failed));
         assertThat(health(Fixtures.replication(sourceReport(), broken)).reason())
@@ -149,11 +148,11 @@ class ReplicationHealthTest {
                         "site2",
                         "n3",
                         Fixtures.state("n3", "n1"),
-                        targetReport().beat(),
+                        targetReport().heartbeat(),
                         200);
         NodeReport both = with(sourceReport(), s -> Fixtures.morePeers(s, "n3"));
         Replication one = Fixtures.replication(both, broken, spare);
-        assertThat(health(one)).isEqualTo(new Health(Verdict.HEALTHY, ""));
+        assertThat(health(one)).isEqualTo(new Health(State.HEALTHY, ""));
         assertThat(
                         new ReplicationHealth(
                                         one, List.of(SOURCE, TARGET), Optional.of(SOURCE), NOW)
@@ -173,7 +172,7 @@ class ReplicationHealthTest {
                         new ReplicationHealth(
                                         sound, List.of(SOURCE, TARGET), Optional.of(SOURCE), NOW)
                                 .verdict())
-                .isEqualTo(new Health(Verdict.HEALTHY, ""));
+                .isEqualTo(new Health(State.HEALTHY, ""));
     }
 
     private static Health of(List<GroupVolume> volumes) {

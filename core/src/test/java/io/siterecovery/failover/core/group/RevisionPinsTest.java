@@ -3,7 +3,8 @@ package io.siterecovery.failover.core.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.events.cluster.VirtualMachineFact.RevisionPin;
-import io.siterecovery.failover.core.group.GroupEffect.UnpinRevisions;
+import io.siterecovery.failover.core.failover.FailoverStep;
+import io.siterecovery.failover.core.group.model.GroupEffect.UnpinRevisions;
 import io.siterecovery.model.ApiGroups;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,7 +49,7 @@ class RevisionPinsTest extends GroupScene {
 
     @Test
     void nothing_is_unpinned_during_a_failover() {
-        moving("StoppingVMs");
+        moving(FailoverStep.STOPPING_VMS);
         assertThat(actions()).noneMatch(UnpinRevisions.class::isInstance);
     }
 }

@@ -6,8 +6,11 @@ import static io.siterecovery.failover.core.proof.Layout.NOTICED_AT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.events.drbd.DiskState;
+import io.siterecovery.failover.core.group.status.GroupReport;
+import io.siterecovery.failover.core.group.status.SiteLossConditions;
+import io.siterecovery.failover.core.group.status.SiteLossOutlook;
 import io.siterecovery.failover.core.proof.Layout;
-import io.siterecovery.failover.core.proof.Replication.Beat;
+import io.siterecovery.failover.core.proof.Replication.Heartbeat;
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.ProtectionGroupStatus.DataAtRisk;
 import java.time.Instant;
@@ -161,18 +164,18 @@ class SiteLossOutlookTest extends GroupScene {
     void late_heartbeats_change_nothing_until_the_agents_count_as_unreachable() {
         Layout layout = new Layout("a1 b1 b2:tb");
         Condition fresh = ready(layout);
-        layout.beats.put("a1", new Beat.Heard("run-1", NOW.minusSeconds(8), true));
-        layout.beats.put("b1", new Beat.Heard("run-1", NOW.minusSeconds(8), true));
+        layout.heartbeats.put("a1", new Heartbeat.Received("run-1", NOW.minusSeconds(8), true));
+        layout.heartbeats.put("b1", new Heartbeat.Received("run-1", NOW.minusSeconds(8), true));
         assertThat(ready(layout)).isEqualTo(fresh);
         assertThat(risk(layout, null)).isEqualTo(new DataAtRisk(0, null));
-        layout.beats.put("b1", new Beat.Heard("run-1", NOW.minusSeconds(11), true));
+        layout.heartbeats.put("b1", new Heartbeat.Received("run-1", NOW.minusSeconds(11), true));
         assertThat(ready(layout).status()).isEqualTo("Unknown");
     }
 
     @Test
     void a_dry_run_with_both_sites_up_tells_what_a_lost_source_would_need() {
         replication = new Layout("a1 a2:tb b1").replication();
-        assertThat(new GroupReport(observe()).asOrderedTo(Optional.of(TARGET), true).remarks())
+        assertThat(new GroupReport(observe()).preflightInput(Optional.of(TARGET), true).remarks())
                 .anyMatch(remark -> remark.contains("can be recovered after confirmation: vm"));
     }
 

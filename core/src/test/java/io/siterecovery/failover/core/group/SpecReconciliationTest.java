@@ -8,13 +8,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.failover.core.definition.Findings;
-import io.siterecovery.failover.core.group.GroupEffect.Settle;
-import io.siterecovery.failover.core.group.GroupEffect.UpdateCopy;
-import io.siterecovery.failover.core.group.GroupObservation.Copy;
-import io.siterecovery.failover.core.group.GroupObservation.Definition;
-import io.siterecovery.failover.core.group.GroupObservation.Site;
+import io.siterecovery.failover.core.group.membership.SpecReconciliation;
+import io.siterecovery.failover.core.group.model.DeploymentRestrictions;
+import io.siterecovery.failover.core.group.model.DrbdTaints;
+import io.siterecovery.failover.core.group.model.FailoverDurations;
+import io.siterecovery.failover.core.group.model.GroupEffect;
+import io.siterecovery.failover.core.group.model.GroupEffect.Settle;
+import io.siterecovery.failover.core.group.model.GroupEffect.UpdateCopy;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
+import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
+import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.status.GroupReport;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
 import io.siterecovery.failover.core.proof.Replication;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.Condition;
@@ -45,19 +53,21 @@ class SpecReconciliationTest {
                             SpecReconciliation.note(BEFORE)));
     private boolean sourceAnswers = true;
     private List<Member> members = List.of();
-    private Ownership ownership = Ownership.unclaimed().takenBy("us").claimedBy(TARGET);
+    private Ownership ownership = Ownership.unclaimed().takenBy("us").ownedBy(TARGET);
 
     @Test
-    void a_change_of_the_copy_applies_and_reaches_the_original_when_its_site_answers() {
+    void an_edit_of_the_copy_applies_and_reaches_the_original_once_it_is_reachable() {
         assertThat(decide()).isEmpty();
         copy = EDITED;
         sourceAnswers = false;
-        assertThat(accord().governing()).isEqualTo(spec("running", "a", "b"));
+        assertThat(accord().effectiveSpec()).isEqualTo(spec("running", "a", "b"));
         assertThat(decide()).isEmpty();
         sourceAnswers = true;
         Settle home = (Settle) decide().getFirst();
         assertThat(home.cluster()).contains(SOURCE);
-        assertThat(home.spec()).as("each site has its own power").isEqualTo(accord().governing());
+        assertThat(home.spec())
+                .as("each site has its own power")
+                .isEqualTo(accord().effectiveSpec());
 
         original = home.spec();
         onOriginal.putAll(home.notes());
@@ -68,7 +78,7 @@ class SpecReconciliationTest {
         assertThat(decide()).isEmpty();
     }
 
-    /** No site holds the invalid group, and the correction is in the copy. */
+    /** The invalid group has no active site, and the correction is in the copy. */
     @Test
     void an_invalid_group_can_be_corrected_in_its_copy() {
         ownership = Ownership.unclaimed().takenBy("us");
@@ -87,22 +97,22 @@ class SpecReconciliationTest {
     }
 
     @Test
-    void a_tool_that_sets_the_original_back_is_told_of_and_not_fought() {
+    void a_revert_of_the_original_is_reported_and_not_overwritten() {
         copy = EDITED;
         onCopy.put(ApiGroups.COPIED_SPEC, SpecReconciliation.note(EDITED));
         onOriginal.put(
                 ApiGroups.CARRIED_SPEC,
                 SpecReconciliation.note(BEFORE) + "/" + SpecReconciliation.note(EDITED));
         assertThat(decide()).isEmpty();
-        assertThat(accord().governing().virtualMachines()).isEqualTo(EDITED.virtualMachines());
+        assertThat(accord().effectiveSpec().virtualMachines()).isEqualTo(EDITED.virtualMachines());
         assertThat(told())
                 .satisfies(
                         condition -> {
                             assertThat(condition.reason()).isEqualTo("SetBack");
                             assertThat(condition.message())
-                                    .startsWith("The group on " + TARGET + " was edited")
+                                    .startsWith("The ProtectionGroup was edited on " + TARGET)
                                     .contains("kubectl annotate pg " + GROUP.name())
-                                    .contains("the one on " + SOURCE + " was set back")
+                                    .contains("then reverted on " + SOURCE)
                                     .contains("virtualMachines[typo]");
                         });
         original = OTHER;
@@ -117,7 +127,7 @@ class SpecReconciliationTest {
         original = OTHER;
         assertThat(decide()).isEmpty();
         assertThat(told().reason()).isEqualTo("BothChanged");
-        assertThat(new GroupReport(observe()).asOrderedTo(Optional.of(SOURCE), false).refused())
+        assertThat(new GroupReport(observe()).preflightInput(Optional.of(SOURCE), false).refused())
                 .map(why -> why.reason())
                 .contains("Contested");
         onOriginal.put(ApiGroups.ADOPT, "true");
@@ -141,14 +151,16 @@ class SpecReconciliationTest {
     }
 
     @Test
-    void an_object_that_people_made_in_place_of_the_copy_is_taken_for_it() {
+    void a_user_created_replacement_is_treated_as_the_copy() {
         sourceAnswers = false;
         Copy object = object(EDITED, Map.of());
         copy = EDITED;
         onCopy.clear();
         onCopy.putAll(
-                SpecReconciliation.madeAgain(accord().original(), object).meta().annotations());
-        assertThat(accord().governing().virtualMachines()).isEqualTo(EDITED.virtualMachines());
+                SpecReconciliation.asRecreatedCopy(accord().original(), object)
+                        .meta()
+                        .annotations());
+        assertThat(accord().effectiveSpec().virtualMachines()).isEqualTo(EDITED.virtualMachines());
         Settle marks = (Settle) decide().getFirst();
         assertThat(marks.cluster()).contains(TARGET);
         assertThat(marks.spec()).isEqualTo(EDITED);
@@ -184,8 +196,9 @@ class SpecReconciliationTest {
                 GROUP,
                 true,
                 Optional.of(
-                        new Definition(Optional.of(SOURCE), meta(Map.of()), accord().governing())),
-                Optional.of(new OwnershipSeen("o", "1", ownership)),
+                        new Definition(
+                                Optional.of(SOURCE), meta(Map.of()), accord().effectiveSpec())),
+                Optional.of(new ObservedOwnership("o", "1", ownership)),
                 Optional.empty(),
                 List.of(
                         new Site(
@@ -207,8 +220,8 @@ class SpecReconciliationTest {
                 new Replication(List.of(), List.of()),
                 DrbdTaints.NONE,
                 Findings.NONE,
-                PastMoves.NONE,
-                DeploymentRestrictions.GOOD,
+                FailoverDurations.NONE,
+                DeploymentRestrictions.NONE,
                 List.of());
     }
 

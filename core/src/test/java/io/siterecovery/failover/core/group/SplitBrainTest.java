@@ -73,7 +73,7 @@ class SplitBrainTest extends GroupScene {
         returned.actions = AgentActions.MANUAL;
         assertThat(shown("SplitBrainSuspected").status()).isEqualTo("False");
         assertThat(shown("Reprotecting").message())
-                .contains("without a split brain", "on n1: drbdadm connect pvc-1:n2")
+                .contains("not because of a split brain", "on n1: drbdadm connect pvc-1:n2")
                 .doesNotContain("discard");
         assertThat(divergence()).isNull();
     }
@@ -82,7 +82,7 @@ class SplitBrainTest extends GroupScene {
     void an_agent_that_reports_no_uuids_leaves_the_cause_open() {
         returned.to("n2").generation = null;
         assertThat(shown("SplitBrainSuspected").status()).isEqualTo("False");
-        assertThat(shown("Reprotecting").message()).contains("Only if DRBD's kernel log");
+        assertThat(shown("Reprotecting").message()).contains("Only if it shows a split brain");
     }
 
     @Test
@@ -97,7 +97,7 @@ class SplitBrainTest extends GroupScene {
                 .as("from before the loss")
                 .isEqualTo("False");
         assertThat(shown("Reprotecting").message())
-                .contains("when cluster1 reconnects, DRBD overwrites");
+                .contains("when cluster1 reconnects, DRBD will overwrite");
 
         returned.heardAt = NOW;
         assertThat(shown("SplitBrainSuspected").reason()).isEqualTo("RanAtBothSites");

@@ -16,7 +16,9 @@ import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.failover.core.failover.StopObstacles;
-import io.siterecovery.failover.core.proof.Replication.Beat;
+import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.power.StuckVms;
+import io.siterecovery.failover.core.proof.Replication.Heartbeat;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import java.util.List;
 import java.util.Map;
@@ -30,13 +32,14 @@ class StuckVmsTest extends GroupScene {
     private static final ObjectMeta META = new ObjectMeta("vmi", "1", 1, NOW, null, Map.of());
 
     @Test
-    void vms_of_a_lost_host_are_told_with_it() {
+    void a_lost_host_is_reported_with_its_vms() {
         settled();
         assertThat(StuckVms.of(observe(), TARGET)).isEqualTo(StopObstacles.NOTHING);
         NodeReport here = sourceReport();
         replication =
                 replication(
-                        new NodeReport(SOURCE, "site1", "n1", here.state(), new Beat.Silent(), 100),
+                        new NodeReport(
+                                SOURCE, "site1", "n1", here.state(), new Heartbeat.Missing(), 100),
                         with(
                                 targetReport(),
                                 s ->
@@ -50,7 +53,7 @@ class StuckVmsTest extends GroupScene {
                                                                 0L))));
         assertThat(StuckVms.of(observe(), TARGET).hosts()).isEqualTo(Map.of("n1", Set.of("vm")));
         assertThat(condition(statuses().getFirst(), "ReadyForFailover").message())
-                .startsWith("vm cannot be stopped on cluster1: the host n1 does not answer");
+                .startsWith("vm cannot be stopped on cluster1 because node n1 is unreachable");
     }
 
     /** The VMI has no node until the guest starts, and never gets one on a dead host. */
@@ -78,7 +81,7 @@ class StuckVmsTest extends GroupScene {
 
     /** For example an attachment of a dead host, or one with a finalizer that is never removed. */
     @Test
-    void an_attachment_where_no_vm_runs_is_told_once_it_stays() {
+    void a_stale_attachment_is_reported_once_it_persists() {
         settled();
         source.attachedTo = "n9";
         assertThat(StuckVms.of(observe(), TARGET)).isEqualTo(StopObstacles.NOTHING);

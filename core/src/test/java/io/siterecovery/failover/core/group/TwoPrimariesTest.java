@@ -23,11 +23,11 @@ class TwoPrimariesTest extends GroupScene {
     }
 
     @Test
-    void two_primaries_that_only_a_late_hand_keeps_apart_are_told_before() {
+    void warns_of_two_primaries_without_an_admission_policy() {
         assertThat(ready())
-                .startsWith("nothing prevents a planned failover")
+                .startsWith("ready for a planned failover")
                 .contains(
-                        "DRBD allows two primaries of vm-disk, and no admission policy on cluster2");
+                        "DRBD allows two primaries for vm-disk, and cluster2 has no admission policy");
     }
 
     @Test

@@ -5,8 +5,8 @@ import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.siterecovery.failover.core.ownership.Ownership.HistoryEntry;
 import io.siterecovery.failover.core.ownership.Ownership.Lock;
-import io.siterecovery.failover.core.ownership.Ownership.Past;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -17,9 +17,10 @@ class OwnershipTest {
     void every_change_of_holder_raises_the_epoch_and_no_other_move_does() {
         Ownership o = Ownership.unclaimed();
         assertThat(o.takenBy("a").epoch()).isZero();
-        Ownership held = o.takenBy("a").claimedBy(SOURCE);
+        Ownership held = o.takenBy("a").ownedBy(SOURCE);
         assertThat(held.epoch()).isEqualTo(1);
-        Ownership closed = held.close(SOURCE, TARGET, new Lock("u", "f"), new Past("o", "f", "u"));
+        Ownership closed =
+                held.close(SOURCE, TARGET, new Lock("u", "f"), new HistoryEntry("o", "f", "u"));
         assertThat(closed.epoch()).isEqualTo(2);
         assertThat(closed.grant(TARGET).epoch()).isEqualTo(3);
         assertThat(closed.grant(TARGET).release().epoch()).isEqualTo(3);
@@ -28,8 +29,9 @@ class OwnershipTest {
 
     @Test
     void a_failover_has_closed_a_group_only_under_its_own_lock() {
-        Ownership held = Ownership.unclaimed().claimedBy(SOURCE);
-        Ownership closed = held.close(SOURCE, TARGET, new Lock("u", "f"), new Past("o", "f", "u"));
+        Ownership held = Ownership.unclaimed().ownedBy(SOURCE);
+        Ownership closed =
+                held.close(SOURCE, TARGET, new Lock("u", "f"), new HistoryEntry("o", "f", "u"));
         assertThat(closed.closedBy("u")).contains(closed.epoch());
         assertThat(closed.closedBy("another")).isEmpty();
         assertThat(closed.grant(TARGET).closedBy("u")).isEmpty();
@@ -38,10 +40,10 @@ class OwnershipTest {
     @Test
     void vms_stay_left_behind_until_the_group_returns_to_their_site() {
         Lock lock = new Lock("u", "f");
-        Past past = new Past("o", "f", "u");
+        HistoryEntry past = new HistoryEntry("o", "f", "u");
         Ownership there =
                 Ownership.unclaimed()
-                        .claimedBy(SOURCE)
+                        .ownedBy(SOURCE)
                         .close(SOURCE, TARGET, lock, past)
                         .grant(TARGET, Set.of("vm"));
         for (Ownership later :
@@ -53,24 +55,29 @@ class OwnershipTest {
                         there.lockedBy(lock, past),
                         there.close(TARGET, SOURCE, lock, past),
                         there.close(TARGET, SOURCE, lock, past).grant(TARGET))) {
-            assertThat(later.leftBehindAt(TARGET)).as("%s", later).containsExactly("vm");
-            assertThat(later.leftBehindAt(SOURCE)).isEmpty();
+            assertThat(later.notRecoveredAt(TARGET)).as("%s", later).containsExactly("vm");
+            assertThat(later.notRecoveredAt(SOURCE)).isEmpty();
         }
-        assertThat(there.close(TARGET, SOURCE, lock, past).grant(SOURCE).leftBehind()).isEmpty();
+        assertThat(there.close(TARGET, SOURCE, lock, past).grant(SOURCE).notRecovered()).isEmpty();
         Ownership recall = there.recall(lock, past, Set.of());
         assertThat(recall.epoch()).as("every mark is renewed").isEqualTo(there.epoch() + 1);
-        assertThat(recall.leftBehindAt(TARGET)).containsExactly("vm");
-        assertThat(recall.recalled(Set.of("vm")).leftBehind()).isEmpty();
-        assertThat(there.recall(lock, past, Set.of("late")).leftBehind())
+        assertThat(recall.notRecoveredAt(TARGET)).containsExactly("vm");
+        assertThat(recall.recalled(Set.of("vm")).notRecovered()).isEmpty();
+        assertThat(there.recall(lock, past, Set.of("late")).notRecovered())
                 .as("it joined since the group is there")
                 .containsExactlyInAnyOrder("vm", "late");
     }
 
     @Test
     void remembers_the_last_two_hundred_failovers() {
-        Ownership o = Ownership.unclaimed().claimedBy(SOURCE);
+        Ownership o = Ownership.unclaimed().ownedBy(SOURCE);
         for (int i = 0; i < 205; i++) {
-            o = o.close(SOURCE, TARGET, new Lock("u" + i, "f"), new Past("o", "f" + i, "u" + i));
+            o =
+                    o.close(
+                            SOURCE,
+                            TARGET,
+                            new Lock("u" + i, "f"),
+                            new HistoryEntry("o", "f" + i, "u" + i));
         }
         assertThat(o.history()).hasSize(200);
         assertThat(o.history().getFirst().name()).isEqualTo("f5");
@@ -78,11 +85,11 @@ class OwnershipTest {
 
     @Test
     void a_claim_is_higher_by_epoch_then_by_term() {
-        Claim claim = Claim.of("prod", GROUP, 4, 2);
-        assertThat(Claim.of("prod", GROUP, 5, 1).isHigherThan(claim)).isTrue();
-        assertThat(Claim.of("prod", GROUP, 4, 3).isHigherThan(claim)).isTrue();
+        FencingToken claim = FencingToken.of("prod", GROUP, 4, 2);
+        assertThat(FencingToken.of("prod", GROUP, 5, 1).isHigherThan(claim)).isTrue();
+        assertThat(FencingToken.of("prod", GROUP, 4, 3).isHigherThan(claim)).isTrue();
         assertThat(claim.isHigherThan(claim)).isFalse();
-        assertThat(Claim.parse(claim.toString())).contains(claim);
+        assertThat(FencingToken.parse(claim.toString())).contains(claim);
         assertThat(claim.toString()).isEqualTo("prod/production.web-tier/4/2");
     }
 
@@ -99,7 +106,7 @@ class OwnershipTest {
                         "a/b/1/x",
                         "a/b//1",
                         "a/b/1/")) {
-            assertThat(Claim.parse(text)).as(text).isEmpty();
+            assertThat(FencingToken.parse(text)).as(text).isEmpty();
         }
     }
 

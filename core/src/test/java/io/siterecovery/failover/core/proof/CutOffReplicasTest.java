@@ -48,8 +48,8 @@ class CutOffReplicasTest extends EmergencyScene {
                 .singleElement()
                 .asString()
                 .startsWith("on n3: drbdadm primary --force");
-        assertThat(judge().passedOver())
-                .containsExactly("n2: its data is older than on n3, to which it is not connected");
+        assertThat(judge().overridden())
+                .containsExactly("n2 has older data than n3 and is not connected to it");
         assertThat(EmergencyProof.commandsAt(TARGET, both(), Set.of("n2"), NOW))
                 .as("although KubeVirt has placed the VM there")
                 .singleElement()
@@ -66,7 +66,7 @@ class CutOffReplicasTest extends EmergencyScene {
         third.heardAt = NOW.minusSeconds(5);
 
         assertThat(judge().commands()).isEmpty();
-        assertThat(judge().lacks()).isNotEmpty().allMatch(ProofGap::mayPass);
+        assertThat(judge().gaps()).isNotEmpty().allMatch(ProofGap::isTransient);
 
         third.heardAt = NOW.minusSeconds(60);
         assertThat(judge().commands()).singleElement().asString().startsWith("on n2: ");
@@ -89,10 +89,10 @@ class CutOffReplicasTest extends EmergencyScene {
         target.disk = DiskState.OUTDATED;
         target.mayPromote = false;
         assertThat(judge().holds()).isTrue();
-        assertThat(judge().passedOver()).containsExactly("n2: has no disk that is UpToDate");
+        assertThat(judge().overridden()).containsExactly("n2 has no UpToDate disk");
         confirmed = false;
         assertThat(EmergencyProof.never(situation(both()))).isEmpty();
-        assertMissing("n2: has no disk that is UpToDate");
+        assertMissing("n2 has no UpToDate disk");
     }
 
     @Test
@@ -102,7 +102,7 @@ class CutOffReplicasTest extends EmergencyScene {
         target.mayPromote = false;
         assertThat(judge().holds()).isTrue();
         third.connection = ConnectionState.STAND_ALONE;
-        assertNever("n3: is StandAlone towards n1");
+        assertNever("n3 is StandAlone toward n1");
     }
 
     @Test
@@ -123,17 +123,17 @@ class CutOffReplicasTest extends EmergencyScene {
         target.quorum = false;
         target.mayPromote = false;
         target.lastInSync = null;
-        assertThat(judge().passedOver()).as("without that report").isEmpty();
-        assertThat(judge(primaryWroteToN3Only()).passedOver())
+        assertThat(judge().overridden()).as("without that report").isEmpty();
+        assertThat(judge(primaryWroteToN3Only()).overridden())
                 .singleElement()
                 .asString()
-                .startsWith("n2: ");
+                .startsWith("n2 has older data");
         third.lastInSync = null;
-        assertThat(judge(primaryWroteToN3Only()).passedOver())
+        assertThat(judge(primaryWroteToN3Only()).overridden())
                 .as("no agent remembers a time")
                 .singleElement()
                 .asString()
-                .startsWith("n2: ");
+                .startsWith("n2 has older data");
     }
 
     @Test
@@ -150,9 +150,9 @@ class CutOffReplicasTest extends EmergencyScene {
     void an_outdated_disk_does_not_end_the_wait_for_a_late_report_of_a_better_one() {
         target.disk = DiskState.OUTDATED;
         third.heardAt = NOW.minusSeconds(8);
-        assertThat(judge().lacks()).isNotEmpty().allMatch(ProofGap::mayPass);
+        assertThat(judge().gaps()).isNotEmpty().allMatch(ProofGap::isTransient);
         third.heardAt = NOW.minusSeconds(900);
-        assertThat(EmergencyProof.never(situation(both()))).anyMatch(gap -> !gap.mayPass());
+        assertThat(EmergencyProof.never(situation(both()))).anyMatch(gap -> !gap.isTransient());
     }
 
     private Replication primaryWroteToN3Only() {
@@ -197,13 +197,13 @@ class CutOffReplicasTest extends EmergencyScene {
         List<Peer> peers = new ArrayList<>(caughtUp.state().peers());
         target.lastInSync = NOW.minusSeconds(30);
         peers.addAll(target.report("n2", "n3", TARGET).state().peers());
-        Replication seen =
+        Replication observed =
                 replication(
                         source.report("n1", "n2", SOURCE),
                         with(caughtUp, state -> peers(state, peers)),
                         third.report("n3", "n1", TARGET));
-        assertThat(judge(seen).passedOver()).isEmpty();
-        assertThat(EmergencyProof.commandsAt(TARGET, seen, Set.of("n2"), NOW))
+        assertThat(judge(observed).overridden()).isEmpty();
+        assertThat(EmergencyProof.commandsAt(TARGET, observed, Set.of("n2"), NOW))
                 .singleElement()
                 .asString()
                 .startsWith("on n2: drbdadm primary --force");
@@ -213,6 +213,6 @@ class CutOffReplicasTest extends EmergencyScene {
     void hosts_that_lost_the_source_together_are_equal() {
         target.lastInSync = NOW.minusSeconds(50);
         assertThat(judge().holds()).isTrue();
-        assertThat(judge().passedOver()).isEmpty();
+        assertThat(judge().overridden()).isEmpty();
     }
 }

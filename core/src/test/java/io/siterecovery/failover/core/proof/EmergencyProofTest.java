@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rules Q, F, R and N for one host at each site; {@link SilentHostsTest} has more hosts. */
+/** Rules Q, F, R and N for one host at each site; {@link UnreachableHostsTest} has more hosts. */
 class EmergencyProofTest extends EmergencyScene {
 
     @Test
@@ -52,15 +52,15 @@ class EmergencyProofTest extends EmergencyScene {
         assertMissing("has no quorum");
         target.quorum = true;
         target.mayPromote = false;
-        assertMissing("may not be promoted");
+        assertMissing("does not allow n2 to be promoted");
         target.mayPromote = true;
         target.quorumWithoutPeer = true;
-        assertMissing("was forced by hand");
+        assertMissing("was forced, so it does not rule out");
         target.quorumWithoutPeer = null;
-        assertMissing("not known whether its quorum was forced");
+        assertMissing("cannot tell whether quorum on n2 was forced");
         target.quorumWithoutPeer = false;
         target.quorumOption = null;
-        assertMissing("its quorum option is not known");
+        assertMissing("the quorum setting on n2 is unknown");
     }
 
     @Test
@@ -69,10 +69,10 @@ class EmergencyProofTest extends EmergencyScene {
         confirmed = true;
         assertThat(judge()).isEqualTo(new Evidence(Rule.F, List.of(), List.of()));
         source.heardAt = NOW;
-        assertMissing("its agent says that it is in use");
+        assertMissing("is still in use on n1");
         source.role = Role.SECONDARY;
         source.open = true;
-        assertMissing("its agent says that it is in use");
+        assertMissing("is still in use on n1");
         source.open = false;
         assertThat(judge().holds()).isTrue();
     }
@@ -83,7 +83,7 @@ class EmergencyProofTest extends EmergencyScene {
         target.mayPromote = false;
         confirmed = true;
         assertThat(judge().rule()).isEqualTo(Rule.F);
-        assertThat(judge().lacks()).isEmpty();
+        assertThat(judge().gaps()).isEmpty();
         assertThat(DrbdCommands.texts(judge().commands()))
                 .containsExactly("on n2: drbdadm primary --force pvc-1 && drbdadm secondary pvc-1");
         target.role = Role.PRIMARY;
@@ -100,13 +100,13 @@ class EmergencyProofTest extends EmergencyScene {
         target.disk = DiskState.CONSISTENT;
         target.quorum = false;
         target.mayPromote = false;
-        assertMissing("has no disk that is UpToDate");
+        assertMissing("has no UpToDate disk");
         confirmed = true;
         assertThat(judge().missing()).isEmpty();
         assertThat(judge().commands()).hasSize(1);
         sourceAnswers = true;
         source.heardAt = NOW;
-        assertMissing("has no disk that is UpToDate");
+        assertMissing("has no UpToDate disk");
     }
 
     /**
@@ -117,14 +117,14 @@ class EmergencyProofTest extends EmergencyScene {
         target.disk = DiskState.CONSISTENT;
         target.mayPromote = false;
         confirmed = true;
-        assertThat(judge().lacks())
+        assertThat(judge().gaps())
                 .singleElement()
-                .satisfies(lack -> assertThat(lack.mayPass()).isTrue());
+                .satisfies(lack -> assertThat(lack.isTransient()).isTrue());
         waited = true;
         assertThat(judge().missing()).isEmpty();
         assertThat(judge().commands()).hasSize(1);
         confirmed = false;
-        assertMissing("has no disk that is UpToDate");
+        assertMissing("has no UpToDate disk");
     }
 
     @Test
@@ -151,7 +151,7 @@ class EmergencyProofTest extends EmergencyScene {
         confirmed = true;
         target.connection = ConnectionState.CONNECTED;
         target.peerRole = Role.PRIMARY;
-        assertNever("is connected and Primary");
+        assertNever("is connected to n1, which is Primary");
         target.connection = ConnectionState.STAND_ALONE;
         target.peerRole = Role.UNKNOWN;
         assertNever("split brain suspected");
@@ -199,7 +199,7 @@ class EmergencyProofTest extends EmergencyScene {
         target.mayPromote = true;
         assertThat(judge()).isEqualTo(new Evidence(Rule.F, List.of(), List.of()));
         confirmed = false;
-        assertMissing("was forced by hand");
+        assertMissing("was forced, so it does not rule out");
     }
 
     /** DRBD has given up the disk after an I/O error, for example because its pool is full. */
@@ -209,7 +209,7 @@ class EmergencyProofTest extends EmergencyScene {
         target.client = false;
         assertMissing("the disk on n2 has failed");
         target.client = true;
-        assertMissing("no node of cluster2 has reported a disk of it");
+        assertMissing("no node of cluster2 has reported a replica");
     }
 
     /** The other disk of the VM is complete, and DRBD has a quorum. */
@@ -231,25 +231,25 @@ class EmergencyProofTest extends EmergencyScene {
                 .anyMatch(
                         missing ->
                                 missing.contains(
-                                        "n2: its disk of volume 1 has failed and no connected peer"
+                                        "the disk of volume 1 on n2 has failed and no connected peer"
                                                 + " has the data"));
     }
 
     @Test
     void silence_and_old_words_prove_nothing() {
         target.heardAt = NOW.minusSeconds(4);
-        assertMissing("the agent of n2 is silent");
+        assertMissing("the node agent on n2 is not reporting");
         target.heardAt = NOW;
         target.seenThrough = 199;
-        assertMissing("nothing heard since Close");
+        assertMissing("has not reported since the source was fenced");
         target.seenThrough = 200;
         assertThat(judge(replication(source.report("n1", "n2", SOURCE))).missing())
                 .contains(
-                        "disk vm-disk of VM vm: no node of cluster2 has reported a disk of it (DRBD"
+                        "disk vm-disk of VM vm: no node of cluster2 has reported a replica (DRBD"
                                 + " pvc-1)");
         assertThat(judge(new Replication(List.of(), List.of())).missing())
                 .containsExactly(
-                        "its VMs have no disks, so DRBD cannot tell whether cluster1 runs them");
+                        "the VMs have no disks, so DRBD cannot tell whether they are running on cluster1");
         GroupVolume lost = new GroupVolume("vm", "disk", Optional.empty(), 0, "no PVC");
         assertThat(judge(new Replication(List.of(lost), List.of())).missing())
                 .contains("disk disk of VM vm: no PVC");
@@ -263,10 +263,10 @@ class EmergencyProofTest extends EmergencyScene {
         source.connection = ConnectionState.CONNECTED;
         source.heardAt = NOW;
         source.seenThrough = 100;
-        assertMissing("was not asked yet what still runs there");
+        assertMissing("has not been checked for running VMs yet");
         assertThat(EmergencyProof.never(situation(both()))).isEmpty();
         inspection = Optional.of(GONE);
-        assertMissing("n1: is Primary");
+        assertMissing("n1 is Primary");
         source.role = Role.SECONDARY;
         target.peerRole = Role.SECONDARY;
         assertThat(judge()).isEqualTo(new Evidence(Rule.R, List.of(), List.of()));
@@ -281,6 +281,6 @@ class EmergencyProofTest extends EmergencyScene {
         target.quorumOption = "off";
         assertThat(judge()).isEqualTo(new Evidence(Rule.R, List.of(), List.of()));
         inspection = Optional.empty();
-        assertMissing("was not asked yet");
+        assertMissing("has not been checked");
     }
 }

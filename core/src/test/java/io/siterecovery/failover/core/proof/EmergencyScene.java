@@ -20,7 +20,7 @@ import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.proof.EmergencyProof.Situation;
-import io.siterecovery.failover.core.proof.Replication.Beat;
+import io.siterecovery.failover.core.proof.Replication.Heartbeat;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -68,7 +68,8 @@ abstract class EmergencyScene {
     }
 
     void assertNever(String words) {
-        assertThat(EmergencyProof.never(situation(both()))).anyMatch(m -> m.what().contains(words));
+        assertThat(EmergencyProof.never(situation(both())))
+                .anyMatch(m -> m.message().contains(words));
         assertMissing(words);
     }
 
@@ -77,7 +78,7 @@ abstract class EmergencyScene {
     }
 
     Evidence judge(Replication replication) {
-        return EmergencyProof.judge(situation(replication));
+        return EmergencyProof.evaluate(situation(replication));
     }
 
     Replication both() {
@@ -192,7 +193,7 @@ abstract class EmergencyScene {
                     at.equals(SOURCE) ? "site1" : "site2",
                     node,
                     state,
-                    new Beat.Heard("run-1", heardAt, true),
+                    new Heartbeat.Received("run-1", heardAt, true),
                     seenThrough);
         }
     }

@@ -11,6 +11,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.proof.Replication.GroupVolume;
+import io.siterecovery.failover.core.refusal.ReplicaIssue;
+import io.siterecovery.failover.core.refusal.ReplicaIssue.NodeProblem;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,28 +26,31 @@ class EvidenceTest {
     @Test
     void one_vm_without_a_replica_is_nothing_against_the_others() {
         Evidence evidence = planned(List.of(), Map.of());
-        assertThat(evidence.lacksOf("sound")).isEmpty();
-        assertThat(evidence.lacksOf("lost"))
+        assertThat(evidence.gapsOf("sound")).isEmpty();
+        assertThat(evidence.gapsOf("lost"))
                 .containsExactly(
-                        new ProofGap(Set.of("lost"), "disk lost-disk of VM lost: no PV", false));
+                        new ProofGap(
+                                Set.of("lost"),
+                                new ReplicaIssue.UnresolvedDisk(
+                                        "disk lost-disk of VM lost", "no PV"),
+                                false));
     }
 
     @Test
     void a_pod_left_at_the_source_blocks_only_its_vm_if_that_is_known() {
         List<String> pods = List.of("virt-launcher-lost-1");
-        assertThat(planned(pods, Map.of("virt-launcher-lost-1", "lost")).lacksOf("sound"))
-                .isEmpty();
-        assertThat(planned(pods, Map.of()).lacksOf("sound")).hasSize(1);
+        assertThat(planned(pods, Map.of("virt-launcher-lost-1", "lost")).gapsOf("sound")).isEmpty();
+        assertThat(planned(pods, Map.of()).gapsOf("sound")).hasSize(1);
     }
 
     @Test
     void equal_gaps_of_two_vms_are_merged() {
+        ReplicaIssue noQuorum = new ReplicaIssue.OnNode("n1", NodeProblem.NO_QUORUM);
         ProofGaps lacks = new ProofGaps();
-        lacks.add(Set.of("a"), "no quorum", true);
-        lacks.add(Set.of("b"), "no quorum", false);
-        assertThat(lacks.toList())
-                .containsExactly(new ProofGap(Set.of("a", "b"), "no quorum", false));
-        lacks.add(ProofGap.forNow("no quorum"));
+        lacks.add(Set.of("a"), noQuorum, true);
+        lacks.add(Set.of("b"), noQuorum, false);
+        assertThat(lacks.toList()).containsExactly(new ProofGap(Set.of("a", "b"), noQuorum, false));
+        lacks.add(ProofGap.transientForGroup(noQuorum));
         assertThat(lacks.toList().getFirst().concerns("c")).isTrue();
     }
 
@@ -57,7 +62,7 @@ class EvidenceTest {
         SourceInspection left = new SourceInspection(List.of(), pods, List.of(), owners, Map.of());
         return new Evidence(
                 Rule.P,
-                PlannedProof.lacks(replication, SOURCE, TARGET, CLOSED_AT, Optional.of(left), NOW),
+                PlannedProof.gaps(replication, SOURCE, TARGET, CLOSED_AT, Optional.of(left), NOW),
                 List.of());
     }
 

@@ -16,7 +16,7 @@ import io.siterecovery.events.drbd.ReplicationState;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.core.Fixtures;
-import io.siterecovery.failover.core.proof.Replication.Beat;
+import io.siterecovery.failover.core.proof.Replication.Heartbeat;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,7 +46,7 @@ public final class Layout {
 
     public final Set<String> withoutQuorum = new HashSet<>();
     public final Map<String, DiskState> disks = new HashMap<>();
-    public final Map<String, Beat> beats = new HashMap<>();
+    public final Map<String, Heartbeat> heartbeats = new HashMap<>();
     public @Nullable Long outOfSync = 4096L;
     public @Nullable Long inFlight = 512L;
     public @Nullable Instant lastInSync = NOTICED_AT;
@@ -69,7 +69,7 @@ public final class Layout {
     public Layout powerOff(Instant at) {
         for (String node : nodes) {
             if (node.startsWith("a")) {
-                beats.put(name(node), new Beat.Heard("run-1", at, true));
+                heartbeats.put(name(node), new Heartbeat.Received("run-1", at, true));
             } else {
                 cut.add(name(node));
             }
@@ -116,13 +116,14 @@ public final class Layout {
                         peers,
                         new Options(quorum, "suspend-io"),
                         quorum.equals("off") ? null : false);
-        Beat beat = beats.getOrDefault(name, new Beat.Heard("run-1", NOW, true));
+        Heartbeat heartbeat =
+                heartbeats.getOrDefault(name, new Heartbeat.Received("run-1", NOW, true));
         return new NodeReport(
                 node.startsWith("a") ? SOURCE : TARGET,
                 "site",
                 name,
                 state,
-                beat,
+                heartbeat,
                 0,
                 observedAt,
                 AgentActions.MANUAL);

@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
-import io.siterecovery.failover.core.proof.LossEstimate.Verdict;
-import io.siterecovery.failover.core.proof.Replication.Beat;
+import io.siterecovery.failover.core.proof.LossEstimate.Outcome;
 import io.siterecovery.failover.core.proof.Replication.GroupVolume;
+import io.siterecovery.failover.core.proof.Replication.Heartbeat;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -27,7 +27,7 @@ class LossEstimateTest {
     @Test
     void a_planned_failover_loses_nothing_and_lists_each_replica() {
         LossEstimate loss = of(Rule.P, stopped("a1 b1"));
-        assertThat(loss.verdict()).isEqualTo(Verdict.NO_LOSS);
+        assertThat(loss.outcome()).isEqualTo(Outcome.NO_LOSS);
         assertThat(loss.volumes())
                 .containsExactly(
                         "vm-disk (pvc-1): a1 Secondary UpToDate (0 s ago), b1 Secondary UpToDate (0"
@@ -45,10 +45,10 @@ class LossEstimateTest {
         "a1 b1 t1,    C, UNKNOWN"
     })
     void quorum_proves_no_loss_only_if_the_source_could_not_acknowledge_a_write_alone(
-            String nodes, String protocol, Verdict expected) {
+            String nodes, String protocol, Outcome expected) {
         Layout layout = new Layout(nodes).powerOff(POWER_OFF);
         layout.protocol = protocol;
-        assertThat(of(Rule.Q, layout).verdict()).isEqualTo(expected);
+        assertThat(of(Rule.Q, layout).outcome()).isEqualTo(expected);
     }
 
     @Test
@@ -63,16 +63,16 @@ class LossEstimateTest {
     @Test
     void a_source_that_kept_quorum_without_the_target_may_have_written() {
         Layout layout = new Layout("a1 b1 b2:tb").cut().powerOff(POWER_OFF);
-        assertThat(of(Rule.Q, layout).verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(of(Rule.Q, layout).outcome()).isEqualTo(Outcome.UNKNOWN);
         layout.withoutQuorum.add("a1");
-        assertThat(of(Rule.Q, layout).verdict()).isEqualTo(Verdict.NO_LOSS);
+        assertThat(of(Rule.Q, layout).outcome()).isEqualTo(Outcome.NO_LOSS);
     }
 
     @Test
     void a_quorum_with_an_inconsistent_replica_does_not_show_that_nothing_is_lost() {
         Layout layout = new Layout("a1 b1 b2").powerOff(POWER_OFF);
         layout.disks.put("b2", DiskState.INCONSISTENT);
-        assertThat(of(Rule.Q, layout).verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(of(Rule.Q, layout).outcome()).isEqualTo(Outcome.UNKNOWN);
     }
 
     @Test
@@ -82,24 +82,24 @@ class LossEstimateTest {
                         List.of(new GroupVolume("vm", "disk", Optional.empty(), 0, "no PV")),
                         List.of());
         for (Rule rule : List.of(Rule.R, Rule.Q, Rule.F)) {
-            assertThat(LossEstimate.of(rule, unknown, SOURCE, TARGET, NOW).verdict())
-                    .isEqualTo(Verdict.UNKNOWN);
-            assertThat(of(rule, stopped("a1 b1:tb")).verdict()).isEqualTo(Verdict.UNKNOWN);
+            assertThat(LossEstimate.of(rule, unknown, SOURCE, TARGET, NOW).outcome())
+                    .isEqualTo(Outcome.UNKNOWN);
+            assertThat(of(rule, stopped("a1 b1:tb")).outcome()).isEqualTo(Outcome.UNKNOWN);
         }
-        assertThat(of(Rule.Q, stopped("x1 b1 b2")).verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(of(Rule.Q, stopped("x1 b1 b2")).outcome()).isEqualTo(Outcome.UNKNOWN);
     }
 
     @Test
     void a_vm_stopped_while_connected_loses_no_data() {
         Layout layout = stopped("a1 b1");
         layout.protocol = "A";
-        assertThat(of(Rule.R, layout).verdict()).isEqualTo(Verdict.NO_LOSS);
+        assertThat(of(Rule.R, layout).outcome()).isEqualTo(Outcome.NO_LOSS);
     }
 
     @Test
     void a_vm_stopped_while_disconnected_loses_what_the_source_has_counted() {
         LossEstimate loss = of(Rule.R, stopped("a1 b1").cut());
-        assertThat(loss.verdict()).isEqualTo(Verdict.LOSSY);
+        assertThat(loss.outcome()).isEqualTo(Outcome.LOSSY);
         assertThat(loss.bytes()).contains(4608L);
         assertThat(loss.inSyncAt()).contains(NOTICED_AT.minusSeconds(30));
     }
@@ -114,13 +114,13 @@ class LossEstimateTest {
                         layout -> layout.inFlight = null,
                         layout -> layout.lastInSync = null,
                         layout -> layout.cut.remove("a1"),
-                        layout -> layout.beats.put("a1", new Beat.Silent()));
+                        layout -> layout.heartbeats.put("a1", new Heartbeat.Missing()));
         assertThat(doubts)
                 .allSatisfy(
                         doubt -> {
                             Layout layout = stopped("a1 b1").cut();
                             doubt.accept(layout);
-                            assertThat(of(Rule.R, layout).verdict()).isEqualTo(Verdict.UNKNOWN);
+                            assertThat(of(Rule.R, layout).outcome()).isEqualTo(Outcome.UNKNOWN);
                         });
     }
 
@@ -128,24 +128,24 @@ class LossEstimateTest {
     void a_dead_target_node_that_was_connected_proves_nothing() {
         Layout layout = stopped("a1 b1 b2").cut();
         layout.cut.remove("b2");
-        layout.beats.put("b2", new Beat.Silent());
-        assertThat(of(Rule.R, layout).verdict()).isEqualTo(Verdict.LOSSY);
+        layout.heartbeats.put("b2", new Heartbeat.Missing());
+        assertThat(of(Rule.R, layout).outcome()).isEqualTo(Outcome.LOSSY);
     }
 
     @ParameterizedTest
     @CsvSource({"A, UNKNOWN", "C, NO_LOSS"})
     void an_unreachable_source_node_may_have_had_writes_in_flight(
-            String protocol, Verdict expected) {
+            String protocol, Outcome expected) {
         Layout layout = stopped("a1 a2 b1");
         layout.protocol = protocol;
-        layout.beats.put("a2", new Beat.Silent());
-        assertThat(of(Rule.R, layout).verdict()).isEqualTo(expected);
+        layout.heartbeats.put("a2", new Heartbeat.Missing());
+        assertThat(of(Rule.R, layout).outcome()).isEqualTo(expected);
     }
 
     @Test
     void heartbeats_of_a_restarted_agent_do_not_extend_an_old_report() {
         Layout layout = new Layout("a1 b1").powerOff(POWER_OFF);
-        layout.beats.put("a1", new Beat.Heard("run-2", NOW, true));
+        layout.heartbeats.put("a1", new Heartbeat.Received("run-2", NOW, true));
         assertThat(of(Rule.F, layout).inSyncAt()).contains(layout.observedAt.minusSeconds(30));
     }
 

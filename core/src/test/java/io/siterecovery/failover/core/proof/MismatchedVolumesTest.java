@@ -14,16 +14,16 @@ class MismatchedVolumesTest {
         assertThat(of(volume("root", "pvc-1", 0), volume("data", "pvc-2", 0))).isEmpty();
         assertThat(of(volume("root", "pvc-1", 0), volume("root", "pvc-0", 0)))
                 .containsExactly(
-                        "PVC root of VM web leads to volume pvc-1, and to pvc-0 at the other site");
+                        "PVC root of VM web is bound to volume pvc-1 at one site and to pvc-0 at the other");
         assertThat(of(volume("root", "cg-1", 0), volume("root", "cg-1", 1)))
                 .as("volumes of one resource")
                 .containsExactly(
-                        "PVC root of VM web leads to volume cg-1, and to cg-1/1 at the other site");
+                        "PVC root of VM web is bound to volume cg-1 at one site and to cg-1/1 at the other");
     }
 
     private static List<String> of(GroupVolume... volumes) {
         return MismatchedVolumes.of(new Replication(List.of(volumes), List.of())).stream()
-                .map(ProofGap::what)
+                .map(ProofGap::message)
                 .toList();
     }
 

@@ -40,8 +40,8 @@ import io.siterecovery.events.drbd.ReplicationState;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.proof.Replication.Beat;
 import io.siterecovery.failover.core.proof.Replication.GroupVolume;
+import io.siterecovery.failover.core.proof.Replication.Heartbeat;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import java.util.List;
 import java.util.Optional;
@@ -108,7 +108,7 @@ public final class PlannedProofRows {
                         Fault.RUNNING,
                         to(S, client("c1", CONNECTED, Role.PRIMARY)),
                         T,
-                        heard(client(SOURCE, "c1"), new Beat.Silent(), 100)));
+                        heard(client(SOURCE, "c1"), new Heartbeat.Missing(), 100)));
     }
 
     private static List<Row> lasting() {
@@ -166,17 +166,25 @@ public final class PlannedProofRows {
                         Fault.LASTING,
                         S,
                         with(T, x -> suspended(x, "no", true))),
-                row("source agent silent", Fault.LASTING, heard(S, new Beat.Silent(), 100), T),
-                row("target agent silent", Fault.LASTING, S, heard(T, new Beat.Silent(), 200)),
+                row(
+                        "source agent silent",
+                        Fault.LASTING,
+                        heard(S, new Heartbeat.Missing(), 100),
+                        T),
+                row(
+                        "target agent silent",
+                        Fault.LASTING,
+                        S,
+                        heard(T, new Heartbeat.Missing(), 200)),
                 row(
                         "stream not complete",
                         Fault.LASTING,
-                        heard(S, new Beat.Heard("run-1", NOW, false), 100),
+                        heard(S, new Heartbeat.Received("run-1", NOW, false), 100),
                         T),
                 row(
                         "state of an earlier run",
                         Fault.LASTING,
-                        heard(S, new Beat.Heard("run-2", NOW, true), 100),
+                        heard(S, new Heartbeat.Received("run-2", NOW, true), 100),
                         T),
                 row("source has not reported", Fault.LASTING, T),
                 row("target has not reported", Fault.LASTING, S),
@@ -199,24 +207,24 @@ public final class PlannedProofRows {
                 row(
                         "beat too old",
                         Fault.TOO_EARLY,
-                        heard(S, new Beat.Heard("run-1", NOW.minusMillis(3001), true), 100),
+                        heard(S, new Heartbeat.Received("run-1", NOW.minusMillis(3001), true), 100),
                         T),
                 row(
                         "source said it before Close",
                         Fault.TOO_EARLY,
-                        heard(S, new Beat.Heard("run-1", NOW, true), 99),
+                        heard(S, new Heartbeat.Received("run-1", NOW, true), 99),
                         T),
                 row(
                         "target said it before Close",
                         Fault.TOO_EARLY,
                         S,
-                        heard(T, new Beat.Heard("run-1", NOW, true), 199)));
+                        heard(T, new Heartbeat.Received("run-1", NOW, true), 199)));
     }
 
     private static List<Row> asLinstorMakesThem() {
         Peer near = client("c1", CONNECTED, Role.SECONDARY);
         Peer far = client("c1", CONNECTING, Role.UNKNOWN);
-        NodeReport silent = heard(client(TARGET, "c1"), new Beat.Silent(), -1);
+        NodeReport silent = heard(client(TARGET, "c1"), new Heartbeat.Missing(), -1);
         return List.of(
                 row("nothing but two replicas", Fault.NONE, S, T),
                 row("a tie-breaker at the target", Fault.NONE, to(S, near), to(T, near), silent),
@@ -295,7 +303,7 @@ public final class PlannedProofRows {
                 cluster.equals(SOURCE) ? "site1" : "site2",
                 node,
                 volume(peers(sound, List.of(first, second)), none),
-                new Beat.Heard("run-1", NOW, true),
+                new Heartbeat.Received("run-1", NOW, true),
                 100);
     }
 
@@ -354,8 +362,8 @@ public final class PlannedProofRows {
         return new Volume(0, Word.of(UP_TO_DATE), true, open, 1L, pending);
     }
 
-    private static NodeReport heard(NodeReport r, Beat beat, long through) {
-        return new NodeReport(r.cluster(), r.siteId(), r.node(), r.state(), beat, through);
+    private static NodeReport heard(NodeReport r, Heartbeat heartbeat, long through) {
+        return new NodeReport(r.cluster(), r.siteId(), r.node(), r.state(), heartbeat, through);
     }
 
     private PlannedProofRows() {}

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.siterecovery.failover.core.proof.PlannedProofRows.Fault;
 import io.siterecovery.failover.core.proof.PlannedProofRows.Row;
 import io.siterecovery.failover.core.proof.Replication.GroupVolume;
+import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -43,7 +44,11 @@ class PlannedProofTest {
                         List.of(new GroupVolume("vm", "data", Optional.empty(), 0, "no PV")),
                         List.of());
         assertThat(missing(r, ALL_GONE))
-                .containsExactly(new ProofGap(Set.of("vm"), "disk data of VM vm: no PV", false));
+                .containsExactly(
+                        new ProofGap(
+                                Set.of("vm"),
+                                new ReplicaIssue.UnresolvedDisk("disk data of VM vm", "no PV"),
+                                false));
     }
 
     @Test
@@ -62,6 +67,6 @@ class PlannedProofTest {
     }
 
     private static List<ProofGap> missing(Replication r, Optional<SourceInspection> inspection) {
-        return PlannedProof.lacks(r, SOURCE, TARGET, CLOSED_AT, inspection, NOW);
+        return PlannedProof.gaps(r, SOURCE, TARGET, CLOSED_AT, inspection, NOW);
     }
 }

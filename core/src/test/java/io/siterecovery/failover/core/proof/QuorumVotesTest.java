@@ -14,7 +14,7 @@ import io.siterecovery.events.drbd.ReplicationState;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.core.Fixtures;
-import io.siterecovery.failover.core.proof.Replication.Beat;
+import io.siterecovery.failover.core.proof.Replication.Heartbeat;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import java.util.Arrays;
 import java.util.List;
@@ -43,7 +43,12 @@ class QuorumVotesTest {
         state = Fixtures.peers(Fixtures.volume(state, own), peers);
         NodeReport report =
                 new NodeReport(
-                        SOURCE, "site", field[0], state, new Beat.Heard("run-1", NOW, true), 0);
+                        SOURCE,
+                        "site",
+                        field[0],
+                        state,
+                        new Heartbeat.Received("run-1", NOW, true),
+                        0);
 
         QuorumVotes votes = QuorumVotes.of(report, List.of(report));
 

@@ -76,7 +76,7 @@ class ResyncTest {
         assertThat(new Resync(0, Optional.of(Duration.ofDays(3))).rounded())
                 .isEqualTo(new Resync(0, Optional.of(Duration.ofDays(4))));
         assertThat(new Resync(1, Optional.empty()).rounded().described())
-                .isEqualTo("1 B left, no estimate yet: DRBD has measured no speed");
+                .isEqualTo("1 B left, no time estimate yet");
     }
 
     private static Optional<Resync> of(Instant now, NodeReport... reports) {

@@ -68,8 +68,8 @@ class SplitBrainRepairTest {
                         there.siteId(),
                         there.node(),
                         role(there.state(), Role.PRIMARY),
-                        there.beat(),
-                        there.seenThrough());
+                        there.heartbeat(),
+                        there.acknowledgedOffset());
         assertThat(commands(replication(source(), used), SOURCE))
                 .containsExactly(N1_YIELDS, "on n2: drbdadm connect pvc-1:n1");
     }
@@ -126,7 +126,7 @@ class SplitBrainRepairTest {
                         List.of(
                                 peer(first, toOne, Role.UNKNOWN, 0L),
                                 peer(second, toOther, Role.UNKNOWN, 0L))),
-                sourceReport().beat(),
+                sourceReport().heartbeat(),
                 100);
     }
 

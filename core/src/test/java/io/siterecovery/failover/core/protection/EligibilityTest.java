@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import io.siterecovery.failover.core.protection.Eligibility.Claim;
 import io.siterecovery.failover.core.protection.Eligibility.Planned;
 import io.siterecovery.failover.core.protection.Eligibility.Policy;
+import io.siterecovery.failover.core.protection.Eligibility.Pvc;
 import io.siterecovery.failover.core.protection.Eligibility.Subject;
 import io.siterecovery.model.DrbdReplicationPolicySpec;
 import io.siterecovery.model.DrbdReplicationPolicySpec.ClassMapping;
@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Each message names the VM, claim or class, and the remedy. */
+/** Each message names the VM, PVC or class, and the remedy. */
 class EligibilityTest {
 
     private static final String VM =
@@ -43,14 +43,14 @@ class EligibilityTest {
     private Optional<String> source = Optional.of("cluster1");
     private boolean namespaceIsOurs = true;
     private Optional<String> taken = Optional.empty();
-    private final Map<String, Claim> claims =
+    private final Map<String, Pvc> claims =
             new HashMap<>(Map.of("web-disk", claim("Bound", "rbd", Optional.empty())));
     private Set<String> targetClasses = Set.of("rbd-dr");
     private boolean hasPolicy = true;
 
     @Test
     void plans_each_disk_for_both_clusters() {
-        Eligibility.Answer answer = answer();
+        Eligibility.Result answer = answer();
         assertThat(answer.faults()).isEmpty();
         Planned disk = Objects.requireNonNull(answer.volumes().get("web-disk"));
         assertThat(disk.here().sourcePVC()).isEqualTo("web-disk");
@@ -65,7 +65,7 @@ class EligibilityTest {
     @Test
     void the_cluster_namespace_and_vm_of_a_request_must_exist() {
         source = Optional.empty();
-        assertThat(fault()).contains("sourceCluster cluster1 is no cluster of this deployment");
+        assertThat(fault()).contains("sourceCluster cluster1 is not a cluster of this deployment");
         source = Optional.of("cluster1");
         namespaceIsOurs = false;
         assertThat(fault()).contains("namespace production").contains("spec.namespaces");
@@ -77,7 +77,7 @@ class EligibilityTest {
     }
 
     @Test
-    void a_policy_has_to_map_the_class_of_each_claim() {
+    void a_policy_must_map_the_class_of_each_pvc() {
         hasPolicy = false;
         assertThat(fault()).contains("there is no DRBDReplicationPolicy").contains("create one");
         hasPolicy = true;
@@ -103,12 +103,12 @@ class EligibilityTest {
         vm = VM.replace("disk: {bus: virtio}", "lun: {bus: scsi}");
         assertThat(fault()).contains("PVC web-disk for VM web: is a LUN").contains("attach it");
         vm = VM.replace("disk: {bus: virtio}", "disk: {}, shareable: true");
-        assertThat(fault()).contains("is shareable").contains("a disk of its own");
+        assertThat(fault()).contains("is shareable").contains("a dedicated disk");
         vm = VM.replace("claimName: web-disk", "claimName: web-disk, hotpluggable: true");
         assertThat(fault()).contains("is hot-plugged").contains("virtctl removevolume");
         vm = VM;
         claims.put("web-disk", claim("Bound", "rbd", Optional.of("db")));
-        assertThat(fault()).contains("is also a disk of VM db");
+        assertThat(fault()).contains("is also used by VM db");
         claims.put("web-disk", claim("Pending", "rbd", Optional.empty()));
         assertThat(fault()).contains("is Pending, not Bound; start the VM once");
         claims.clear();
@@ -123,7 +123,7 @@ class EligibilityTest {
     }
 
     @Test
-    void all_faults_are_told_at_once() {
+    void all_errors_are_reported_at_once() {
         taken = Optional.of("VM web belongs to protection group a");
         endpoint = "10.0.0.1:80";
         claims.put("web-disk", claim("Bound", "other", Optional.empty()));
@@ -135,7 +135,7 @@ class EligibilityTest {
         return answer().faults().getFirst();
     }
 
-    private Eligibility.Answer answer() {
+    private Eligibility.Result answer() {
         DrbdReplicationPolicySpec policy =
                 new DrbdReplicationPolicySpec(
                         "C",
@@ -155,8 +155,8 @@ class EligibilityTest {
                 hasPolicy ? List.of(new Policy("policy", policy)) : List.of());
     }
 
-    private static Claim claim(String phase, String storageClass, Optional<String> user) {
-        return new Claim(phase, storageClass, "Block", 5, false, user);
+    private static Pvc claim(String phase, String storageClass, Optional<String> user) {
+        return new Pvc(phase, storageClass, "Block", 5, false, user);
     }
 
     private static JsonNode yaml(String text) {

@@ -149,7 +149,7 @@ final class ProtectionModel {
                 open = false;
             }
             case ProtectionStep.RemoveFinalizer() -> gone = deleting;
-            case ProtectionStep.Rest _ -> {}
+            case ProtectionStep.Wait _ -> {}
         }
     }
 
@@ -172,7 +172,7 @@ final class ProtectionModel {
         vmVersion++;
     }
 
-    /** KubeVirt follows the VM's spec, and a closed frontend claim cannot be attached. */
+    /** KubeVirt follows the VM's spec, and a closed frontend PVC cannot be attached. */
     void guestFollows() {
         if (halted) {
             guest = false;
@@ -194,7 +194,7 @@ final class ProtectionModel {
         return use == Use.OWN ? Use.OWN : Use.BACKING;
     }
 
-    /** The operator reads only the present spec, and never closes claims that a VM uses. */
+    /** The operator reads only the present spec, and never closes PVCs that a VM uses. */
     void operatorActs() {
         if (spec == null || !operatorAnswers) {
             return;

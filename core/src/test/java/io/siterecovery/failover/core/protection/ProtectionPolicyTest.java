@@ -53,7 +53,8 @@ class ProtectionPolicyTest {
     }
 
     @Test
-    void the_vm_has_its_own_disks_again_if_the_operator_is_silent_while_it_is_stopped() {
+    void
+            rolls_back_to_the_original_disks_if_the_operator_stops_reporting_while_the_vm_is_stopped() {
         until("CuttingOver");
         world.operatorAnswers = false;
         for (int i = 0; i < 40; i++) {
@@ -63,8 +64,8 @@ class ProtectionPolicyTest {
         }
         assertThat(world.status.phase()).isEqualTo("Failed");
         assertThat(world.status.message())
-                .contains("did not open the frontend claims within 5 minutes")
-                .contains("delete this request");
+                .contains("did not open the frontend PVCs within 5 minutes")
+                .contains("delete and recreate this ProtectionRequest");
         assertThat(world.guest).isTrue();
         assertThat(world.use).isEqualTo(Use.OWN);
     }
@@ -87,7 +88,7 @@ class ProtectionPolicyTest {
     }
 
     @Test
-    void a_stalled_copy_says_what_to_look_at_and_leaves_the_vm_alone() {
+    void a_stalled_sync_reports_what_to_check_and_leaves_the_vm_alone() {
         until("CreatingDRBD");
         world.operatorAnswers = false;
         for (int i = 0; i < 40; i++) {
@@ -97,7 +98,7 @@ class ProtectionPolicyTest {
         assertThat(world.status.phase()).isEqualTo("Syncing");
         assertThat(world.status.message())
                 .contains("DRBD Operator on cluster1")
-                .contains("runs on");
+                .contains("is not affected");
         assertThat(world.guest).isTrue();
     }
 
@@ -109,7 +110,7 @@ class ProtectionPolicyTest {
         assertThat(world.status.phase()).isEqualTo("Syncing");
         assertThat(world.status.message())
                 .contains("check ports 7000 to 7999 between them")
-                .contains("runs on as before");
+                .contains("is not affected");
         assertThat(world.guest).isTrue();
         world.settle();
         assertThat(world.status.phase()).isEqualTo("Protected");
@@ -122,16 +123,18 @@ class ProtectionPolicyTest {
         pass(Duration.ofSeconds(45));
         assertThat(world.guest).isTrue();
         assertThat(world.use).isEqualTo(Use.OWN);
-        assertThat(world.status.message()).contains("check ports").contains("delete this request");
+        assertThat(world.status.message())
+                .contains("check ports")
+                .contains("delete and recreate this ProtectionRequest");
     }
 
     @Test
-    void a_protected_vm_says_that_its_writes_do_not_reach_the_other_cluster() {
+    void a_protected_vm_reports_interrupted_replication() {
         world.settle();
-        assertThat(world.status.message()).contains("every write is replicated");
+        assertThat(world.status.message()).contains("all writes are replicated");
         world.connected = false;
         pass(Duration.ofSeconds(3));
-        assertThat(world.status.message()).contains("check ports").doesNotContain("every write");
+        assertThat(world.status.message()).contains("check ports").doesNotContain("all writes");
     }
 
     /** The other cluster may never come back. */

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.failover.core.deletion.DeletionReason;
-import io.siterecovery.failover.core.request.RequestPolicy.Place;
+import io.siterecovery.failover.core.request.RequestPolicy.ObjectRef;
 import io.siterecovery.failover.core.request.RequestPolicy.Step;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
@@ -22,10 +22,10 @@ import org.junit.jupiter.api.Test;
 class RequestPolicyTest {
 
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
-    private static final Place REQUEST =
-            new Place("cluster1", ResourceKind.FAILOVER, "production", "fo");
-    private static final Place OPERATION =
-            new Place("quorum", ResourceKind.FAILOVER, "dr-prod", "cluster1.production.fo");
+    private static final ObjectRef REQUEST =
+            new ObjectRef("cluster1", ResourceKind.FAILOVER, "production", "fo");
+    private static final ObjectRef OPERATION =
+            new ObjectRef("quorum", ResourceKind.FAILOVER, "dr-prod", "cluster1.production.fo");
     private static final String RUNNING = "{\"step\": \"StoppingVMs\"}";
     private static final String ENDED =
             "{\"state\": \"Failed\", \"operation\": {\"group\": \"g\"}}";
@@ -33,10 +33,10 @@ class RequestPolicyTest {
 
     @Test
     void a_request_is_held_and_then_becomes_an_operation_once() {
-        assertThat(step(request(NONE), null)).isInstanceOf(Step.Hold.class);
+        assertThat(step(request(NONE), null)).isInstanceOf(Step.AddFinalizer.class);
         assertThat(step(held(request(NONE)), null))
                 .isInstanceOfSatisfying(
-                        Step.Make.class,
+                        Step.Create.class,
                         m -> {
                             assertThat(m.at()).isEqualTo(OPERATION);
                             assertThat(m.annotations())
@@ -53,13 +53,13 @@ class RequestPolicyTest {
     @Test
     void a_request_moves_a_group_of_its_own_namespace_and_no_other() {
         CustomResourceFact own = naming("production");
-        assertThat(step(held(own), null)).isInstanceOf(Step.Make.class);
+        assertThat(step(held(own), null)).isInstanceOf(Step.Create.class);
         assertThat(step(naming("payroll"), null))
                 .isInstanceOfSatisfying(
                         Step.Refuse.class,
                         r -> {
                             assertThat(r.reason()).isEqualTo("OtherNamespace");
-                            assertThat(r.message()).contains("make this one in payroll", "dr-prod");
+                            assertThat(r.message()).contains("create it in payroll", "dr-prod");
                         });
         assertThat(step(naming("dr-prod"), null)).isInstanceOf(Step.Refuse.class);
     }
@@ -80,7 +80,7 @@ class RequestPolicyTest {
         assertThat(step(restored, null))
                 .isInstanceOfSatisfying(
                         Step.Refuse.class,
-                        r -> assertThat(r.message()).contains("make a new Failover", "restored"));
+                        r -> assertThat(r.message()).contains("create a new Failover", "restored"));
         CustomResourceFact own =
                 fact(
                         "request",
@@ -89,7 +89,7 @@ class RequestPolicyTest {
                         NONE,
                         false,
                         Map.of(ApiGroups.TAKEN_ON, "request"));
-        assertThat(step(own, null)).isInstanceOf(Step.Hold.class);
+        assertThat(step(own, null)).isInstanceOf(Step.AddFinalizer.class);
     }
 
     @Test
@@ -114,7 +114,7 @@ class RequestPolicyTest {
 
     @Test
     void a_request_whose_operation_could_not_have_its_name_is_refused() {
-        assertThat(named(233)).isInstanceOf(Step.Hold.class);
+        assertThat(named(233)).isInstanceOf(Step.AddFinalizer.class);
         assertThat(named(234))
                 .isInstanceOfSatisfying(
                         Step.Refuse.class,
@@ -124,9 +124,9 @@ class RequestPolicyTest {
     private static Step named(int length) {
         String name = "n".repeat(length);
         return RequestPolicy.request(
-                new Place(REQUEST.cluster(), REQUEST.kind(), REQUEST.namespace(), name),
+                new ObjectRef(REQUEST.cluster(), REQUEST.kind(), REQUEST.namespace(), name),
                 request(NONE),
-                new Place(
+                new ObjectRef(
                         OPERATION.cluster(),
                         OPERATION.kind(),
                         OPERATION.namespace(),
@@ -148,7 +148,7 @@ class RequestPolicyTest {
     void it_is_kept_while_its_operation_runs_and_let_go_when_that_has_ended() {
         CustomResourceFact mirrored =
                 request("{\"step\": \"StoppingVMs\", \"observedGeneration\": 1}");
-        assertThat(step(mirrored, operation(RUNNING))).isInstanceOf(Step.Hold.class);
+        assertThat(step(mirrored, operation(RUNNING))).isInstanceOf(Step.AddFinalizer.class);
         assertThat(step(held(mirrored), operation(RUNNING))).isEqualTo(new Step.Nothing());
         assertThat(step(held(mirrored), operation(ENDED))).isInstanceOf(Step.Mirror.class);
         CustomResourceFact told = request("{\"state\": \"Failed\", \"observedGeneration\": 1}");
@@ -244,7 +244,7 @@ class RequestPolicyTest {
     private static Step withoutAlias(String seal) {
         Map<String, String> marks = Map.of(ApiGroups.ALIAS_OF, "alias", ApiGroups.SEAL, seal);
         return RequestPolicy.alias(
-                new Place("cluster1", ResourceKind.ALIAS_FAILOVER, "production", "fo"),
+                new ObjectRef("cluster1", ResourceKind.ALIAS_FAILOVER, "production", "fo"),
                 Optional.empty(),
                 REQUEST,
                 Optional.of(fact("twin", List.of(), null, NONE, false, marks)),

@@ -17,14 +17,14 @@ import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
 import io.siterecovery.events.drbd.Word;
-import io.siterecovery.failover.core.ownership.Claim;
+import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.proof.Replication;
 import io.siterecovery.failover.core.proof.Replication.GroupVolume;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.core.taint.TaintSafety.Instance;
 import io.siterecovery.failover.core.taint.TaintSafety.SiteNode;
-import io.siterecovery.failover.core.taint.Taints.Asked;
+import io.siterecovery.failover.core.taint.Taints.Check;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -34,7 +34,7 @@ class TaintSafetyTest {
 
     private static final String LOST = "drbd.linbit.com/lost-quorum";
     private static final NodeTaint TAINT = new NodeTaint("n2", LOST);
-    private static final Taints TAINTED = Taints.seen(List.of(TAINT));
+    private static final Taints TAINTED = Taints.observed(List.of(TAINT));
     private static final TaintRemovalPlan BEGUN = TaintRemovalPlan.until(NOW.plusSeconds(30));
     private static final GroupId NEIGHBOUR = new GroupId("production", "database");
     private static final GroupId ELSEWHERE = new GroupId("default", "shop");
@@ -56,7 +56,7 @@ class TaintSafetyTest {
     @Test
     void a_vm_that_runs_at_the_target_needs_no_taint_removed() {
         assertThat(
-                        TaintSafety.inTheWay(
+                        TaintSafety.blocking(
                                 replication, TARGET, List.of(node("n2", LOST)), Set.of("vm")))
                 .isEmpty();
     }
@@ -116,8 +116,8 @@ class TaintSafetyTest {
                         new Instance(Optional.of("n2"), Optional.empty(), Optional.empty()));
         assertThat(whom).isEqualTo(new AffectedGroups(Set.of(NEIGHBOUR, ELSEWHERE), 2));
         assertThat(whom.described("production"))
-                .isEqualTo("default/shop, database and 2 of other deployments");
-        assertThat(OTHERS.described("production")).isEqualTo("2 of other deployments");
+                .isEqualTo("default/shop, database and 2 groups of other deployments");
+        assertThat(OTHERS.described("production")).isEqualTo("2 groups of other deployments");
     }
 
     @Test
@@ -179,14 +179,14 @@ class TaintSafetyTest {
                         replication(sourceReport(), silent()))) {
             TaintRemovalPlan next = next(BEGUN, TAINTED, not, true);
             assertThat(next.removed()).isEmpty();
-            assertThat(next.waitsFor()).contains("may write there", TAINT.toString());
+            assertThat(next.waitsFor()).contains("as writable", TAINT.toString());
             assertThat(TaintSafety.ready(TAINTED, not, TARGET, NOW)).isEmpty();
         }
     }
 
     @Test
     void others_are_waited_for_by_name_and_passed_over_only_by_force_and_on_record() {
-        Taints asked = TAINTED.answered(Optional.of(new Asked(NOW, of(NEIGHBOUR))));
+        Taints asked = TAINTED.withCheck(Optional.of(new Check(NOW, of(NEIGHBOUR))));
         TaintRemovalPlan waits = next(BEGUN, asked, replication, false);
         assertThat(waits.waitsFor()).contains("other Protection Groups", "database");
         assertThat(waits.despite()).isEmpty();
@@ -207,23 +207,23 @@ class TaintSafetyTest {
     @Test
     void another_deployments_vms_are_never_passed_over() {
         AffectedGroups both = new AffectedGroups(Set.of(NEIGHBOUR), 1);
-        Taints asked = TAINTED.answered(Optional.of(new Asked(NOW, both)));
+        Taints asked = TAINTED.withCheck(Optional.of(new Check(NOW, both)));
         TaintRemovalPlan forced = next(BEGUN, asked, replication, true);
         assertThat(forced.despite()).isEmpty();
-        assertThat(forced.waitsFor()).contains("database and 1 of other deployments");
+        assertThat(forced.waitsFor()).contains("database and 1 group of another deployment");
         assertThat(TaintSafety.mayRemove(both, forced)).isFalse();
     }
 
     @Test
     void affected_groups_are_read_again_after_a_second() {
-        Taints asked = TAINTED.answered(Optional.of(new Asked(NOW, OTHERS)));
-        assertThat(TaintSafety.asks(TAINTED, BEGUN, NOW)).isTrue();
-        assertThat(TaintSafety.asks(asked, BEGUN, NOW.plusMillis(999))).isFalse();
-        assertThat(TaintSafety.asks(asked, BEGUN, NOW.plusMillis(1000))).isTrue();
+        Taints asked = TAINTED.withCheck(Optional.of(new Check(NOW, OTHERS)));
+        assertThat(TaintSafety.shouldCheck(TAINTED, BEGUN, NOW)).isTrue();
+        assertThat(TaintSafety.shouldCheck(asked, BEGUN, NOW.plusMillis(999))).isFalse();
+        assertThat(TaintSafety.shouldCheck(asked, BEGUN, NOW.plusMillis(1000))).isTrue();
     }
 
     private static List<NodeTaint> inTheWay(Replication replication, SiteNode... nodes) {
-        return TaintSafety.inTheWay(replication, TARGET, List.of(nodes), Set.of());
+        return TaintSafety.blocking(replication, TARGET, List.of(nodes), Set.of());
     }
 
     private static SiteNode node(String name, String... taints) {
@@ -233,7 +233,12 @@ class TaintSafetyTest {
     private static NodeReport on(String node, String resource) {
         NodeReport r = targetReport();
         return new NodeReport(
-                r.cluster(), r.siteId(), node, named(node, resource), r.beat(), r.seenThrough());
+                r.cluster(),
+                r.siteId(),
+                node,
+                named(node, resource),
+                r.heartbeat(),
+                r.acknowledgedOffset());
     }
 
     private static DrbdResourceState named(String node, String resource) {
@@ -269,8 +274,8 @@ class TaintSafetyTest {
                 r.siteId(),
                 r.node(),
                 r.state(),
-                new Replication.Beat.Silent(),
-                r.seenThrough());
+                new Replication.Heartbeat.Missing(),
+                r.acknowledgedOffset());
     }
 
     private static AffectedGroups of(GroupId... groups) {
@@ -278,12 +283,12 @@ class TaintSafetyTest {
     }
 
     private static AffectedGroups bystanders(Set<GroupId> carried, Instance... found) {
-        return TaintSafety.bystanders(
+        return TaintSafety.affectedGroups(
                 "prod", GROUP, Set.of("n2"), List.of(found), Set.of(), carried::contains);
     }
 
     private static AffectedGroups moving(Set<GroupId> underWay, Set<GroupId> carried) {
-        return TaintSafety.bystanders(
+        return TaintSafety.affectedGroups(
                 "prod", GROUP, Set.of("n2"), List.of(), underWay, carried::contains);
     }
 
@@ -291,8 +296,8 @@ class TaintSafetyTest {
         return new Instance(Optional.of(node), claim(claim), Optional.empty());
     }
 
-    private static Optional<Claim> claim(String text) {
-        return Claim.parse(text);
+    private static Optional<FencingToken> claim(String text) {
+        return FencingToken.parse(text);
     }
 
     private static TaintRemovalPlan next(
@@ -303,7 +308,7 @@ class TaintSafetyTest {
     /** Nodes of the source may have the same names as those of the target. */
     @Test
     void the_sources_nodes_are_never_touched() {
-        assertThat(TaintSafety.inTheWay(replication, SOURCE, List.of(node("n2", LOST)), Set.of()))
+        assertThat(TaintSafety.blocking(replication, SOURCE, List.of(node("n2", LOST)), Set.of()))
                 .isEmpty();
     }
 }

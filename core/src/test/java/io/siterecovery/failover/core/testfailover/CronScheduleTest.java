@@ -60,18 +60,18 @@ class CronScheduleTest {
             delimiter = '|',
             textBlock =
                     """
-                    0 3 1 *      | UTC            | cron has 4 fields; it needs five
-                    60 3 1 * *   | UTC            | cron: "60" is no minute; it takes 0 to 59
-                    0 25 1 * *   | UTC            | cron: "25" is no hour; it takes 0 to 23
-                    0 3 0 * *    | UTC            | cron: "0" is no day of the month; it takes 1 to 31
-                    0 3 1 13 *   | UTC            | cron: "13" is no month; it takes 1 to 12
-                    0 3 1 * MOO  | UTC            | cron: "MOO" is no day of the week; it takes 0 to 7
-                    0 5-3 1 * *  | UTC            | cron: "5-3" is no hour
-                    */0 3 1 * *  | UTC            | cron: "*/0" is no minute
-                    0 1,,2 1 * * | UTC            | cron: "" is no hour
-                    0 1-2-3 1 * *| UTC            | cron: "1-2-3" is no hour
-                    0 3 30 2 *   | UTC            | cron: no month in "2" has a day in "30"
-                    0 3 1 * *    | Europe/Berln   | timeZone: there is no "Europe/Berln"
+                    0 3 1 *      | UTC            | cron has 4 fields, expected 5
+                    60 3 1 * *   | UTC            | cron: "60" is not a valid minute; use 0 to 59
+                    0 25 1 * *   | UTC            | cron: "25" is not a valid hour; use 0 to 23
+                    0 3 0 * *    | UTC            | cron: "0" is not a valid day of the month; use 1 to 31
+                    0 3 1 13 *   | UTC            | cron: "13" is not a valid month; use 1 to 12
+                    0 3 1 * MOO  | UTC            | cron: "MOO" is not a valid day of the week; use 0 to 7
+                    0 5-3 1 * *  | UTC            | cron: "5-3" is not a valid hour
+                    */0 3 1 * *  | UTC            | cron: "*/0" is not a valid minute
+                    0 1,,2 1 * * | UTC            | cron: "" is not a valid hour
+                    0 1-2-3 1 * *| UTC            | cron: "1-2-3" is not a valid hour
+                    0 3 30 2 *   | UTC            | cron: the schedule never runs, because day "30" does not occur in month "2"
+                    0 3 1 * *    | Europe/Berln   | timeZone: unknown time zone "Europe/Berln"
                     """)
     void a_fault_is_named_with_what_the_field_takes(String cron, String zone, String fault) {
         assertThatThrownBy(() -> CronSchedule.parse(cron, zone))

@@ -76,8 +76,8 @@ class IsolationCheckTest {
         TestFailoverStatus started =
                 IsolationCheck.next(BEGUN, open, new TestIsolation("Warn", null), NOW);
 
-        assertThat(TestVerdict.of(started, Optional.empty(), NOW).message())
-                .endsWith("warning: the test's namespace is not isolated: why");
+        assertThat(TestEvaluation.of(started, Optional.empty(), NOW).message())
+                .endsWith("warning: the test namespace is not isolated: why");
     }
 
     @ParameterizedTest

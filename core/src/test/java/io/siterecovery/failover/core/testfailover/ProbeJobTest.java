@@ -107,10 +107,10 @@ class ProbeJobTest {
     }
 
     @Test
-    void the_pods_last_words_are_one_short_line() throws IOException {
+    void pod_output_is_reduced_to_one_short_line() throws IOException {
         assertThat(said("{'terminated': {'exitCode': 2, 'message': ' a\\u001b[1m\\nb '}}"))
                 .isEqualTo("a [1m b");
-        assertThat(said("{'terminated': {'exitCode': 2}}")).isEqualTo("ended with code 2");
+        assertThat(said("{'terminated': {'exitCode': 2}}")).isEqualTo("exited with code 2");
         assertThat(said("{'waiting': {'reason': 'ImagePullBackOff'}}"))
                 .isEqualTo("ImagePullBackOff");
         assertThat(said("{'terminated': {'message': '" + "x".repeat(2000) + "'}}")).hasSize(500);
@@ -125,7 +125,7 @@ class ProbeJobTest {
 
     private static String said(String state) throws IOException {
         String pod = "{'status': {'containerStatuses': [{'state': %s}]}}".formatted(state);
-        return ProbeJob.said(new ObjectMapper().readTree(pod.replace('\'', '"')));
+        return ProbeJob.output(new ObjectMapper().readTree(pod.replace('\'', '"')));
     }
 
     /** Writes of production must not be suspended for a test that cannot succeed. */
@@ -134,7 +134,7 @@ class ProbeJobTest {
         Probe shop = new Probe("shop", "web", new Tcp(80), null, null, null, null);
         assertThat(ProbeJob.withoutVm(List.of(shop), Set.of("web"))).isEmpty();
         assertThat(ProbeJob.withoutVm(List.of(shop), Set.of("db", "app")))
-                .contains("probe shop: the group has no VM web; it has app, db");
+                .contains("probe shop: VM web is not a member of the group (members: app, db)");
     }
 
     private static Probe tcp(int port) {

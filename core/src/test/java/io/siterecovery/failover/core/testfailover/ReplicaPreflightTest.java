@@ -34,7 +34,7 @@ class ReplicaPreflightTest {
     }
 
     @Test
-    void takes_the_wished_class_if_it_fits_the_disks_driver() {
+    void uses_the_requested_class_if_it_matches_the_disks_driver() {
         List<SnapshotClass> all = List.of(CEPH, KEPT, OTHER, USUAL);
         assertThat(ReplicaPreflight.choose(all, "rbd", "ceph")).contains(CEPH);
         assertThat(ReplicaPreflight.choose(all, "rbd", "other")).contains(USUAL);

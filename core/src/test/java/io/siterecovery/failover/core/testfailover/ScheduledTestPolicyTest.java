@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.testfailover.ScheduledTestPolicy.Made;
+import io.siterecovery.failover.core.testfailover.ScheduledTestPolicy.ScheduledTest;
 import io.siterecovery.failover.core.testfailover.ScheduledTestPolicy.Step;
 import io.siterecovery.model.ProtectionGroupSpec.TestSchedule;
 import java.time.Duration;
@@ -19,7 +19,7 @@ class ScheduledTestPolicyTest {
     private static final Instant DUE = Instant.parse("2026-12-01T03:00:00Z");
     private static final GroupId GROUP = new GroupId("default", "web");
 
-    private final List<Made> made = new ArrayList<>();
+    private final List<ScheduledTest> made = new ArrayList<>();
     private Set<String> ended = Set.of();
     private Instant since = Instant.EPOCH;
 
@@ -29,12 +29,12 @@ class ScheduledTestPolicyTest {
         assertThat(at(DUE).due()).contains(DUE);
         assertThat(at(DUE.plus(Duration.ofMinutes(59))).due()).contains(DUE);
         assertThat(at(DUE.plus(Duration.ofHours(1))).due()).as("the window is over").isEmpty();
-        made.add(new Made(ScheduledTestPolicy.name(GROUP, DUE), DUE, false));
+        made.add(new ScheduledTest(ScheduledTestPolicy.name(GROUP, DUE), DUE, false));
         assertThat(at(DUE).due()).isEmpty();
     }
 
     @Test
-    void one_that_people_deleted_after_its_end_is_not_made_again() {
+    void a_finished_test_that_a_user_deleted_is_not_recreated() {
         ended = Set.of("default.web-20261201-0300");
         assertThat(at(DUE).due()).isEmpty();
     }
@@ -48,13 +48,15 @@ class ScheduledTestPolicyTest {
     @Test
     void only_the_last_ones_that_are_over_are_kept() {
         for (int month = 1; month <= 4; month++) {
-            made.add(new Made("t" + month, DUE.minus(Duration.ofDays(30L * month)), month != 1));
+            made.add(
+                    new ScheduledTest(
+                            "t" + month, DUE.minus(Duration.ofDays(30L * month)), month != 1));
         }
         assertThat(at(DUE).surplus()).containsExactly("t4");
     }
 
     @Test
-    void it_looks_again_at_the_next_time_or_twice_a_day() {
+    void requeues_at_the_next_scheduled_time_or_after_twelve_hours() {
         assertThat(at(DUE.minusSeconds(60)).until()).isEqualTo(DUE);
         assertThat(at(DUE).until()).isEqualTo(DUE.plus(Duration.ofHours(12)));
     }

@@ -57,7 +57,7 @@ class SnapshotPreflightTest {
         online.remove("dr-1");
         assertThat(judge().refusals())
                 .containsExactly(
-                        "disk data-claim (data) has no usable replica on the test's cluster:"
+                        "disk data-claim (data) has no usable replica on the test cluster:"
                                 + " dr-1 is offline, dr-2 is not UpToDate");
     }
 
@@ -75,7 +75,7 @@ class SnapshotPreflightTest {
         assertThat(judge().refusals())
                 .containsExactly(
                         "disk data-claim (data) is being resized",
-                        "disk root-claim (root): another snapshot of it is being taken");
+                        "disk root-claim (root): another snapshot is in progress");
     }
 
     @Test
@@ -140,7 +140,7 @@ class SnapshotPreflightTest {
         pools.put("dr-2/thin", new Pool(true, GIB / 10));
         assertThat(judge().refusals())
                 .containsExactly(
-                        "storage pool dr-2/thin has 102 MiB free; the copies need 204 MiB");
+                        "storage pool dr-2/thin has 102 MiB free, but the test needs 204 MiB");
     }
 
     @Test
@@ -149,7 +149,7 @@ class SnapshotPreflightTest {
         space = CopySpace.of(51);
         assertThat(judge().refusals())
                 .containsExactly(
-                        "storage pool dr-2/thin has 1024 MiB free; the copies need 1044 MiB");
+                        "storage pool dr-2/thin has 1024 MiB free, but the test needs 1044 MiB");
         space = CopySpace.of(0);
         pools.put("dr-2/thin", new Pool(true, 0));
         assertThat(judge().refusals()).isEmpty();
@@ -164,8 +164,7 @@ class SnapshotPreflightTest {
         pools.put("dr-2/thin", new Pool(true, GIB / 20 - 1));
         assertThat(space.shortage(copies, pools))
                 .contains(
-                        "storage pool dr-2/thin has only 51 MiB left, which production's replicas"
-                                + " need");
+                        "storage pool dr-2/thin has only 51 MiB free, which is needed for the production replicas");
     }
 
     private Verdict judge() {

@@ -41,7 +41,7 @@ class TestFailoverPolicyTest {
     }
 
     @Test
-    void a_failed_request_is_only_over_when_the_agents_say_so() {
+    void a_failed_request_ends_only_when_the_agents_confirm_that_writes_resumed() {
         Request failed = new Request.Failed("no space");
         assertThat(next(frozen(), failed, Writes.SUSPENDED)).isEqualTo(new TestStep.ResumeWrites());
         TestFailoverStatus after = entered(next(frozen(), failed, Writes.RUNNING));
@@ -55,7 +55,7 @@ class TestFailoverPolicyTest {
     @Test
     void linstors_success_is_not_believed_while_writes_are_suspended() {
         assertThat(next(frozen(), DONE, Writes.SUSPENDED)).isEqualTo(new TestStep.ResumeWrites());
-        assertThat(next(frozen(), DONE, Writes.UNKNOWN)).isInstanceOf(TestStep.Rest.class);
+        assertThat(next(frozen(), DONE, Writes.UNKNOWN)).isInstanceOf(TestStep.Wait.class);
         assertThat(entered(next(frozen(), DONE, Writes.RUNNING)).phase())
                 .isEqualTo("CreatingVolumes");
         now = NOW.plusSeconds(6);
@@ -63,9 +63,9 @@ class TestFailoverPolicyTest {
     }
 
     @Test
-    void agents_get_a_moment_to_answer_before_writes_are_resumed_again() {
+    void agents_get_time_to_report_before_writes_are_resumed_again() {
         resumed = Optional.of(NOW.minusSeconds(1));
-        assertThat(next(frozen(), NOT_OURS, Writes.UNKNOWN)).isInstanceOf(TestStep.Rest.class);
+        assertThat(next(frozen(), NOT_OURS, Writes.UNKNOWN)).isInstanceOf(TestStep.Wait.class);
         assertThat(next(frozen(), NOT_OURS, Writes.SUSPENDED))
                 .isEqualTo(new TestStep.ResumeWrites());
     }
@@ -73,7 +73,7 @@ class TestFailoverPolicyTest {
     @Test
     void a_failover_does_not_wait_for_a_snapshot() {
         Request underWay = new Request.UnderWay();
-        assertThat(next(frozen(), underWay, Writes.SUSPENDED)).isInstanceOf(TestStep.Rest.class);
+        assertThat(next(frozen(), underWay, Writes.SUSPENDED)).isInstanceOf(TestStep.Wait.class);
         givesWay = Optional.of("a failover has begun");
         assertThat(next(frozen(), underWay, Writes.SUSPENDED))
                 .isEqualTo(new TestStep.ResumeWrites());
@@ -138,7 +138,7 @@ class TestFailoverPolicyTest {
     }
 
     @Test
-    void copies_that_have_to_go_say_why() {
+    void early_cleanup_reports_its_reason() {
         givesWay = Optional.of("no space");
         TestFailoverStatus after =
                 entered(next(in("Succeeded", "Succeeded"), DONE, Writes.RUNNING));
@@ -150,7 +150,7 @@ class TestFailoverPolicyTest {
     void copies_stay_until_their_time_is_over_or_nothing_is_left_to_see() {
         TestFailoverStatus over = in("Succeeded", "Succeeded");
         assertThat(next(over, DONE, Writes.RUNNING))
-                .isEqualTo(new TestStep.Rest(NOW.plus(Duration.ofHours(2))));
+                .isEqualTo(new TestStep.Wait(NOW.plus(Duration.ofHours(2))));
         now = NOW.plus(Duration.ofHours(2));
         assertThat(entered(next(over, DONE, Writes.RUNNING)).phase()).isEqualTo("CleaningUp");
         now = NOW;
@@ -170,10 +170,10 @@ class TestFailoverPolicyTest {
 
     @Test
     void a_test_that_exceeds_its_limit_fails_with_its_last_step() {
-        now = NOW.plus(TestFailoverPolicy.LONGEST).plusSeconds(1);
+        now = NOW.plus(TestFailoverPolicy.MAX_DURATION).plusSeconds(1);
         TestFailoverStatus after = entered(next(in("CreatingVMs", null), DONE, Writes.RUNNING));
         assertThat(after.result()).isEqualTo("Failed");
-        assertThat(after.message()).endsWith("last: at work");
+        assertThat(after.message()).endsWith("last status: at work");
     }
 
     /** Twenty groups in one namespace together take longer than the limit of one test. */

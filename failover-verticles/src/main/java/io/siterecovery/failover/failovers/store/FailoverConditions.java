@@ -1,21 +1,21 @@
 package io.siterecovery.failover.failovers.store;
 
-import io.siterecovery.failover.core.failover.FailoverOrder;
 import io.siterecovery.failover.core.failover.FailoverPlan;
+import io.siterecovery.failover.core.failover.FailoverRequest;
 import io.siterecovery.failover.core.failover.FailoverState;
 import io.siterecovery.failover.core.failover.FailoverState.AwaitingOperator;
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
 import io.siterecovery.failover.core.failover.FailoverState.Completed;
+import io.siterecovery.failover.core.failover.FailoverState.DryRunPassed;
 import io.siterecovery.failover.core.failover.FailoverState.Failed;
 import io.siterecovery.failover.core.failover.FailoverState.Granting;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.failover.FailoverState.Proving;
-import io.siterecovery.failover.core.failover.FailoverState.Rehearsed;
 import io.siterecovery.failover.core.failover.FailoverState.RemovingTaints;
 import io.siterecovery.failover.core.failover.FailoverState.RollingBack;
 import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
 import io.siterecovery.failover.core.failover.FailoverState.StoppingVms;
-import io.siterecovery.failover.core.failover.LeftBehind;
+import io.siterecovery.failover.core.failover.NotRecovered;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.taint.TaintRemovalPlan;
 import io.siterecovery.failover.failovers.store.FailoverRecords.Stored;
@@ -29,27 +29,28 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The conditions of a Failover. A condition stays true until an undo or the end of the failover
- * sets it to false.
+ * The conditions of a Failover. A condition stays true until the failover is rolled back or
+ * finishes.
  */
 final class FailoverConditions {
 
-    private static final String PASSED_OVER =
-            "taints removed by force although these groups have running VMs there: ";
+    private static final String FORCED_TAINTS =
+            "taints were removed by force although these groups have running VMs on the nodes: ";
 
     private static final String OVERRIDDEN = "SafetyOverridden";
     private static final String CONFIRMED = "Confirmed";
 
-    private static final String ORDERED = " (ordered with force through ";
+    private static final String CLIENT_PREFIX = " (requested through ";
 
     /** The reason if an admission policy of the cluster refuses to start the VMs. */
     private static final String ADMISSION = "Admission";
 
     private final Map<String, Condition> all = new LinkedHashMap<>();
-    private final FailoverOrder order;
+    private final FailoverRequest order;
     private final Instant now;
 
-    private FailoverConditions(FailoverOrder order, @Nullable List<Condition> before, Instant now) {
+    private FailoverConditions(
+            FailoverRequest order, @Nullable List<Condition> before, Instant now) {
         this.order = order;
         if (before != null) {
             before.forEach(c -> all.put(c.type(), c));
@@ -61,14 +62,14 @@ final class FailoverConditions {
         FailoverStatus before = stored.status();
         FailoverConditions conditions =
                 new FailoverConditions(stored.order(), before.conditions(), now);
-        conditions.reach(next, progress, String.valueOf(before.sourceCluster()));
-        if (progress.program() != null) {
-            conditions.onTheWordOf(progress.program());
+        conditions.update(next, progress, String.valueOf(before.sourceCluster()));
+        if (progress.client() != null) {
+            conditions.appendClient(progress.client());
         }
         return List.copyOf(conditions.all.values());
     }
 
-    private void reach(FailoverState next, Progress progress, String source) {
+    private void update(FailoverState next, Progress progress, String source) {
         switch (next) {
             case Pending _, Closing _, AwaitingOperator _ -> {}
             case StoppingVms s -> {
@@ -82,37 +83,37 @@ final class FailoverConditions {
                             "SourceFenced",
                             "Unknown",
                             "Pending",
-                            s.plan().source() + " was not reached; only DRBD holds it");
+                            s.plan().source() + " is unreachable, so it is fenced only by DRBD");
                 }
             }
-            case Granting s -> proven(s);
+            case Granting s -> verified(s);
             case RemovingTaints s -> {
-                set("Granted", "True", "Granted", "to " + s.plan().target());
+                set("Granted", "True", "Granted", "ownership transferred to " + s.plan().target());
                 untainted(s.work());
             }
             case StartingVms s -> {
-                set("Granted", "True", "Granted", "to " + s.plan().target());
-                leftBehind(s.plan());
+                set("Granted", "True", "Granted", "ownership transferred to " + s.plan().target());
+                notRecovered(s.plan());
                 s.work().ifPresent(this::untainted);
             }
             case RollingBack _ -> {
-                // The source stays fenced until it has the group again.
+                // The source stays fenced until ownership has returned to it.
                 if (progress.closedEpoch() == null) {
-                    givenBack(source);
+                    rolledBack(source);
                 }
             }
             case Completed _ when order.isReprotect() ->
                     ended("True", "Completed", FailoverStatuses.message(order, next));
             case Completed c -> {
-                leftBehind(c.plan());
-                set("TargetRunning", "True", "Running", "on " + c.plan().target());
+                notRecovered(c.plan());
+                set("TargetRunning", "True", "Running", "VMs are running on " + c.plan().target());
                 ended("True", "Completed", FailoverStatuses.message(order, next));
             }
-            case Rehearsed _ -> ended("True", "DryRun", FailoverStatuses.message(order, next));
+            case DryRunPassed _ -> ended("True", "DryRun", FailoverStatuses.message(order, next));
             case Failed f -> {
-                if (f.undone()) {
-                    givenBack(source);
-                    set("RolledBack", "True", "Undone", "given back");
+                if (f.rolledBack()) {
+                    rolledBack(source);
+                    set("RolledBack", "True", "Undone", "the failover was rolled back");
                 }
                 ended("False", f.why().reason(), FailoverStatuses.message(order, next));
             }
@@ -120,7 +121,7 @@ final class FailoverConditions {
     }
 
     private void locked(FailoverPlan plan) {
-        set("LockHeld", "True", "Closed", plan.group() + " is ours");
+        set("LockHeld", "True", "Closed", "this failover holds the lock on " + plan.group());
     }
 
     /**
@@ -138,21 +139,22 @@ final class FailoverConditions {
                     "SourceFenced",
                     "True",
                     "Reactive",
-                    "no admission policy on "
-                            + plan.source()
-                            + ": VMs started there are stopped again within seconds");
+                    plan.source()
+                            + " has no fencing admission policy; any VM started there is stopped within seconds");
         }
     }
 
-    private void proven(Granting s) {
+    private void verified(Granting s) {
         String source = s.plan().source().name();
         String how =
                 switch (s.by()) {
-                    case P -> "nothing runs on " + source + ", all data is on " + s.plan().target();
-                    case R -> "nothing runs on " + source;
-                    case Q -> "DRBD's quorum lets nothing on " + source + " write any more";
+                    case P ->
+                            "no VMs are running on %s, and all data is replicated to %s"
+                                    .formatted(source, s.plan().target());
+                    case R -> "no VMs are running on " + source;
+                    case Q -> source + " has lost DRBD quorum and can no longer write";
                     case F ->
-                            "hosts of %s are silent, and a human has confirmed that they are off"
+                            "the nodes of %s are unreachable, and a user confirmed that they are powered off"
                                     .formatted(source);
                 };
         set("SourceStopped", "True", s.by().name(), how);
@@ -161,41 +163,41 @@ final class FailoverConditions {
                     OVERRIDDEN,
                     "True",
                     CONFIRMED,
-                    "nothing proved that "
+                    "could not verify that "
                             + source
-                            + " had stopped: confirmed by the user who ordered this with force"
-                            + (s.passedOver().isEmpty() ? "" : "; " + without(s)));
-        } else if (!s.passedOver().isEmpty()) {
-            set(OVERRIDDEN, "True", "HostsPassedOver", without(s));
+                            + " had stopped; the requester confirmed it by setting force"
+                            + (s.overridden().isEmpty() ? "" : "; " + skippedNodes(s)));
+        } else if (!s.overridden().isEmpty()) {
+            set(OVERRIDDEN, "True", "HostsPassedOver", skippedNodes(s));
         }
     }
 
-    private static String without(Granting s) {
-        return "hosts passed over, since another one at %s has all data: %s"
-                .formatted(s.plan().target(), String.join(", ", s.passedOver()));
+    private static String skippedNodes(Granting s) {
+        return "nodes skipped because another node on %s has all the data: %s"
+                .formatted(s.plan().target(), String.join(", ", s.overridden()));
     }
 
-    private void leftBehind(FailoverPlan plan) {
-        if (!plan.leftBehind().isEmpty()) {
+    private void notRecovered(FailoverPlan plan) {
+        if (!plan.notRecovered().isEmpty()) {
             set(
                     "LeftBehind",
                     "True",
                     "HeldStopped",
-                    (plan.holdsLeftBehind()
-                                    ? "held stopped on both sites: "
-                                    : "not started on " + plan.target() + ": ")
-                            + LeftBehind.shown(plan.leftBehind()));
+                    (plan.keepsNotRecoveredStopped()
+                                    ? "not recovered; stopped at both sites: "
+                                    : "not recovered on " + plan.target() + ": ")
+                            + NotRecovered.describe(plan.notRecovered()));
         }
     }
 
-    private void givenBack(String source) {
-        String message = source + " holds the group again";
-        takeBack("SourceFenced", "GivenBack", message);
-        takeBack("SourceStopped", "GivenBack", message);
+    private void rolledBack(String source) {
+        String message = "rolled back; " + source + " is the active site again";
+        setFalse("SourceFenced", "GivenBack", message);
+        setFalse("SourceStopped", "GivenBack", message);
     }
 
     private void ended(String succeeded, String reason, String message) {
-        takeBack("LockHeld", "Released", "the operation has ended");
+        setFalse("LockHeld", "Released", "the failover has finished");
         set("Succeeded", succeeded, reason, message);
     }
 
@@ -210,9 +212,9 @@ final class FailoverConditions {
         }
     }
 
-    /** Other skipped VMs stay in the condition. */
+    /** Appends the overridden groups, preserving any other override in the condition. */
     private void overridden(List<String> groups) {
-        String forced = PASSED_OVER + String.join(", ", groups);
+        String forced = FORCED_TAINTS + String.join(", ", groups);
         Optional<Condition> before =
                 Optional.ofNullable(all.get(OVERRIDDEN))
                         .filter(c -> !c.reason().equals("TaintsRemoved"));
@@ -220,21 +222,21 @@ final class FailoverConditions {
                 OVERRIDDEN,
                 "True",
                 before.map(Condition::reason).orElse("TaintsRemoved"),
-                before.map(c -> c.message().split("; " + PASSED_OVER, 2)[0] + "; " + forced)
+                before.map(c -> c.message().split("; " + FORCED_TAINTS, 2)[0] + "; " + forced)
                         .orElse(forced));
     }
 
-    /** The field manager's name is what the program calls itself. It is not verified. */
-    private void onTheWordOf(String orderer) {
+    /** Clients choose their own field manager name, so it is not verified. */
+    private void appendClient(String client) {
         Condition overridden = all.get(OVERRIDDEN);
-        if (overridden != null && !overridden.message().contains(ORDERED)) {
-            String message = overridden.message() + ORDERED + orderer + ", unverified)";
+        if (overridden != null && !overridden.message().contains(CLIENT_PREFIX)) {
+            String message = overridden.message() + CLIENT_PREFIX + client + ", unverified)";
             set(OVERRIDDEN, "True", overridden.reason(), message);
         }
     }
 
     /** Sets a condition to false, if it was ever true. */
-    private void takeBack(String type, String reason, String message) {
+    private void setFalse(String type, String reason, String message) {
         if (all.containsKey(type)) {
             set(type, "False", reason, message);
         }

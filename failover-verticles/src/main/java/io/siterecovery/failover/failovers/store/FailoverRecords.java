@@ -2,29 +2,29 @@ package io.siterecovery.failover.failovers.store;
 
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.ObjectMeta;
-import io.siterecovery.failover.core.failover.FailoverOrder;
 import io.siterecovery.failover.core.failover.FailoverPlan;
+import io.siterecovery.failover.core.failover.FailoverRequest;
 import io.siterecovery.failover.core.failover.FailoverState;
 import io.siterecovery.failover.core.failover.FailoverState.Active;
 import io.siterecovery.failover.core.failover.FailoverState.AwaitingOperator;
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
 import io.siterecovery.failover.core.failover.FailoverState.Completed;
+import io.siterecovery.failover.core.failover.FailoverState.DryRunPassed;
 import io.siterecovery.failover.core.failover.FailoverState.Failed;
 import io.siterecovery.failover.core.failover.FailoverState.Granting;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.failover.FailoverState.Proving;
-import io.siterecovery.failover.core.failover.FailoverState.Rehearsed;
 import io.siterecovery.failover.core.failover.FailoverState.RemovingTaints;
 import io.siterecovery.failover.core.failover.FailoverState.RollingBack;
 import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
 import io.siterecovery.failover.core.failover.FailoverState.StoppingVms;
-import io.siterecovery.failover.core.failover.LeftBehind;
 import io.siterecovery.failover.core.failover.Limits;
+import io.siterecovery.failover.core.failover.NotRecovered;
 import io.siterecovery.failover.core.failover.Refusal;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
-import io.siterecovery.failover.core.request.InheritedOrder;
+import io.siterecovery.failover.core.request.InheritedRequest;
 import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.failover.core.taint.TaintRemovalPlan;
 import io.siterecovery.model.ApiGroups;
@@ -44,10 +44,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads an operation from its Failover in {@code dr-<d>}, so that any instance can continue it. */
+/**
+ * Parses the state of an operation from its Failover in {@code dr-<d>}, so that any instance can
+ * resume it.
+ */
 public final class FailoverRecords {
 
-    /** How long an order may wait for facts that are not known yet. */
+    /** How long a request may wait for facts that are not known yet. */
     static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** A node agent waits a minute for a connection before it gives up. */
@@ -56,7 +59,7 @@ public final class FailoverRecords {
     /** An operation as stored. */
     public record Stored(
             CustomResourceFact fact,
-            FailoverOrder order,
+            FailoverRequest order,
             FailoverState state,
             FailoverStatus status,
             Limits limits) {}
@@ -76,24 +79,25 @@ public final class FailoverRecords {
         String origin = fact.meta().annotations().getOrDefault(ApiGroups.ORIGIN, "");
         String[] parts = origin.split("/", 3);
         boolean requested = parts.length == 3;
-        FailoverOrder order =
-                new FailoverOrder(
+        FailoverRequest order =
+                new FailoverRequest(
                         fact.meta().uid(),
                         name,
                         requested ? parts[0] + "/" + parts[1] : "quorum/" + tenant.namespace(),
                         requested ? parts[2] : name,
-                        InheritedOrder.orderedAt(fact.meta()),
-                        meant(spec, requested ? parts[1] : null, fact.meta()),
+                        InheritedRequest.requestedAt(fact.meta()),
+                        effectiveSpec(spec, requested ? parts[1] : null, fact.meta()),
                         RequestPolicy.isRestored(fact));
         Limits limits = limits(fact.meta().annotations());
         return new Stored(fact, order, state(fact, order, status, limits), status, limits);
     }
 
     /**
-     * The order as it is meant. A request refers to a group of its own namespace. A deleted order
-     * counts as cancelled. An approval that was added later is not that of the recorded requester.
+     * The effective spec. A request defaults to a group in its own namespace, and deletion counts
+     * as cancellation. An approval added after creation is ignored, because it may not come from
+     * the recorded requester.
      */
-    private static FailoverSpec meant(
+    private static FailoverSpec effectiveSpec(
             FailoverSpec spec, @Nullable String requestedIn, ObjectMeta meta) {
         return new FailoverSpec(
                 spec.protectionGroup(),
@@ -111,7 +115,7 @@ public final class FailoverRecords {
     }
 
     private static FailoverState state(
-            CustomResourceFact fact, FailoverOrder order, FailoverStatus status, Limits limits) {
+            CustomResourceFact fact, FailoverRequest order, FailoverStatus status, Limits limits) {
         Operation operation = status.operation();
         if ("Failed".equals(status.state())) {
             boolean undone =
@@ -133,7 +137,7 @@ public final class FailoverRecords {
         }
         FailoverPlan plan = plan(order, status, operation, limits);
         if ("Completed".equals(status.state())) {
-            return order.isDryRun() ? new Rehearsed(plan, List.of()) : new Completed(plan);
+            return order.isDryRun() ? new DryRunPassed(plan, List.of()) : new Completed(plan);
         }
         Instant deadline = required("deadline", operation.deadline());
         return active(String.valueOf(status.step()), plan, operation, status, deadline);
@@ -170,7 +174,7 @@ public final class FailoverRecords {
                                             () ->
                                                     new MalformedResource(
                                                             "status.operation.taints",
-                                                            "missing in a stored operation")));
+                                                            "required to resume the failover")));
             case "StartingVMs" ->
                     new StartingVms(plan, work(operation), waiting(operation), deadline);
             case "RollingBack" ->
@@ -204,11 +208,12 @@ public final class FailoverRecords {
                 .orElseThrow(
                         () ->
                                 new MalformedResource(
-                                        "status.operation.rule", "unknown " + operation.rule()));
+                                        "status.operation.rule",
+                                        "unknown rule " + operation.rule()));
     }
 
     private static FailoverPlan plan(
-            FailoverOrder order, FailoverStatus status, Operation operation, Limits limits) {
+            FailoverRequest order, FailoverStatus status, Operation operation, Limits limits) {
         String[] group = required("group", operation.group()).split("/", 2);
         return new FailoverPlan(
                 order.uid(),
@@ -226,11 +231,11 @@ public final class FailoverRecords {
                 Set.copyOf(Objects.requireNonNullElse(operation.recalled(), List.<String>of())));
     }
 
-    private static List<LeftBehind> leftBehind(Operation operation) {
+    private static List<NotRecovered> leftBehind(Operation operation) {
         return Objects.requireNonNullElse(
                         operation.leftBehind(), List.<FailoverStatus.LeftBehind>of())
                 .stream()
-                .map(l -> new LeftBehind(l.name(), l.reason()))
+                .map(l -> new NotRecovered(l.name(), l.reason()))
                 .toList();
     }
 
@@ -251,7 +256,7 @@ public final class FailoverRecords {
 
     private static <T> T required(String field, @Nullable T value) {
         if (value == null) {
-            throw new MalformedResource("status." + field, "missing in a stored operation");
+            throw new MalformedResource("status." + field, "required to resume the failover");
         }
         return value;
     }

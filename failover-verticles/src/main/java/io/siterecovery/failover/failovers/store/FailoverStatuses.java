@@ -1,22 +1,22 @@
 package io.siterecovery.failover.failovers.store;
 
-import io.siterecovery.failover.core.failover.FailoverOrder;
 import io.siterecovery.failover.core.failover.FailoverPlan;
+import io.siterecovery.failover.core.failover.FailoverRequest;
 import io.siterecovery.failover.core.failover.FailoverState;
 import io.siterecovery.failover.core.failover.FailoverState.Active;
 import io.siterecovery.failover.core.failover.FailoverState.AwaitingOperator;
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
 import io.siterecovery.failover.core.failover.FailoverState.Completed;
+import io.siterecovery.failover.core.failover.FailoverState.DryRunPassed;
 import io.siterecovery.failover.core.failover.FailoverState.Failed;
 import io.siterecovery.failover.core.failover.FailoverState.Granting;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.failover.FailoverState.Proving;
-import io.siterecovery.failover.core.failover.FailoverState.Rehearsed;
 import io.siterecovery.failover.core.failover.FailoverState.RemovingTaints;
 import io.siterecovery.failover.core.failover.FailoverState.RollingBack;
 import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
 import io.siterecovery.failover.core.failover.FailoverState.StoppingVms;
-import io.siterecovery.failover.core.failover.LeftBehind;
+import io.siterecovery.failover.core.failover.NotRecovered;
 import io.siterecovery.failover.core.failover.Refusal;
 import io.siterecovery.failover.core.failover.Sentences;
 import io.siterecovery.failover.core.failover.VmProgress;
@@ -40,8 +40,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the state of a failover as its status. Users read it, and another instance continues from
- * it.
+ * Serializes the state of a failover into its status, which users read and other instances resume
+ * from.
  */
 final class FailoverStatuses {
 
@@ -51,7 +51,7 @@ final class FailoverStatuses {
         FailoverStatus before = stored.status();
         Operation was = before.operation();
         @Nullable FailoverPlan plan = planOf(next);
-        String step = step(next);
+        String step = next.step().value();
         boolean moved = !step.equals(before.step());
         @Nullable Instant stepSince = was == null ? null : was.stepSince();
         @Nullable Refusal refusal = refusalOf(next);
@@ -86,44 +86,45 @@ final class FailoverStatuses {
                         taints(next, was),
                         waiting(next),
                         refusal == null ? null : refusal.reason(),
-                        refusal == null ? null : refusal.says(),
+                        refusal == null ? null : refusal.summary(),
                         leftBehind(plan, was),
                         refusal == null || refusal.next().isEmpty() ? null : refusal.next(),
-                        refusal == null || refusal.seen().isEmpty() ? null : refusal.seen(),
-                        passedOver(next, was),
+                        refusal == null || refusal.details().isEmpty() ? null : refusal.details(),
+                        skippedNodes(next, was),
                         recalled(plan, was)),
                 FailoverConditions.of(stored, next, progress, now),
                 result(stored.order(), next, loss),
                 orderedBy(before, progress));
     }
 
-    /** A dry run names the VMs that would be left behind, so that users know before the order. */
+    /** A dry run lists the VMs that would not be recovered, so that users know in advance. */
     private static @Nullable List<MemberProgress> members(
             FailoverStatus before, FailoverState next, Progress progress) {
         if (progress.members().isEmpty()
-                && next instanceof Rehearsed(var plan, _)
-                && !plan.leftBehind().isEmpty()) {
+                && next instanceof DryRunPassed(var plan, _)
+                && !plan.notRecovered().isEmpty()) {
             return VmProgress.leftBehind(plan);
         }
         return progress.members().isEmpty() ? before.virtualMachines() : progress.members();
     }
 
     static @Nullable String orderedBy(FailoverStatus before, Progress progress) {
-        return progress.orderedBy() != null ? progress.orderedBy() : before.orderedBy();
+        return progress.requestedBy() != null ? progress.requestedBy() : before.orderedBy();
     }
 
-    private static @Nullable List<String> passedOver(FailoverState next, @Nullable Operation was) {
-        return next instanceof Granting g && !g.passedOver().isEmpty()
-                ? g.passedOver()
+    private static @Nullable List<String> skippedNodes(
+            FailoverState next, @Nullable Operation was) {
+        return next instanceof Granting g && !g.overridden().isEmpty()
+                ? g.overridden()
                 : was == null ? null : was.passedOver();
     }
 
     /**
-     * The result in one word. A dry run ends with the same states as a move, because programs wait
-     * for them; this word distinguishes the two.
+     * A short summary of the outcome. A dry run ends in the same states as a real failover, because
+     * scripts wait for them; this value distinguishes the two.
      */
     private static @Nullable String result(
-            FailoverOrder order, FailoverState next, @Nullable DataLoss loss) {
+            FailoverRequest order, FailoverState next, @Nullable DataLoss loss) {
         return switch (next) {
             case Completed _ when order.isReprotect() -> "Reprotected";
             case Completed c ->
@@ -131,12 +132,12 @@ final class FailoverStatuses {
                             + (loss == null || loss.verdict().equals("NoLoss")
                                     ? ""
                                     : ", data loss " + loss.verdict())
-                            + (c.plan().leftBehind().isEmpty()
+                            + (c.plan().notRecovered().isEmpty()
                                     ? ""
-                                    : ", %d left behind".formatted(c.plan().leftBehind().size()));
-            case Rehearsed _ -> "DryRun, would go";
+                                    : ", %d left behind".formatted(c.plan().notRecovered().size()));
+            case DryRunPassed _ -> "DryRun, would go";
             case Failed f when order.isDryRun() -> "DryRun, refused: " + f.why().reason();
-            case Failed f -> f.why().reason() + (f.undone() ? ", given back" : "");
+            case Failed f -> f.why().reason() + (f.rolledBack() ? ", given back" : "");
             case Active _, Pending _ -> null;
         };
     }
@@ -146,9 +147,9 @@ final class FailoverStatuses {
         if (plan == null) {
             return was == null ? null : was.leftBehind();
         }
-        return plan.leftBehind().isEmpty()
+        return plan.notRecovered().isEmpty()
                 ? null
-                : plan.leftBehind().stream()
+                : plan.notRecovered().stream()
                         .map(l -> new FailoverStatus.LeftBehind(l.vm(), l.why()))
                         .toList();
     }
@@ -169,7 +170,9 @@ final class FailoverStatuses {
         };
     }
 
-    /** The data loss of a move, from the grant on. It is absent if the group was given back. */
+    /**
+     * The data loss, from the ownership transfer onwards. Absent if the failover was rolled back.
+     */
     static @Nullable DataLoss loss(FailoverStatus before, FailoverState next, Progress progress) {
         return progress.loss() != null
                 ? dataLoss(progress.loss())
@@ -178,43 +181,24 @@ final class FailoverStatuses {
 
     private static DataLoss dataLoss(LossEstimate loss) {
         return new DataLoss(
-                loss.verdict().word(),
+                loss.outcome().value(),
                 loss.bytes().orElse(null),
                 loss.inSyncAt().orElse(null),
                 loss.volumes());
     }
 
-    static String step(FailoverState state) {
-        return switch (state) {
-            case Pending _ -> "CheckingSafety";
-            case Closing _ -> "Closing";
-            case StoppingVms _ -> "StoppingVMs";
-            case Proving _ -> "Proving";
-            case AwaitingOperator _ -> "AwaitingOperator";
-            case Granting _ -> "Granting";
-            case RemovingTaints _ -> "RemovingTaints";
-            case StartingVms _ -> "StartingVMs";
-            case RollingBack _ -> "RollingBack";
-            case Completed _, Rehearsed _ -> "Completed";
-            case Failed _ -> "Failed";
-        };
-    }
-
-    /** The message for a state, with the data loss and the reason why the state lasts. */
+    /** The message for a state, including the data loss and what is blocking progress. */
     static String message(
-            FailoverOrder order, FailoverState state, @Nullable DataLoss loss, String holdup) {
+            FailoverRequest order, FailoverState state, @Nullable DataLoss loss, String holdup) {
         boolean tellsLoss = state instanceof Granting || state instanceof Completed;
         FailoverPlan plan = planOf(state);
-        boolean partial = plan != null && !plan.leftBehind().isEmpty();
-        String words = DataLossText.LABEL + DataLossText.of(loss, order.orderedAt(), partial);
+        boolean partial = plan != null && !plan.notRecovered().isEmpty();
+        String text = DataLossText.LABEL + DataLossText.of(loss, order.requestedAt(), partial);
         return Sentences.joined(
-                message(order, state), tellsLoss && loss != null ? words : "", holdup);
+                message(order, state), tellsLoss && loss != null ? text : "", holdup);
     }
 
-    /**
-     * The reason for which a failover stays in its step. At the end, the VMs that were off before
-     * and have stayed so.
-     */
+    /** What is blocking the current step or, on completion, the VMs that were left powered off. */
     private static String remark(FailoverState next, Progress progress) {
         List<String> off =
                 progress.members().stream()
@@ -222,15 +206,15 @@ final class FailoverStatuses {
                         .map(MemberProgress::name)
                         .toList();
         return next instanceof Completed && !off.isEmpty()
-                ? "off as before: " + String.join(", ", off)
-                : progress.holdup();
+                ? "left powered off, as before the failover: " + String.join(", ", off)
+                : progress.blockedBy();
     }
 
-    static String message(FailoverOrder order, FailoverState state) {
+    static String message(FailoverRequest order, FailoverState state) {
         if (order.isReprotect() && !(state instanceof Failed)) {
             return state instanceof Completed
-                    ? "the replicas are connected; the group's condition Reprotecting shows the resync"
-                    : state instanceof Rehearsed
+                    ? "the replicas are connected; see the group's Reprotecting condition for resync progress"
+                    : state instanceof DryRunPassed
                             ? DRY_RUN + "the replicas would be reconnected"
                             : "node agents are reconnecting the replicas";
         }
@@ -241,29 +225,24 @@ final class FailoverStatuses {
 
     private static String message(FailoverState state) {
         return switch (state) {
-            case Pending _ -> "checking whether it is safe";
+            case Pending _ -> "running safety checks";
             case Closing(var plan, _) when plan.isRecall() ->
-                    "fetching "
-                            + followers(plan)
-                            + ", which did not come along from "
-                            + plan.source();
-            case Closing(var plan, _) ->
-                    "taking "
-                            + plan.group().name()
-                            + " from "
+                    "recovering the remaining VMs from "
                             + plan.source()
-                            + ", fencing it there";
+                            + ": "
+                            + recoveredVms(plan);
+            case Closing(var plan, _) -> "fencing " + plan.group().name() + " on " + plan.source();
             case StoppingVms(var plan, _) -> "stopping VMs on " + plan.source();
             case Proving(var plan, _, _) ->
-                    "VMs stopped; proving that " + plan.target() + " has all data";
+                    "VMs stopped; verifying replication to " + plan.target();
             case AwaitingOperator(var plan, _, var commands, _) ->
                     commands.isEmpty()
                             ? "node agents are making the disks writable on " + plan.target()
-                            : "manual action required before VMs can start on %s; run %s"
+                            : "Manual action required before VMs can start on %s; run %s"
                                     .formatted(plan.target(), DrbdCommands.shown(commands));
-            case Granting(var plan, _, _, _, _) -> "proven; granting the group to " + plan.target();
+            case Granting(var plan, _, _, _, _) -> "transferring ownership to " + plan.target();
             case RemovingTaints(var plan, var work) ->
-                    "DRBD's taints keep VMs from nodes of "
+                    "DRBD taints are blocking VM scheduling on "
                             + plan.target()
                             + (work.waitsFor().isEmpty()
                                     ? ": " + String.join(", ", work.removed())
@@ -275,41 +254,41 @@ final class FailoverStatuses {
                                     .map(w -> "; waiting for other VMs: " + String.join(", ", w))
                                     .orElse("");
             case RollingBack(var plan, var why, _, _) ->
-                    "giving the group back to " + plan.source() + ": " + why.message();
+                    "rolling back to " + plan.source() + ": " + why.message();
             case Completed(var plan) -> completed(plan);
-            case Rehearsed(var plan, var remarks) ->
+            case DryRunPassed(var plan, var remarks) ->
                     DRY_RUN
                             + Sentences.joined(
-                                    Stream.concat(Stream.of(rehearsed(plan)), remarks.stream())
+                                    Stream.concat(Stream.of(dryRunOutcome(plan)), remarks.stream())
                                             .toList());
             case Failed(var why, _) -> why.message();
         };
     }
 
     private static String completed(FailoverPlan plan) {
-        return plan.leftBehind().isEmpty()
-                ? "all VMs run on " + plan.target()
-                : "all VMs run on %s but these%s: %s"
+        return plan.notRecovered().isEmpty()
+                ? "all VMs are running on " + plan.target()
+                : "some VMs were not recovered on %s%s: %s"
                         .formatted(
                                 plan.target(),
-                                plan.holdsLeftBehind()
-                                        ? ", which are held stopped on both sites"
+                                plan.keepsNotRecoveredStopped()
+                                        ? " and are stopped at both sites"
                                         : "",
-                                LeftBehind.shown(plan.leftBehind()));
+                                NotRecovered.describe(plan.notRecovered()));
     }
 
-    private static String followers(FailoverPlan plan) {
+    private static String recoveredVms(FailoverPlan plan) {
         return String.join(", ", plan.recalled().stream().sorted().toList());
     }
 
-    private static String rehearsed(FailoverPlan plan) {
+    private static String dryRunOutcome(FailoverPlan plan) {
         if (plan.isRecall()) {
-            return "%s would follow from %s to %s"
-                    .formatted(followers(plan), plan.source(), plan.target());
+            return "%s can be recovered from %s to %s"
+                    .formatted(recoveredVms(plan), plan.source(), plan.target());
         }
         return plan.isRetry()
-                ? "VMs that do not run on " + plan.target() + " would be started there"
-                : "%s would move from %s to %s, nothing found against it"
+                ? "VMs that are not running on " + plan.target() + " would be started"
+                : "%s is ready to fail over from %s to %s"
                         .formatted(plan.group(), plan.source(), plan.target());
     }
 
@@ -324,7 +303,7 @@ final class FailoverStatuses {
                     RollingBack _ ->
                     "StoppingOnSource";
             case RemovingTaints _, StartingVms _ -> "StartingOnTarget";
-            case Completed _, Rehearsed _ -> "Completed";
+            case Completed _, DryRunPassed _ -> "Completed";
             case Failed _ -> "Failed";
         };
     }
@@ -333,7 +312,7 @@ final class FailoverStatuses {
         return switch (state) {
             case Active active -> active.plan();
             case Completed(var plan) -> plan;
-            case Rehearsed(var plan, _) -> plan;
+            case DryRunPassed(var plan, _) -> plan;
             case Pending _, Failed _ -> null;
         };
     }
@@ -351,7 +330,7 @@ final class FailoverStatuses {
                     RemovingTaints _,
                     StartingVms _,
                     Completed _,
-                    Rehearsed _ ->
+                    DryRunPassed _ ->
                     null;
         };
     }
@@ -369,7 +348,7 @@ final class FailoverStatuses {
                     StartingVms _,
                     RollingBack _,
                     Completed _,
-                    Rehearsed _,
+                    DryRunPassed _,
                     Failed _ ->
                     was == null ? null : was.proofFrom();
         };
@@ -400,7 +379,7 @@ final class FailoverStatuses {
                     Granting _,
                     RemovingTaints _,
                     Completed _,
-                    Rehearsed _,
+                    DryRunPassed _,
                     Failed _ ->
                     null;
         };
@@ -419,7 +398,7 @@ final class FailoverStatuses {
                             Granting _,
                             RollingBack _,
                             Completed _,
-                            Rehearsed _,
+                            DryRunPassed _,
                             Failed _ ->
                             Optional.empty();
                 };

@@ -25,8 +25,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Stores each operation as a Failover in {@code dr-<d>}. Its state is written before its effects
- * are carried out.
+ * Stores each operation as a Failover in {@code dr-<d>}. A state is always stored before its
+ * effects run.
  */
 public final class FailoverStore {
 
@@ -48,22 +48,22 @@ public final class FailoverStore {
                         .testVersion(stored.fact().meta().resourceVersion())
                         .add("/status", ResourceJson.write(status));
         return quorum.patchStatus(ResourceKind.FAILOVER, namespace, stored.order().name(), patch)
-                .onSuccess(answer -> taken(stored.order().name(), answer))
+                .onSuccess(response -> updateView(stored.order().name(), response))
                 .<Void>mapEmpty()
-                .recover(e -> readAgain(stored.order().name(), e));
+                .recover(e -> refreshOnConflict(stored.order().name(), e));
     }
 
     /** Whether the Failover has our finalizer. */
-    public static boolean isHeld(CustomResourceFact failover) {
+    public static boolean hasFinalizer(CustomResourceFact failover) {
         return failover.finalizers().contains(ApiGroups.FINALIZER);
     }
 
     /** Adds our finalizer. The Failover is then deleted only after {@link #removeFinalizer}. */
-    public Future<Void> hold(String name, CustomResourceFact failover) {
-        return kept(
+    public Future<Void> addFinalizer(String name, CustomResourceFact failover) {
+        return withViewUpdate(
                 name,
                 quorum.mergePatch(
-                        ResourceKind.FAILOVER, namespace, name, Finalizers.hold(failover)));
+                        ResourceKind.FAILOVER, namespace, name, Finalizers.addPatch(failover)));
     }
 
     public Future<Void> removeFinalizer(String name, CustomResourceFact failover) {
@@ -71,17 +71,17 @@ public final class FailoverStore {
                 Finalizers.patch(
                         failover.meta().resourceVersion(),
                         Finalizers.without(failover.finalizers()));
-        return kept(name, quorum.patch(ResourceKind.FAILOVER, namespace, name, patch));
+        return withViewUpdate(name, quorum.patch(ResourceKind.FAILOVER, namespace, name, patch));
     }
 
-    private Future<Void> kept(String name, Future<GenericKubernetesResource> write) {
-        return write.onSuccess(answer -> taken(name, answer))
+    private Future<Void> withViewUpdate(String name, Future<GenericKubernetesResource> write) {
+        return write.onSuccess(response -> updateView(name, response))
                 .<Void>mapEmpty()
-                .recover(e -> readAgain(name, e));
+                .recover(e -> refreshOnConflict(name, e));
     }
 
     /** If a write failed because the Failover has changed, reads it again for the view. */
-    private Future<Void> readAgain(String name, Throwable failed) {
+    private Future<Void> refreshOnConflict(String name, Throwable failed) {
         boolean lost =
                 failed instanceof KubernetesFailure f
                         && (f.reason() == Reason.CONFLICT || f.reason() == Reason.NOT_FOUND);
@@ -91,16 +91,17 @@ public final class FailoverStore {
         return quorum.get(ResourceKind.FAILOVER, namespace, name)
                 .compose(
                         found -> {
-                            found.ifPresentOrElse(o -> taken(name, o), () -> gone(name));
+                            found.ifPresentOrElse(
+                                    o -> updateView(name, o), () -> removeFromView(name));
                             return Future.failedFuture(failed);
                         });
     }
 
-    private void taken(String name, GenericKubernetesResource answer) {
-        ResponseFacts.take(view, key(name), answer);
+    private void updateView(String name, GenericKubernetesResource response) {
+        ResponseFacts.store(view, key(name), response);
     }
 
-    private void gone(String name) {
+    private void removeFromView(String name) {
         view.deleted(key(name));
     }
 
@@ -113,20 +114,16 @@ public final class FailoverStore {
         return quorum.get(ResourceKind.FAILOVER, namespace, name)
                 .map(
                         found -> {
-                            found.ifPresentOrElse(o -> taken(name, o), () -> gone(name));
+                            found.ifPresentOrElse(
+                                    o -> updateView(name, o), () -> removeFromView(name));
                             return found.map(ResponseFacts::customResource);
                         });
     }
 
-    /** The Failover as the view has it. */
-    public Optional<CustomResourceFact> seen(String name) {
+    /** The Failover from the view, which may lag. */
+    public Optional<CustomResourceFact> cached(String name) {
         return view.get(
                 CustomResourceFact.class, FactKey.QUORUM, ResourceKind.FAILOVER, namespace, name);
-    }
-
-    /** The name of a state in the status. */
-    public static String step(FailoverState state) {
-        return FailoverStatuses.step(state);
     }
 
     /** The plan of a state, if it has one. */
@@ -144,20 +141,20 @@ public final class FailoverStore {
     /** The message that is stored with a state. */
     public static String message(Stored stored, FailoverState next, Progress progress) {
         DataLoss loss = FailoverStatuses.loss(stored.status(), next, progress);
-        return FailoverStatuses.message(stored.order(), next, loss, progress.holdup());
+        return FailoverStatuses.message(stored.order(), next, loss, progress.blockedBy());
     }
 
-    /** Data loss and overrides by name, for readers of records. */
+    /** Data loss and overrides as key-value pairs, for event consumers. */
     public static Map<String, String> details(
             Stored stored, FailoverState next, Progress progress) {
         DataLoss loss = FailoverStatuses.loss(stored.status(), next, progress);
         Map<String, String> details = new LinkedHashMap<>();
-        String orderer = FailoverStatuses.orderedBy(stored.status(), progress);
-        if (orderer != null) {
-            details.put("orderedBy", orderer);
+        String requester = FailoverStatuses.orderedBy(stored.status(), progress);
+        if (requester != null) {
+            details.put("orderedBy", requester);
         }
-        if (progress.program() != null) {
-            details.put("forcedThrough", progress.program() + " (unverified)");
+        if (progress.client() != null) {
+            details.put("forcedThrough", progress.client() + " (unverified)");
         }
         if (loss != null) {
             details.put("dataLoss", loss.verdict());

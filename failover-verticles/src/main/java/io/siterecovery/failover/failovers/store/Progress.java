@@ -9,40 +9,40 @@ import org.jspecify.annotations.Nullable;
 /**
  * The values in a failover's status besides its state.
  *
- * @param closedEpoch the ownership epoch that Close made, once it has
- * @param fence how the source is fenced, once it is
- * @param loss what the move costs in data, when it is granted
- * @param holdup reason for which it stays in its step; empty if there is none
- * @param program through which it was ordered with force, once that is known
- * @param orderedBy the user who ordered it, once an API server vouches for that
+ * @param closedEpoch the ownership epoch created by fencing the source; null before that
+ * @param fence how the source is fenced; null before that
+ * @param loss the estimated data loss when ownership is transferred
+ * @param blockedBy what is blocking the current step; empty if nothing is
+ * @param client the client that set {@code force}, once known
+ * @param requestedBy the requester, once an API server has verified the name
  */
 public record Progress(
         List<MemberProgress> members,
         @Nullable Long closedEpoch,
         @Nullable String fence,
         @Nullable LossEstimate loss,
-        String holdup,
-        @Nullable String program,
-        @Nullable String orderedBy) {
+        String blockedBy,
+        @Nullable String client,
+        @Nullable String requestedBy) {
 
     public Progress(
             List<MemberProgress> members,
             @Nullable Long closedEpoch,
             @Nullable String fence,
             @Nullable LossEstimate loss,
-            String holdup) {
-        this(members, closedEpoch, fence, loss, holdup, null, null);
+            String blockedBy) {
+        this(members, closedEpoch, fence, loss, blockedBy, null, null);
     }
 
     public static final Progress NONE = new Progress(List.of(), null, null, null, "");
 
-    /** The progress of an order that has not been judged yet. */
+    /** The progress of a request that has not passed preflight yet. */
     public static Progress waiting(String holdup) {
         return new Progress(List.of(), null, null, null, holdup);
     }
 
     public Progress of(Optional<String> user) {
         return new Progress(
-                members, closedEpoch, fence, loss, holdup, program, user.orElse(orderedBy));
+                members, closedEpoch, fence, loss, blockedBy, client, user.orElse(requestedBy));
     }
 }

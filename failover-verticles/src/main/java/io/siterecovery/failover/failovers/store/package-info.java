@@ -1,6 +1,4 @@
-/**
- * How a Failover is stored: its state in the status, its conditions, and the records of its steps.
- */
+/** Persistence of Failovers: their state, status and conditions. */
 @NullMarked
 package io.siterecovery.failover.failovers.store;
 

@@ -2,6 +2,8 @@ package io.siterecovery.failover.view.facts;
 
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.model.CustomKind;
+import io.siterecovery.model.ResourceKind;
 import java.util.Optional;
 import java.util.Set;
 
@@ -30,14 +32,14 @@ public sealed interface Change {
     record Group(GroupId group) implements Change {}
 
     /** Only the status of a group has changed. No decision depends on it. */
-    record Told(GroupId group) implements Change {}
+    record GroupStatus(GroupId group) implements Change {}
 
     /**
      * A group is new, or its definition has changed.
      *
      * @param vms that it lists or listed before, because other groups may list them, too
      */
-    record Wish(GroupId group, Set<String> vms) implements Change {}
+    record GroupSpec(GroupId group, Set<String> vms) implements Change {}
 
     /**
      * An operation in {@code dr-<d>} has changed.
@@ -46,24 +48,26 @@ public sealed interface Change {
      */
     record Operation(String name, Optional<GroupId> group) implements Change {}
 
-    /** The view may know states of these objects that their cluster has lost. */
-    record Overtaken(Shelf shelf) implements Change {}
+    /** The view may have versions of these objects that their cluster has lost. */
+    record Overtaken(CollectionKey shelf) implements Change {}
 
-    /** New heartbeats arrived, for which an operation waits. */
-    record Beats() implements Change {}
+    /** Heartbeats that an operation was waiting for have arrived. */
+    record HeartbeatsReceived() implements Change {}
 
     /**
-     * A TestFailover has changed.
+     * Any other custom resource has changed. Each capability selects the kinds that it reconciles,
+     * so a new kind needs no variant of its own.
      *
-     * @param group whose status shows it, if it is determined
+     * @param group that its {@code status.group} names; the group's status may show the object
      */
-    record Test(FactKey object, Optional<GroupId> group) implements Change {}
+    record Resource(FactKey object, Optional<GroupId> group) implements Change {
 
-    /**
-     * A ProtectionRequest, a DRBDReplicationPolicy, a DRBDVolume, or an alias of one has changed.
-     */
-    record Protection(FactKey object) implements Change {}
+        public boolean is(ResourceKind kind) {
+            return object.kind().equals(kind.qualified());
+        }
 
-    /** An object on a workload cluster has changed that has a copy elsewhere. */
-    record Edge(FactKey object) implements Change {}
+        public boolean has(CustomKind.Trait trait) {
+            return CustomKind.with(trait).stream().anyMatch(this::is);
+        }
+    }
 }

@@ -34,26 +34,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the groups that a changed fact concerns. It names as few as is safe, so that many facts
- * about one group do not wake all others. A fact of unknown meaning concerns all groups.
+ * Maps a changed fact to the groups that it affects. It selects as few as is safe, so that a busy
+ * group does not enqueue all others. A fact with unknown impact affects all groups.
  */
 final class ChangeDetector {
 
     private static final Change EVERYTHING = new Change.Everything();
 
-    private static final Set<String> NOTES =
+    private static final Set<String> SYNC_ANNOTATIONS =
             Set.of(
                     ApiGroups.COPIED_SPEC,
                     ApiGroups.CARRIED_SPEC,
                     ApiGroups.SEAL,
                     ApiGroups.LAST_SYNC);
-    private static final Set<String> OF_DRBD_OPERATOR =
-            Set.of(
-                    ResourceKind.PROTECTION_REQUEST.qualified(),
-                    ResourceKind.DRBD_REPLICATION_POLICY.qualified(),
-                    ResourceKind.DRBD_VOLUME.qualified(),
-                    ResourceKind.ALIAS_PROTECTION_REQUEST.qualified(),
-                    ResourceKind.ALIAS_DRBD_REPLICATION_POLICY.qualified());
 
     private final Disks disks;
     private final Function<String, Collection<ClusterFact>> nodes;
@@ -73,7 +66,7 @@ final class ChangeDetector {
             case VirtualMachineFact _ -> machine(key, before, after);
             case VirtualMachineInstanceFact _ -> guest(key, before, after);
             case LauncherPodFact pod -> new Change.Running(key.namespace(), Set.of(pod.vm()));
-            case PersistentVolumeClaimFact _ -> claim(key);
+            case PersistentVolumeClaimFact _ -> pvc(key);
             case PersistentVolumeFact _ -> disks.volume(key.cluster(), key.name());
             case VolumeAttachmentFact at -> running(disks.volume(key.cluster(), at.volume()));
             case FenceFact _ -> fence(key, before, after);
@@ -97,8 +90,8 @@ final class ChangeDetector {
     }
 
     /**
-     * The edit of a VM that needs another size of host. It may concern the status of its group,
-     * which may wait. Its copy should not.
+     * An edit that changes a VM's node requirements. The group's status update can be deferred, but
+     * syncing the VM should not be.
      */
     static Optional<Change> resized(
             FactKey key, @Nullable ClusterFact before, @Nullable ClusterFact after) {
@@ -114,10 +107,7 @@ final class ChangeDetector {
         return definition == null ? null : definition.host();
     }
 
-    /**
-     * A VM and those that have a disk in common with it: whether they can be protected depends on
-     * it.
-     */
+    /** A VM and the VMs that share a disk with it, because their eligibility depends on it. */
     private Set<String> withSharers(
             FactKey key, @Nullable ClusterFact before, @Nullable ClusterFact after) {
         Set<String> vms = new HashSet<>(Set.of(key.name()));
@@ -134,8 +124,8 @@ final class ChangeDetector {
     }
 
     /**
-     * The VM without its digest and versions, which change with every edit of its definition, and
-     * without its needs of a host.
+     * The VM without its digest, versions and node requirements, which change with edits to its
+     * spec.
      */
     private static VirtualMachineFact undefined(VirtualMachineFact vm) {
         ObjectMeta meta = vm.meta();
@@ -147,7 +137,7 @@ final class ChangeDetector {
                         0,
                         meta.createdAt(),
                         meta.deletedAt(),
-                        withoutNotes(meta.annotations())),
+                        withoutSyncAnnotations(meta.annotations())),
                 vm.running(),
                 vm.runStrategy(),
                 vm.claims(),
@@ -170,13 +160,13 @@ final class ChangeDetector {
                 vm.pins());
     }
 
-    /** The annotations without the notes about copies, which change with each copy. */
-    private static Map<String, String> withoutNotes(Map<String, String> annotations) {
-        if (Collections.disjoint(annotations.keySet(), NOTES)) {
+    /** The annotations except the sync bookkeeping, which changes with every sync. */
+    private static Map<String, String> withoutSyncAnnotations(Map<String, String> annotations) {
+        if (Collections.disjoint(annotations.keySet(), SYNC_ANNOTATIONS)) {
             return annotations;
         }
         Map<String, String> rest = new HashMap<>(annotations);
-        rest.keySet().removeAll(NOTES);
+        rest.keySet().removeAll(SYNC_ANNOTATIONS);
         return rest;
     }
 
@@ -187,7 +177,7 @@ final class ChangeDetector {
                 : change;
     }
 
-    private Change claim(FactKey key) {
+    private Change pvc(FactKey key) {
         Set<String> vms = disks.users(key.namespace(), key.name());
         if (disks.needing(key) instanceof Change.Machines(_, var readers) && !readers.isEmpty()) {
             vms = new HashSet<>(vms);
@@ -235,39 +225,40 @@ final class ChangeDetector {
             FactKey key, @Nullable ClusterFact before, @Nullable ClusterFact after) {
         CustomResourceFact was = before instanceof CustomResourceFact f ? f : null;
         CustomResourceFact is = after instanceof CustomResourceFact f ? f : null;
-        boolean hub = key.cluster().equals(FactKey.QUORUM);
+        boolean onQuorum = key.cluster().equals(FactKey.QUORUM);
         if (is(key, ResourceKind.GROUP_OWNERSHIP)) {
             return ownership(was, is);
         }
         if (is(key, ResourceKind.PROTECTION_GROUP)) {
-            return sameWish(was, is)
+            return sameSpec(was, is)
                     ? group(key, Objects.requireNonNull(was), Objects.requireNonNull(is))
-                    : hub ? EVERYTHING : wish(key, was, is);
+                    : onQuorum ? EVERYTHING : specChange(key, was, is);
         }
-        if (is(key, ResourceKind.FAILOVER) && hub) {
+        if (is(key, ResourceKind.FAILOVER) && onQuorum) {
             return new Change.Operation(key.name(), operatedOn(is).or(() -> operatedOn(was)));
         }
-        if (is(key, ResourceKind.TEST_FAILOVER)) {
-            return new Change.Test(key, testedGroup(is).or(() -> testedGroup(was)));
+        if (is(key, ResourceKind.PROTECTION_ZONE)) {
+            return isStatusOnly(was, is)
+                    ? new Change.Machines(key.namespace(), Set.of())
+                    : EVERYTHING;
         }
-        if (OF_DRBD_OPERATOR.contains(key.kind())) {
-            return new Change.Protection(key);
-        }
-        if (is(key, ResourceKind.PROTECTION_ZONE) && isOnlyTold(was, is)) {
-            return new Change.Machines(key.namespace(), Set.of());
-        }
-        return hub ? EVERYTHING : new Change.Edge(key);
+        boolean alias =
+                is(key, ResourceKind.ALIAS_PROTECTION_GROUP)
+                        || is(key, ResourceKind.ALIAS_FAILOVER);
+        return onQuorum && alias
+                ? EVERYTHING
+                : new Change.Resource(key, groupInStatus(is).or(() -> groupInStatus(was)));
     }
 
     /**
      * Whether only the status of a ProtectionZone has changed. Site health and usage change it
      * frequently, and no decision depends on it.
      */
-    private static boolean isOnlyTold(
+    private static boolean isStatusOnly(
             @Nullable CustomResourceFact was, @Nullable CustomResourceFact is) {
         return was != null
                 && is != null
-                && sameWish(was, is)
+                && sameSpec(was, is)
                 && was.meta().deleting() == is.meta().deleting()
                 && was.status().path("conditions").equals(is.status().path("conditions"));
     }
@@ -280,10 +271,10 @@ final class ChangeDetector {
             return new Change.Namespace(namespace);
         }
         GroupId group = new GroupId(namespace, any.spec().path("group").asText());
-        return was == null ? new Change.Wish(group, Set.of()) : new Change.Group(group);
+        return was == null ? new Change.GroupSpec(group, Set.of()) : new Change.Group(group);
     }
 
-    private static Change wish(
+    private static Change specChange(
             FactKey key, @Nullable CustomResourceFact was, @Nullable CustomResourceFact is) {
         Set<String> vms = new HashSet<>();
         for (CustomResourceFact fact : new CustomResourceFact[] {was, is}) {
@@ -293,10 +284,10 @@ final class ChangeDetector {
                         .forEach(member -> vms.add(member.path("name").asText()));
             }
         }
-        return new Change.Wish(new GroupId(key.namespace(), key.name()), vms);
+        return new Change.GroupSpec(new GroupId(key.namespace(), key.name()), vms);
     }
 
-    private static boolean sameWish(
+    private static boolean sameSpec(
             @Nullable CustomResourceFact was, @Nullable CustomResourceFact is) {
         return was != null
                 && is != null
@@ -307,10 +298,10 @@ final class ChangeDetector {
 
     private static Change group(FactKey key, CustomResourceFact was, CustomResourceFact is) {
         Optional<GroupId> group = group(key, is);
-        boolean told =
+        boolean statusOnly =
                 was.meta().deleting() == is.meta().deleting()
                         && was.finalizers().equals(is.finalizers());
-        return group.<Change>map(g -> told ? new Change.Told(g) : new Change.Group(g))
+        return group.<Change>map(g -> statusOnly ? new Change.GroupStatus(g) : new Change.Group(g))
                 .orElse(EVERYTHING);
     }
 
@@ -332,9 +323,9 @@ final class ChangeDetector {
                 .map(GroupId::parse);
     }
 
-    private static Optional<GroupId> testedGroup(@Nullable CustomResourceFact test) {
-        return Optional.ofNullable(test)
-                .map(t -> t.status().path("group").asText())
+    private static Optional<GroupId> groupInStatus(@Nullable CustomResourceFact object) {
+        return Optional.ofNullable(object)
+                .map(o -> o.status().path("group").asText())
                 .filter(text -> text.contains("/"))
                 .map(GroupId::parse);
     }
@@ -346,7 +337,7 @@ final class ChangeDetector {
     /** Finds the VMs that use a disk, on any cluster. */
     interface Disks {
 
-        /** VMs with a claim among their disks. */
+        /** VMs that use a PVC. */
         Set<String> users(String namespace, String claim);
 
         /** The VMs that refer to an object. */

@@ -9,25 +9,25 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Remembers since when DRBD's connections have been interrupted. A primary without its peer reports
- * new figures every few seconds, and these do not reset that time.
+ * Tracks since when DRBD connections have been down. A disconnected Primary reports new statistics
+ * every few seconds, which must not reset that time.
  */
 final class ConnectionOutages {
 
     private record Node(String cluster, String node, String resource) {}
 
-    private record Said(String incarnation, Map<String, Instant> since) {}
+    private record Report(String incarnation, Map<String, Instant> since) {}
 
     /** The last report of each node that has an interrupted connection. */
-    private final Map<Node, Said> last = new HashMap<>();
+    private final Map<Node, Report> last = new HashMap<>();
 
-    void said(RoutedDrbdState now) {
+    void update(RoutedDrbdState now) {
         String incarnation = now.state().incarnation();
         // Events between two runs of a stream are lost, so the earlier time does not count.
         Map<String, Instant> before =
                 Optional.ofNullable(last.get(node(now)))
-                        .filter(said -> said.incarnation().equals(incarnation))
-                        .map(Said::since)
+                        .filter(report -> report.incarnation().equals(incarnation))
+                        .map(Report::since)
                         .orElse(Map.of());
         Map<String, Instant> since = new HashMap<>();
         for (Peer peer : now.state().peers()) {
@@ -38,7 +38,7 @@ final class ConnectionOutages {
         if (since.isEmpty()) {
             last.remove(node(now));
         } else {
-            last.put(node(now), new Said(incarnation, since));
+            last.put(node(now), new Report(incarnation, since));
         }
     }
 
@@ -49,11 +49,11 @@ final class ConnectionOutages {
     /**
      * Since when the connection is interrupted, by the last report; empty while it is connected.
      */
-    Optional<Instant> since(RoutedDrbdState said, Peer peer) {
-        return Optional.ofNullable(last.get(node(said))).map(s -> s.since().get(peer.name()));
+    Optional<Instant> since(RoutedDrbdState report, Peer peer) {
+        return Optional.ofNullable(last.get(node(report))).map(s -> s.since().get(peer.name()));
     }
 
-    private static Node node(RoutedDrbdState said) {
-        return new Node(said.cluster(), said.state().node(), said.state().resource());
+    private static Node node(RoutedDrbdState report) {
+        return new Node(report.cluster(), report.state().node(), report.state().resource());
     }
 }

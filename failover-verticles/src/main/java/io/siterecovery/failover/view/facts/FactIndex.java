@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Reverse index of references between objects, so that no reader scans all objects of a kind. */
 public final class FactIndex implements ChangeDetector.Disks {
 
-    private record Claim(String namespace, String name) {}
+    private record PvcRef(String namespace, String name) {}
 
     private record Configuration(String kind, String namespace, String name) {}
 
@@ -35,20 +35,20 @@ public final class FactIndex implements ChangeDetector.Disks {
     /** A fixed order, so that observations are reproducible. */
     private static final Comparator<Object> BY_TEXT = Comparator.comparing(Object::toString);
 
-    private final Map<Claim, Map<FactKey, Machine>> users = new HashMap<>();
-    private final Map<String, Set<Machine>> claimed = new HashMap<>();
+    private final Map<PvcRef, Map<FactKey, Machine>> users = new HashMap<>();
+    private final Map<String, Set<Machine>> withFencingToken = new HashMap<>();
     private final Map<Volume, Volume> handles = new HashMap<>();
     private final Map<Volume, Set<String>> resources = new HashMap<>();
     private final Map<Configuration, Set<Machine>> needing = new HashMap<>();
     private final Map<Machine, Set<String>> stateDisks = new HashMap<>();
-    private final Map<Volume, Map<FactKey, Claim>> claims = new HashMap<>();
+    private final Map<Volume, Map<FactKey, PvcRef>> claims = new HashMap<>();
     private final Set<String> clusters = new HashSet<>();
-    private final Map<String, Map<Claim, Set<String>>> reserved = new HashMap<>();
+    private final Map<String, Map<PvcRef, Set<String>>> reserved = new HashMap<>();
     private final Map<Volume, Map<String, VolumeAttachmentFact>> attachments = new HashMap<>();
     private final Map<Machine, Map<String, LauncherPodFact>> launchers = new HashMap<>();
 
     /** Updates the index after a change of an object. */
-    void moved(FactKey key, @Nullable ClusterFact before, @Nullable ClusterFact after) {
+    void update(FactKey key, @Nullable ClusterFact before, @Nullable ClusterFact after) {
         clusters.add(key.cluster());
         if (before != null) {
             link(key, before, false);
@@ -63,10 +63,10 @@ public final class FactIndex implements ChangeDetector.Disks {
             case VirtualMachineFact vm -> {
                 Machine machine = new Machine(key.cluster(), key.namespace(), key.name());
                 vm.claims()
-                        .forEach(c -> put(users, new Claim(key.namespace(), c), key, machine, on));
+                        .forEach(c -> put(users, new PvcRef(key.namespace(), c), key, machine, on));
                 String claim = vm.meta().annotations().get(ApiGroups.CLAIM);
                 if (claim != null) {
-                    set(claimed, owner(claim), machine, on);
+                    set(withFencingToken, owner(claim), machine, on);
                 }
                 if (vm.definition() != null) {
                     vm.definition()
@@ -99,7 +99,7 @@ public final class FactIndex implements ChangeDetector.Disks {
     private void volume(FactKey key, PersistentVolumeFact pv, boolean on) {
         Volume volume = new Volume(key.cluster(), key.name());
         if (pv.claimNamespace() != null && pv.claimName() != null) {
-            Claim claim = new Claim(pv.claimNamespace(), pv.claimName());
+            PvcRef claim = new PvcRef(pv.claimNamespace(), pv.claimName());
             put(claims, volume, key, claim, on);
             set(
                     reserved.computeIfAbsent(key.cluster(), _ -> new HashMap<>()),
@@ -121,7 +121,7 @@ public final class FactIndex implements ChangeDetector.Disks {
     }
 
     private void claim(FactKey key, PersistentVolumeClaimFact pvc, boolean on) {
-        Claim claim = new Claim(key.namespace(), key.name());
+        PvcRef claim = new PvcRef(key.namespace(), key.name());
         if (pvc.volumeName() != null) {
             put(claims, new Volume(key.cluster(), pvc.volumeName()), key, claim, on);
         }
@@ -132,20 +132,20 @@ public final class FactIndex implements ChangeDetector.Disks {
         }
     }
 
-    /** Deployment and group of a claim, which precede its epoch. */
+    /** The deployment and group in a fencing token, without its epoch. */
     public static String owner(String claim) {
         String[] parts = claim.split("/", 3);
         return parts.length < 2 ? claim : parts[0] + "/" + parts[1];
     }
 
     /**
-     * VMs that carry the claim of a group, on any cluster.
+     * VMs that carry a group's fencing token, on any cluster.
      *
      * @param owner {@code <deployment>/<namespace>.<group>}
      */
-    Set<String> claimed(String owner, String namespace) {
+    Set<String> withFencingToken(String owner, String namespace) {
         Set<String> vms = new TreeSet<>();
-        for (Machine machine : claimed.getOrDefault(owner, Set.of())) {
+        for (Machine machine : withFencingToken.getOrDefault(owner, Set.of())) {
             if (machine.namespace().equals(namespace)) {
                 vms.add(machine.name());
             }
@@ -154,11 +154,12 @@ public final class FactIndex implements ChangeDetector.Disks {
     }
 
     /**
-     * The number of VMs with a claim of the deployment. A VM that exists on both sites counts once.
+     * The number of VMs with one of the deployment's fencing tokens. A VM at both sites counts
+     * once.
      */
-    int claimedBy(String deployment) {
+    int countWithFencingToken(String deployment) {
         Set<List<String>> vms = new HashSet<>();
-        claimed.forEach(
+        withFencingToken.forEach(
                 (owner, machines) -> {
                     if (owner.startsWith(deployment + "/")) {
                         machines.forEach(vm -> vms.add(List.of(vm.namespace(), vm.name())));
@@ -180,7 +181,8 @@ public final class FactIndex implements ChangeDetector.Disks {
 
     Set<String> users(String cluster, String namespace, String claim) {
         Set<String> vms = new TreeSet<>();
-        for (Machine machine : users.getOrDefault(new Claim(namespace, claim), Map.of()).values()) {
+        for (Machine machine :
+                users.getOrDefault(new PvcRef(namespace, claim), Map.of()).values()) {
             if (machine.cluster().equals(cluster)) {
                 vms.add(machine.name());
             }
@@ -221,11 +223,11 @@ public final class FactIndex implements ChangeDetector.Disks {
                 stateDisks.getOrDefault(new Machine(cluster, namespace, vm), Set.of()));
     }
 
-    /** Volumes of a cluster that are reserved for a claim, whether they are bound or not. */
+    /** PVs of a cluster that are reserved for a PVC, whether bound or not. */
     Set<String> reserved(String cluster, String namespace, String claim) {
         return new TreeSet<>(
                 reserved.getOrDefault(cluster, Map.of())
-                        .getOrDefault(new Claim(namespace, claim), Set.of()));
+                        .getOrDefault(new PvcRef(namespace, claim), Set.of()));
     }
 
     /** VolumeAttachments of a volume, by name. */
@@ -241,7 +243,7 @@ public final class FactIndex implements ChangeDetector.Disks {
     @Override
     public Set<String> users(String namespace, String claim) {
         Set<String> vms = new HashSet<>();
-        users.getOrDefault(new Claim(namespace, claim), Map.of())
+        users.getOrDefault(new PvcRef(namespace, claim), Map.of())
                 .values()
                 .forEach(m -> vms.add(m.name()));
         return vms;
@@ -268,11 +270,11 @@ public final class FactIndex implements ChangeDetector.Disks {
     }
 
     /**
-     * VMs with a disk in a DRBD resource. It has one name at both sites, but until it is protected
-     * its volume stands at one of them only.
+     * VMs with a disk in a DRBD resource. The resource has the same name at both sites, but until
+     * it is protected, its PV exists at only one.
      */
     Change resource(String resource) {
-        Set<Claim> of = new HashSet<>();
+        Set<PvcRef> of = new HashSet<>();
         for (String cluster : clusters) {
             Volume named = new Volume(cluster, resource);
             of.addAll(claims(named));
@@ -283,14 +285,14 @@ public final class FactIndex implements ChangeDetector.Disks {
         return users(of);
     }
 
-    private Collection<Claim> claims(Volume volume) {
+    private Collection<PvcRef> claims(Volume volume) {
         return claims.getOrDefault(volume, Map.of()).values();
     }
 
-    private Change users(Collection<Claim> of) {
+    private Change users(Collection<PvcRef> of) {
         Set<String> namespaces = new HashSet<>();
         Set<String> vms = new HashSet<>();
-        for (Claim claim : of) {
+        for (PvcRef claim : of) {
             namespaces.add(claim.namespace());
             vms.addAll(users(claim.namespace(), claim.name()));
         }
@@ -299,50 +301,29 @@ public final class FactIndex implements ChangeDetector.Disks {
                 : new Change.Everything();
     }
 
-    /** Most sets have one element. These need a tenth of the memory and time of a HashSet. */
+    /** Adds or removes a value. Empty sets are dropped, so that deleted objects leave nothing. */
     private static <K, V> void set(Map<K, Set<V>> all, K key, V value, boolean on) {
-        Set<V> values = all.get(key);
-        if (values == null) {
-            if (on) {
-                all.put(key, Set.of(value));
-            }
-        } else if (values.size() > 1) {
-            if (on) {
-                values.add(value);
-            } else {
-                values.remove(value);
-            }
-        } else if (values.contains(value)) {
-            if (!on) {
-                all.remove(key);
-            }
-        } else if (on) {
-            Set<V> more = new HashSet<>(values);
-            more.add(value);
-            all.put(key, more);
+        Set<V> values = all.computeIfAbsent(key, _ -> new HashSet<>());
+        if (on) {
+            values.add(value);
+        } else {
+            values.remove(value);
+        }
+        if (values.isEmpty()) {
+            all.remove(key);
         }
     }
 
     /** The same for maps. */
     private static <K, N, V> void put(Map<K, Map<N, V>> all, K key, N name, V value, boolean on) {
-        Map<N, V> values = all.get(key);
-        if (values == null || (values.size() == 1 && values.containsKey(name))) {
-            if (on) {
-                all.put(key, Map.of(name, value));
-            } else {
-                all.remove(key);
-            }
-        } else if (values.size() > 1) {
-            if (on) {
-                values.put(name, value);
-            } else {
-                values.remove(name);
-            }
-        } else if (on) {
-            Map<N, V> more = new TreeMap<>(BY_TEXT);
-            more.putAll(values);
-            more.put(name, value);
-            all.put(key, more);
+        Map<N, V> values = all.computeIfAbsent(key, _ -> new TreeMap<>(BY_TEXT));
+        if (on) {
+            values.put(name, value);
+        } else {
+            values.remove(name);
+        }
+        if (values.isEmpty()) {
+            all.remove(key);
         }
     }
 }

@@ -8,35 +8,36 @@ import java.util.Optional;
 /** The last heartbeats of each cluster's node agents, and the offsets that they acknowledge. */
 final class Heartbeats {
 
-    private final Map<String, RoutedBeats> beats = new HashMap<>();
-    private final Map<String, Long> seenThrough = new HashMap<>();
+    private final Map<String, RoutedBeats> heartbeats = new HashMap<>();
+    private final Map<String, Long> acknowledgedOffset = new HashMap<>();
 
     /** Whether these heartbeats are of other nodes than the last ones of their cluster. */
-    boolean hasOtherNodes(RoutedBeats heard) {
-        RoutedBeats before = beats.get(heard.cluster());
-        return before == null || !before.beats().keySet().equals(heard.beats().keySet());
+    boolean hasOtherNodes(RoutedBeats latest) {
+        RoutedBeats before = heartbeats.get(latest.cluster());
+        return before == null || !before.beats().keySet().equals(latest.beats().keySet());
     }
 
     /** Stores heartbeats. Returns whether one of them acknowledges a later offset. */
-    boolean put(RoutedBeats heard) {
-        RoutedBeats before = beats.put(heard.cluster(), heard);
-        if (before != null && !before.siteId().equals(heard.siteId())) {
+    boolean put(RoutedBeats latest) {
+        RoutedBeats before = heartbeats.put(latest.cluster(), latest);
+        if (before != null && !before.siteId().equals(latest.siteId())) {
             // Another cluster has the role. Its nodes may have the old names, but not the old
             // topic.
-            seenThrough.keySet().removeIf(place -> place.startsWith(heard.cluster() + "/"));
+            acknowledgedOffset.keySet().removeIf(place -> place.startsWith(latest.cluster() + "/"));
         }
         boolean advanced = false;
-        for (var entry : heard.beats().entrySet()) {
+        for (var entry : latest.beats().entrySet()) {
             Long acknowledged = entry.getValue().acknowledgedOffset();
-            String place = heard.cluster() + "/" + entry.getKey();
+            String place = latest.cluster() + "/" + entry.getKey();
             RoutedBeats.RoutedBeat last =
                     before == null ? null : before.beats().get(entry.getKey());
             if (last != null && entry.getValue().offset() < last.offset()) {
                 // The site's topic was created again, so earlier offsets are not comparable.
-                seenThrough.remove(place);
+                acknowledgedOffset.remove(place);
             }
-            if (acknowledged != null && acknowledged > seenThrough.getOrDefault(place, -1L)) {
-                seenThrough.put(place, acknowledged);
+            if (acknowledged != null
+                    && acknowledged > acknowledgedOffset.getOrDefault(place, -1L)) {
+                acknowledgedOffset.put(place, acknowledged);
                 advanced = true;
             }
         }
@@ -44,10 +45,10 @@ final class Heartbeats {
     }
 
     Optional<RoutedBeats> of(String cluster) {
-        return Optional.ofNullable(beats.get(cluster));
+        return Optional.ofNullable(heartbeats.get(cluster));
     }
 
-    long seenThrough(String cluster, String node) {
-        return seenThrough.getOrDefault(cluster + "/" + node, -1L);
+    long acknowledgedOffset(String cluster, String node) {
+        return acknowledgedOffset.getOrDefault(cluster + "/" + node, -1L);
     }
 }

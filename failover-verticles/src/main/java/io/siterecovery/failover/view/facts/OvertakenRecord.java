@@ -5,11 +5,11 @@ import io.siterecovery.events.cluster.FactKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The topic's last record about an object, while the view knows a later state of it. Usually the
- * topic catches up within milliseconds. After a restore of etcd it never does.
+ * The topic's last record for an object of which the view has a newer version. The topic usually
+ * catches up within milliseconds, but never after an etcd restore.
  *
- * @param recorded null: the topic does not have the object
- * @param known null: the view has seen its deletion
+ * @param recorded null if the topic does not have the object
+ * @param known null if the view has observed its deletion
  */
 public record OvertakenRecord(
         FactKey key, @Nullable ClusterFact recorded, @Nullable ClusterFact known) {

@@ -10,13 +10,13 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the topic's last record about each object of which the view knows a later state. */
+/** Keeps the topic's last record for each object of which the view has a newer version. */
 final class OvertakenRecords {
 
     /** A null value: the topic does not have the object. */
     private final Map<FactKey, @Nullable ClusterFact> records = new LinkedHashMap<>();
 
-    /** The view replaces a state by one that it does not have from the topic. */
+    /** Records that the view replaced a version with one that did not come from the topic. */
     void overtake(FactKey key, @Nullable ClusterFact before, @Nullable ClusterFact now) {
         ClusterFact record = records.getOrDefault(key, before);
         if (isSameVersion(record, now)) {
@@ -32,14 +32,14 @@ final class OvertakenRecords {
                 : (Facts.version(one) == Facts.version(other));
     }
 
-    /** The view does not take a record. Returns whether it is older than the record before it. */
-    boolean passOver(FactKey key, ClusterFact record) {
+    /** Records that the view skipped a record. Returns whether it is older than its predecessor. */
+    boolean skip(FactKey key, ClusterFact record) {
         boolean first = !records.containsKey(key);
         ClusterFact before = records.put(key, record);
         return first || (before != null && Facts.version(record) < Facts.version(before));
     }
 
-    /** The view has the state of the topic again. Returns the record that was kept. */
+    /** Records that the topic has caught up with the view. Returns the record that was kept. */
     @Nullable ClusterFact caughtUp(FactKey key) {
         return records.remove(key);
     }
@@ -48,19 +48,20 @@ final class OvertakenRecords {
         return records.containsKey(key);
     }
 
-    List<Shelf> shelves(String cluster) {
+    List<CollectionKey> collections(String cluster) {
         return records.keySet().stream()
                 .filter(key -> key.cluster().equals(cluster))
-                .map(Shelf::of)
+                .map(CollectionKey::of)
                 .distinct()
                 .toList();
     }
 
-    List<OvertakenRecord> of(Shelf shelf, Function<FactKey, @Nullable ClusterFact> known) {
+    List<OvertakenRecord> of(
+            CollectionKey collection, Function<FactKey, @Nullable ClusterFact> known) {
         List<OvertakenRecord> found = new ArrayList<>();
         records.forEach(
                 (key, record) -> {
-                    if (Shelf.of(key).equals(shelf)) {
+                    if (CollectionKey.of(key).equals(collection)) {
                         found.add(new OvertakenRecord(key, record, known.apply(key)));
                     }
                 });

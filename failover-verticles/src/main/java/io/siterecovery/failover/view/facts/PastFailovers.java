@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
-import io.siterecovery.failover.core.group.PastMoves;
+import io.siterecovery.failover.core.group.model.FailoverDurations;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.model.ResourceKind;
 import java.time.Duration;
@@ -21,7 +21,7 @@ final class PastFailovers {
     private final Map<String, Move> moves = new HashMap<>();
     private final Map<GroupId, Map<String, Duration>> byGroup = new HashMap<>();
 
-    void moved(FactKey key, @Nullable ClusterFact fact) {
+    void update(FactKey key, @Nullable ClusterFact fact) {
         if (!key.cluster().equals(FactKey.QUORUM)
                 || !key.kind().equals(ResourceKind.FAILOVER.qualified())) {
             return;
@@ -38,9 +38,11 @@ final class PastFailovers {
         }
     }
 
-    PastMoves of(GroupId group) {
+    FailoverDurations of(GroupId group) {
         Map<String, Duration> took = byGroup.getOrDefault(group, Map.of());
-        return took.isEmpty() ? PastMoves.NONE : new PastMoves(List.copyOf(took.values()));
+        return took.isEmpty()
+                ? FailoverDurations.NONE
+                : new FailoverDurations(List.copyOf(took.values()));
     }
 
     private static boolean counts(CustomResourceFact failover) {

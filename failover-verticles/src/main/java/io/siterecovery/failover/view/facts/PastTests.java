@@ -22,7 +22,7 @@ final class PastTests {
 
     private final Map<FactKey, Ended> tests = new HashMap<>();
 
-    void moved(FactKey key, @Nullable ClusterFact fact) {
+    void update(FactKey key, @Nullable ClusterFact fact) {
         if (!key.kind().equals(ResourceKind.TEST_FAILOVER.qualified())) {
             return;
         }
@@ -55,8 +55,8 @@ final class PastTests {
         } catch (MalformedResource unreadable) {
             return Optional.empty();
         }
-        boolean says = status.report() == null || status.report().inconclusive() == null;
-        if (!says
+        boolean conclusive = status.report() == null || status.report().inconclusive() == null;
+        if (!conclusive
                 || status.group() == null
                 || status.result() == null
                 || status.finishedAt() == null) {

@@ -12,10 +12,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Gives the peers in DRBD's reports the names of their Nodes.
+ * Maps the peer names in DRBD reports to Node names.
  *
- * <p>Safety: decisions recognise a host by its name. DRBD has the name from the host itself, which
- * may have a domain that its Node lacks. But all nodes of a resource know a peer by the same id.
+ * <p>Safety: decisions identify a node by name. DRBD uses the hostname, which may include a domain
+ * that the Node name lacks. However, all nodes of a resource use the same ID for a peer.
  */
 final class PeerNames {
 

@@ -9,14 +9,12 @@ import io.siterecovery.events.cluster.VolumeAttachmentFact;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.events.drbd.RoutedBeats;
 import io.siterecovery.events.drbd.RoutedDrbdState;
-import io.siterecovery.failover.core.definition.DefinitionPair.Named;
+import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.diagnosis.Outage;
-import io.siterecovery.failover.core.group.PastMoves;
+import io.siterecovery.failover.core.group.model.FailoverDurations;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.model.ProtectionGroupStatus.LastTest;
 import io.siterecovery.model.ResourceKind;
-import io.siterecovery.platform.compact.HibernatingState;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
@@ -33,26 +31,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * The facts of one deployment: the latest state of each object and each DRBD resource.
  *
- * <p>Facts arrive from the topics, and as answers to our own writes, which may overtake them. Of
- * two facts about one object, the one with the higher resourceVersion is kept, unless the API
- * server shows that it has lost that version ({@link #rewind}). Used from one Vert.x context only.
+ * <p>Facts arrive from the topics, and from responses to our own writes, which may arrive first.
+ * The fact with the higher resourceVersion wins, unless the API server shows that it has lost that
+ * version ({@link #rewind}). Confined to one Vert.x context.
  */
 public final class TenantView {
 
-    private final HibernatingState<FactStore> archive =
-            new HibernatingState<>(
-                    new FactStore(),
-                    FactStore::size,
-                    FactStore::heard,
-                    heard -> FactStore.of((FactStore.Heard) heard));
+    private final FactStore known = new FactStore();
     private final Map<String, ReachabilityFact> reachability = new HashMap<>();
     private final OvertakenRecords overtaken = new OvertakenRecords();
     private final ConnectionOutages cuts = new ConnectionOutages();
-    private final Heartbeats beats = new Heartbeats();
-    private final Map<String, String> entered = new HashMap<>();
+    private final Heartbeats heartbeats = new Heartbeats();
     private final Consumer<Change> changed;
     private Optional<Outage.Kafka> kafkaOutage = Optional.empty();
-    private boolean beatsAwaited;
+    private boolean heartbeatsAwaited;
     private long version;
     private long factsVersion;
     private long disksVersion;
@@ -70,8 +62,8 @@ public final class TenantView {
     }
 
     /**
-     * Changes with each object and each DRBD state, and when a cluster falls silent or answers
-     * again. Unlike {@link #version}, it does not change with heartbeats.
+     * Changes with each object and DRBD state, and when a cluster's reachability changes. Unlike
+     * {@link #version}, it does not change with heartbeats.
      */
     public long factsVersion() {
         return factsVersion;
@@ -90,12 +82,12 @@ public final class TenantView {
             }
             return;
         }
-        ClusterFact before = archive.read().get(key);
+        ClusterFact before = known.get(key);
         if (!isOlder(fact, before)) {
             overtaken.caughtUp(key);
             store(key, before, fact);
-        } else if (overtaken.passOver(key, Objects.requireNonNull(fact))) {
-            changed.accept(new Change.Overtaken(Shelf.of(key)));
+        } else if (overtaken.skip(key, Objects.requireNonNull(fact))) {
+            changed.accept(new Change.Overtaken(CollectionKey.of(key)));
         }
     }
 
@@ -113,13 +105,13 @@ public final class TenantView {
         changed.accept(new Change.Everything());
         if (now.reachable() && now.complete()) {
             // The lists are in the topic, so it should have caught up.
-            overtaken.shelves(cluster).forEach(s -> changed.accept(new Change.Overtaken(s)));
+            overtaken.collections(cluster).forEach(s -> changed.accept(new Change.Overtaken(s)));
         }
     }
 
-    /** Stores what a call has shown before the topic does. */
+    /** Stores the result of an API call ahead of the topic. */
     private void overtake(FactKey key, @Nullable ClusterFact fact) {
-        ClusterFact before = archive.read().get(key);
+        ClusterFact before = known.get(key);
         if (!isOlder(fact, before) && !Objects.equals(fact, before)) {
             overtaken.overtake(key, before, fact);
             store(key, before, fact);
@@ -133,7 +125,6 @@ public final class TenantView {
         }
         version++;
         factsVersion++;
-        FactStore known = archive.write();
         // Computed twice, with the links before the change and with those after it. A new object
         // has no earlier links and a deleted one no later ones. That side is left out: a change
         // without links would count for all groups.
@@ -152,31 +143,26 @@ public final class TenantView {
                 .ifPresent(changed);
     }
 
-    /**
-     * Stores an object from an answer of the API server. If its deletion was reported meanwhile, it
-     * stays deleted.
-     */
-    public void answered(FactKey key, ClusterFact answer) {
-        FactStore known = archive.read();
-        Long last = known.buried.get(key);
-        if (last == null || known.get(key) != null || Facts.version(answer) > last) {
-            overtake(key, answer);
+    /** Stores an object from an API response, unless its deletion was reported in the meantime. */
+    public void applyResponse(FactKey key, ClusterFact response) {
+        Long last = known.tombstones.get(key);
+        if (last == null || known.get(key) != null || Facts.version(response) > last) {
+            overtake(key, response);
         }
     }
 
     /**
-     * Stores the answer to our patch. If the deletion of the object was reported meanwhile, it
-     * stays deleted.
+     * Stores the response to our patch, unless the object's deletion was reported in the meantime.
      */
-    public void patched(FactKey key, ClusterFact answer) {
-        if (archive.read().get(key) != null) {
-            overtake(key, answer);
+    public void patched(FactKey key, ClusterFact response) {
+        if (known.get(key) != null) {
+            overtake(key, response);
         }
     }
 
     /** A call did not find the object. It is removed unless the view has a newer version. */
-    public void notFound(FactKey key, ClusterFact seen) {
-        if (seen.equals(archive.read().get(key))) {
+    public void notFound(FactKey key, ClusterFact observed) {
+        if (observed.equals(known.get(key))) {
             deleted(key);
         }
     }
@@ -186,24 +172,22 @@ public final class TenantView {
         overtake(key, null);
     }
 
-    /** The records of a shelf to which the view prefers a later state. */
-    public List<OvertakenRecord> overtaken(Shelf shelf) {
-        return overtaken.of(shelf, key -> archive.read().get(key));
+    /** The records in a collection for which the view has a newer version. */
+    public List<OvertakenRecord> overtaken(CollectionKey collection) {
+        return overtaken.of(collection, known::get);
     }
 
-    /**
-     * Goes back to the topic's last record, unless the view has learnt more of the object since.
-     */
+    /** Reverts to the topic's last record, unless the object has changed in the view since. */
     public void rewind(OvertakenRecord record) {
         FactKey key = record.key();
-        if (Objects.equals(record.known(), archive.read().get(key)) && overtaken.has(key)) {
+        if (Objects.equals(record.known(), known.get(key)) && overtaken.has(key)) {
             store(key, record.known(), overtaken.caughtUp(key));
         }
     }
 
     /** Whether any node of a cluster has a taint with one of these keys. */
     public boolean hasTaints(String cluster, Set<String> keys) {
-        return archive.read().taints.getOrDefault(cluster, Map.of()).values().stream()
+        return known.taints.getOrDefault(cluster, Map.of()).values().stream()
                 .anyMatch(on -> on.stream().anyMatch(keys::contains));
     }
 
@@ -213,7 +197,6 @@ public final class TenantView {
         version++;
         factsVersion++;
         disksVersion++;
-        FactStore known = archive.write();
         Map<String, RoutedDrbdState> nodes =
                 known.drbd.computeIfAbsent(resource, _ -> new TreeMap<>());
         String place = cluster + "/" + node;
@@ -227,71 +210,48 @@ public final class TenantView {
         } else {
             nodes.put(place, state);
             if (PeerNames.correct(nodes)) {
-                nodes.values().forEach(cuts::said);
+                nodes.values().forEach(cuts::update);
             } else {
-                cuts.said(state);
+                cuts.update(state);
             }
         }
         changed.accept(ChangeDetector.running(known.links.resource(resource)));
     }
 
-    public void applyBeats(RoutedBeats heard) {
+    public void applyHeartbeats(RoutedBeats latest) {
         version++;
-        boolean nodesChanged = beats.hasOtherNodes(heard);
-        boolean advanced = beats.put(heard);
+        boolean nodesChanged = heartbeats.hasOtherNodes(latest);
+        boolean advanced = heartbeats.put(latest);
         if (nodesChanged) {
             disksVersion++;
             changed.accept(new Change.Everything());
-        } else if (advanced && beatsAwaited) {
-            changed.accept(new Change.Beats());
+        } else if (advanced && heartbeatsAwaited) {
+            changed.accept(new Change.HeartbeatsReceived());
         }
         if (advanced) {
-            beatsAwaited = false;
+            heartbeatsAwaited = false;
         }
     }
 
     /**
-     * From now on, the next heartbeats of the agents count as a change, because a decision waits
-     * for them.
+     * Makes the next agent heartbeats count as a change, because a decision is waiting for them.
      */
-    public void awaitBeats() {
-        beatsAwaited = true;
-    }
-
-    /**
-     * An operation enters a step, and that step is being stored. Until {@link #stored}, the step
-     * counts as if the operation's object had it.
-     */
-    public void enters(Ownership.Lock operation, String step, GroupId group) {
-        entered.put(operation.uid(), step);
-        version++;
-        changed.accept(new Change.Operation(operation.failover(), Optional.of(group)));
-    }
-
-    /** The step of an operation is stored, or could not be stored: its object counts again. */
-    public void stored(Ownership.Lock operation) {
-        if (entered.remove(operation.uid()) != null) {
-            version++;
-        }
-    }
-
-    /** The step that an operation enters while that is being stored. */
-    public Optional<String> entered(Ownership.Lock operation) {
-        return Optional.ofNullable(entered.get(operation.uid()));
+    public void awaitHeartbeats() {
+        heartbeatsAwaited = true;
     }
 
     public Optional<ClusterFact> get(FactKey key) {
-        return Optional.ofNullable(archive.read().get(key));
+        return Optional.ofNullable(known.get(key));
     }
 
     public <T extends ClusterFact> Optional<T> get(
             Class<T> type, String cluster, ResourceKind kind, String namespace, String name) {
-        ClusterFact fact = shelf(cluster, kind, namespace).get(name);
+        ClusterFact fact = list(cluster, kind, namespace).get(name);
         return type.isInstance(fact) ? Optional.of(type.cast(fact)) : Optional.empty();
     }
 
     /** The resourceVersion of an object in the last fact; empty if there is none. */
-    public String resourceVersion(String cluster, Named object) {
+    public String resourceVersion(String cluster, ObjectRef object) {
         return get(ClusterFact.class, cluster, object.kind(), object.namespace(), object.name())
                 .map(Facts::meta)
                 .map(ObjectMeta::resourceVersion)
@@ -299,19 +259,18 @@ public final class TenantView {
     }
 
     /** All facts of a kind in a namespace, by name. */
-    public Map<String, ClusterFact> shelf(String cluster, ResourceKind kind, String namespace) {
-        return archive.read()
-                .shelves
-                .getOrDefault(new Shelf(cluster, kind.qualified(), namespace), Map.of());
+    public Map<String, ClusterFact> list(String cluster, ResourceKind kind, String namespace) {
+        return known.collections.getOrDefault(
+                new CollectionKey(cluster, kind.qualified(), namespace), Map.of());
     }
 
     /** Namespaces that hold a fact of this kind. */
     public Collection<String> namespaces(String cluster, ResourceKind kind) {
-        return archive.read().shelves.entrySet().stream()
+        return known.collections.entrySet().stream()
                 .filter(e -> !e.getValue().isEmpty())
                 .map(Map.Entry::getKey)
                 .filter(s -> s.cluster().equals(cluster) && s.kind().equals(kind.qualified()))
-                .map(Shelf::namespace)
+                .map(CollectionKey::namespace)
                 .toList();
     }
 
@@ -323,7 +282,7 @@ public final class TenantView {
         if (!now.equals(kafkaOutage)) {
             kafkaOutage = now;
             version++;
-            changed.accept(new Change.Beats());
+            changed.accept(new Change.HeartbeatsReceived());
         }
     }
 
@@ -331,13 +290,13 @@ public final class TenantView {
         return Optional.ofNullable(reachability.get(cluster));
     }
 
-    /** Volumes that are reserved for a claim by their {@code claimRef}; usually one. */
-    public Set<String> volumesFor(String cluster, String namespace, String claim) {
-        return archive.read().links.reserved(cluster, namespace, claim);
+    /** PVs that are reserved for a PVC by their {@code claimRef}; usually one. */
+    public Set<String> volumesFor(String cluster, String namespace, String pvc) {
+        return known.links.reserved(cluster, namespace, pvc);
     }
 
     public List<LauncherPodFact> launchers(String cluster, String namespace, String vm) {
-        return archive.read().links.launchers(cluster, namespace, vm).values().stream()
+        return known.links.launchers(cluster, namespace, vm).values().stream()
                 .filter(p -> !p.phase().equals("Succeeded") && !p.phase().equals("Failed"))
                 .toList();
     }
@@ -345,58 +304,57 @@ public final class TenantView {
     /** The uids of a VM's launcher pods, by name. */
     public Map<String, String> launcherUids(String cluster, String namespace, String vm) {
         Map<String, String> uids = new TreeMap<>();
-        archive.read()
-                .links
+        known.links
                 .launchers(cluster, namespace, vm)
                 .forEach((name, pod) -> uids.put(name, pod.meta().uid()));
         return uids;
     }
 
     /**
-     * VMs of a namespace that carry the claim of a group, on any cluster.
+     * VMs in a namespace that carry a group's fencing token, on any cluster.
      *
      * @param owner {@code <deployment>/<namespace>.<group>}
      */
-    public Set<String> claimed(String owner, String namespace) {
-        return archive.read().links.claimed(owner, namespace);
+    public Set<String> withFencingToken(String owner, String namespace) {
+        return known.links.withFencingToken(owner, namespace);
     }
 
-    /** The number of VMs with a claim of a deployment. */
-    public int claimedBy(String deployment) {
-        return archive.read().links.claimedBy(deployment);
+    /** The number of VMs with one of a deployment's fencing tokens. */
+    public int countWithFencingToken(String deployment) {
+        return known.links.countWithFencingToken(deployment);
     }
 
     /** VMs of a cluster that refer to an object. */
     public Set<String> needing(FactKey key) {
-        return archive.read().links.needing(key.cluster(), key);
+        return known.links.needing(key.cluster(), key);
     }
 
-    /** VMs of a cluster with a claim among their disks. */
-    public Set<String> users(String cluster, String namespace, String claim) {
-        return archive.read().links.users(cluster, namespace, claim);
+    /** VMs on a cluster that use a PVC. */
+    public Set<String> users(String cluster, String namespace, String pvc) {
+        return known.links.users(cluster, namespace, pvc);
     }
 
     /**
-     * Another claim in the DRBD resource of a volume, as {@code namespace/name}, if it is no disk
-     * of these VMs.
+     * Another PVC in the same DRBD resource as a volume, as {@code namespace/name}, unless these
+     * VMs use it.
      */
     public Optional<String> neighbour(
             String cluster, String volume, String namespace, Collection<String> vms) {
-        return archive.read().links.neighbour(cluster, volume, namespace, vms);
+        return known.links.neighbour(cluster, volume, namespace, vms);
     }
 
-    public PastMoves pastMoves(GroupId group) {
-        return archive.read().past.of(group);
+    public FailoverDurations pastFailovers(GroupId group) {
+        return known.past.of(group);
     }
 
     /** The results of the group's TestFailovers whose objects still exist. */
     public List<LastTest> pastTests(GroupId group) {
-        return archive.read().tests.of(group);
+        return known.tests.of(group);
     }
 
-    /** Claims that hold the state of a VM's TPM and firmware. */
+    /** PVCs that store a VM's TPM and firmware state. */
     public Set<String> stateDisks(String cluster, String namespace, String vm) {
-        return archive.read().links.stateDisks(cluster, namespace, vm);
+        return known.links.stateDisks(cluster, namespace, vm);
     }
 
     public boolean attached(String cluster, String volume) {
@@ -405,42 +363,42 @@ public final class TenantView {
 
     /** VolumeAttachments of a volume, by name. */
     public Map<String, VolumeAttachmentFact> attachments(String cluster, String volume) {
-        return archive.read().links.attachments(cluster, volume);
+        return known.links.attachments(cluster, volume);
     }
 
     public Collection<RoutedDrbdState> drbd(String resource) {
-        return archive.read().drbd.getOrDefault(resource, Map.of()).values();
+        return known.drbd.getOrDefault(resource, Map.of()).values();
     }
 
     /** The last reports of a cluster's nodes on each of their resources. */
     public List<RoutedDrbdState> drbdOf(String cluster) {
-        return archive.read().drbd.values().stream()
+        return known.drbd.values().stream()
                 .flatMap(nodes -> nodes.values().stream())
-                .filter(said -> said.cluster().equals(cluster))
+                .filter(report -> report.cluster().equals(cluster))
                 .toList();
     }
 
     /**
      * Since when a connection in a node's last report is interrupted; empty while it is connected.
      */
-    public Optional<Instant> cutSince(RoutedDrbdState said, Peer peer) {
-        return cuts.since(said, peer);
+    public Optional<Instant> cutSince(RoutedDrbdState report, Peer peer) {
+        return cuts.since(report, peer);
     }
 
     /** Nodes of a cluster that have ever reported a resource. */
     public Set<String> nodes(String cluster) {
         Set<String> nodes = new HashSet<>();
-        drbdOf(cluster).forEach(said -> nodes.add(said.state().node()));
-        beats(cluster).ifPresent(b -> nodes.addAll(b.beats().keySet()));
+        drbdOf(cluster).forEach(report -> nodes.add(report.state().node()));
+        heartbeats(cluster).ifPresent(b -> nodes.addAll(b.beats().keySet()));
         return nodes;
     }
 
-    public Optional<RoutedBeats> beats(String cluster) {
-        return beats.of(cluster);
+    public Optional<RoutedBeats> heartbeats(String cluster) {
+        return heartbeats.of(cluster);
     }
 
-    public Optional<RoutedBeats.RoutedBeat> beat(String cluster, String node) {
-        return beats.of(cluster).map(b -> b.beats().get(node));
+    public Optional<RoutedBeats.RoutedBeat> heartbeat(String cluster, String node) {
+        return heartbeats.of(cluster).map(b -> b.beats().get(node));
     }
 
     /**
@@ -448,28 +406,8 @@ public final class TenantView {
      * the offset that the node's heartbeat acknowledges. The offset of the heartbeat itself proves
      * nothing, because the heartbeat may have been delayed.
      */
-    public long seenThrough(String cluster, String node) {
-        return beats.seenThrough(cluster, node);
-    }
-
-    /**
-     * Compresses the facts, unless they were read since the last call. The next read decompresses
-     * them.
-     *
-     * @return whether they are compressed now
-     */
-    public boolean rest() {
-        return archive.rest();
-    }
-
-    /** Whether the facts were not read since the last call. They stay as they are. */
-    public boolean isIdle() {
-        return archive.isIdle();
-    }
-
-    /** Whether most reads would decompress the facts. */
-    public boolean isAtRest() {
-        return archive.isPacked();
+    public long acknowledgedOffset(String cluster, String node) {
+        return heartbeats.acknowledgedOffset(cluster, node);
     }
 
     private static boolean isOlder(@Nullable ClusterFact fact, @Nullable ClusterFact known) {

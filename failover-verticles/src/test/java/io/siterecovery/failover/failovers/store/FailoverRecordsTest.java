@@ -15,13 +15,13 @@ import io.siterecovery.failover.core.failover.FailoverState.Closing;
 import io.siterecovery.failover.core.failover.FailoverState.Failed;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.failover.FailoverState.RollingBack;
-import io.siterecovery.failover.core.failover.LeftBehind;
+import io.siterecovery.failover.core.failover.NotRecovered;
 import io.siterecovery.failover.core.failover.Preflight;
 import io.siterecovery.failover.core.failover.Preflight.Subject;
 import io.siterecovery.failover.core.failover.Refusal;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.request.RequestPolicy;
-import io.siterecovery.failover.core.request.RequestPolicy.Place;
+import io.siterecovery.failover.core.request.RequestPolicy.ObjectRef;
 import io.siterecovery.failover.core.request.RequestPolicy.Step;
 import io.siterecovery.failover.core.taint.Taints;
 import io.siterecovery.failover.failovers.store.FailoverRecords.Stored;
@@ -39,12 +39,12 @@ import org.junit.jupiter.api.Test;
 class FailoverRecordsTest {
 
     private static final Instant NOW = Instant.parse("2026-01-01T12:00:00Z");
-    private static final Place ALIAS =
-            new Place("cluster1", ResourceKind.ALIAS_FAILOVER, "production", "fo");
-    private static final Place REQUEST =
-            new Place("cluster1", ResourceKind.FAILOVER, "production", "fo");
-    private static final Place OPERATION =
-            new Place("quorum", ResourceKind.FAILOVER, "dr-prod", "cluster1.production.fo");
+    private static final ObjectRef ALIAS =
+            new ObjectRef("cluster1", ResourceKind.ALIAS_FAILOVER, "production", "fo");
+    private static final ObjectRef REQUEST =
+            new ObjectRef("cluster1", ResourceKind.FAILOVER, "production", "fo");
+    private static final ObjectRef OPERATION =
+            new ObjectRef("quorum", ResourceKind.FAILOVER, "dr-prod", "cluster1.production.fo");
     private static final JsonNode SPEC =
             json("{\"protectionGroup\": \"web\", \"targetCluster\": \"dr\"}");
 
@@ -71,7 +71,7 @@ class FailoverRecordsTest {
     }
 
     @Test
-    void an_order_time_after_the_creation_of_its_request_is_ignored() {
+    void a_request_time_later_than_the_creation_timestamp_is_ignored() {
         String later = NOW.plusSeconds(600).toString();
         for (String said : List.of(later, "yesterday")) {
             CustomResourceFact request =
@@ -126,11 +126,11 @@ class FailoverRecordsTest {
                     .isInstanceOfSatisfying(
                             Closing.class,
                             c ->
-                                    assertThat(c.plan().leftBehind())
+                                    assertThat(c.plan().notRecovered())
                                             .isEqualTo(
                                                     more.isEmpty()
                                                             ? List.of()
-                                                            : List.of(new LeftBehind("a", "b"))));
+                                                            : List.of(new NotRecovered("a", "b"))));
         }
     }
 
@@ -157,10 +157,10 @@ class FailoverRecordsTest {
     }
 
     private static FailoverState judged(Stored stored) {
-        return Preflight.judge(
+        return Preflight.evaluate(
                 (Pending) stored.state(),
                 stored.order(),
-                new Preflight.Seen(
+                new Preflight.Observed(
                         NOW,
                         false,
                         new Subject.Unknown(),
@@ -171,22 +171,22 @@ class FailoverRecordsTest {
     }
 
     private Stored operation(CustomResourceFact request) {
-        Step.Make make =
-                (Step.Make)
+        Step.Create make =
+                (Step.Create)
                         RequestPolicy.request(REQUEST, request, OPERATION, Optional.empty(), true);
         return records.read(OPERATION.name(), made(make.at(), NOW, make.annotations()));
     }
 
     private static CustomResourceFact twin(CustomResourceFact alias) {
-        Step.Make make =
-                (Step.Make)
+        Step.Create make =
+                (Step.Create)
                         RequestPolicy.alias(
                                 ALIAS, Optional.of(alias), REQUEST, Optional.empty(), true);
         return made(make.at(), NOW, make.annotations());
     }
 
     private static CustomResourceFact made(
-            Place at, Instant when, Map<String, String> annotations) {
+            ObjectRef at, Instant when, Map<String, String> annotations) {
         return new CustomResourceFact(
                 new ObjectMeta(at.kind().kind() + at.name(), "7", 1, when, null, annotations),
                 List.of(ApiGroups.FINALIZER),

@@ -11,25 +11,25 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.failover.SampleTenant;
-import io.siterecovery.failover.core.failover.FailoverOrder;
 import io.siterecovery.failover.core.failover.FailoverPlan;
+import io.siterecovery.failover.core.failover.FailoverRequest;
 import io.siterecovery.failover.core.failover.FailoverState;
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
 import io.siterecovery.failover.core.failover.FailoverState.Completed;
+import io.siterecovery.failover.core.failover.FailoverState.DryRunPassed;
 import io.siterecovery.failover.core.failover.FailoverState.Failed;
 import io.siterecovery.failover.core.failover.FailoverState.Granting;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.failover.FailoverState.Proving;
-import io.siterecovery.failover.core.failover.FailoverState.Rehearsed;
 import io.siterecovery.failover.core.failover.FailoverState.RollingBack;
 import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
 import io.siterecovery.failover.core.failover.FailoverState.StoppingVms;
-import io.siterecovery.failover.core.failover.LeftBehind;
 import io.siterecovery.failover.core.failover.Limits;
+import io.siterecovery.failover.core.failover.NotRecovered;
 import io.siterecovery.failover.core.failover.Refusal;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.proof.LossEstimate;
-import io.siterecovery.failover.core.proof.LossEstimate.Verdict;
+import io.siterecovery.failover.core.proof.LossEstimate.Outcome;
 import io.siterecovery.failover.failovers.store.FailoverRecords.Stored;
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.FailoverSpec;
@@ -48,7 +48,7 @@ class FailoverStatusesTest {
     private static final Instant LATER = NOW.plusSeconds(60);
     private static final Refusal CANCELLED = new Refusal("Cancelled", "cancelled");
     private static final LossEstimate SOME =
-            new LossEstimate(Verdict.LOSSY, Optional.of(4096L), Optional.of(NOW), List.of());
+            new LossEstimate(Outcome.LOSSY, Optional.of(4096L), Optional.of(NOW), List.of());
 
     private Instant now = NOW;
     private boolean dryRun;
@@ -98,10 +98,9 @@ class FailoverStatusesTest {
     }
 
     @Test
-    void vms_are_not_said_to_be_held_by_what_does_not_hold_them() {
+    void reactive_fencing_is_not_reported_as_admission_control() {
         begin("Reactive");
-        assertThat(condition("SourceFenced").message())
-                .contains("VMs started there are stopped again");
+        assertThat(condition("SourceFenced").message()).contains("any VM started there is stopped");
         status =
                 ResourceJson.read(
                         "status", JsonNodeFactory.instance.objectNode(), FailoverStatus.class);
@@ -137,55 +136,58 @@ class FailoverStatusesTest {
     }
 
     @Test
-    void the_status_of_a_pending_order_says_what_it_waits_for() {
+    void a_pending_failover_reports_what_it_is_waiting_for() {
         Pending pending = new Pending(LATER);
         store(pending, Progress.waiting("waiting: cluster2 did not answer"));
         assertThat(status.message())
-                .isEqualTo("checking whether it is safe; waiting: cluster2 did not answer");
+                .isEqualTo("running safety checks; waiting: cluster2 did not answer");
         assertThat(deadline()).isNull();
         store(new Pending(LATER, true), Progress.waiting("waiting: others"));
         assertThat(deadline()).isEqualTo(LATER);
     }
 
     @Test
-    void the_status_names_the_client_that_ordered_with_force() {
+    void the_status_names_the_client_that_set_force() {
         begin("Admission");
         Progress ordered = new Progress(List.of(), 2L, null, null, "", "kubectl-create", null);
         store(new Granting(plan(), CLOSED_AT, Rule.F, LATER), ordered);
         store(new StartingVms(plan(), LATER), ordered);
         assertThat(condition("SafetyOverridden").message())
-                .endsWith("with force (ordered with force through kubectl-create, unverified)");
+                .endsWith("by setting force (requested through kubectl-create, unverified)");
         assertThat(FailoverStore.details(stored(), new Completed(plan()), ordered))
                 .containsEntry("forcedThrough", "kubectl-create (unverified)");
     }
 
     @Test
-    void vms_left_behind_are_stored_from_the_first_step_and_named_at_the_end() {
-        FailoverPlan plan = plan().leaving(List.of(new LeftBehind("typo", "no site has it")));
+    void unrecovered_vms_are_stored_from_the_first_step_and_listed_at_the_end() {
+        FailoverPlan plan =
+                plan().withNotRecovered(List.of(new NotRecovered("typo", "no site has it")));
         store(new Closing(plan, LATER), Progress.NONE);
         assertThat(requireNonNull(status.operation()).leftBehind())
                 .containsExactly(new FailoverStatus.LeftBehind("typo", "no site has it"));
         store(new StartingVms(plan, LATER), Progress.NONE);
         assertThat(condition("LeftBehind").status()).isEqualTo("True");
         store(new Completed(plan), Progress.NONE);
-        assertThat(status.message()).contains("all VMs run on cluster2 but", "typo: no site has");
+        assertThat(status.message())
+                .contains("some VMs were not recovered on cluster2", "typo: no site has");
         assertThat(status.result()).isEqualTo("Moved, 1 left behind");
     }
 
     /** On the day on which a site is lost, users copy the last line into a shell. */
     @Test
-    void what_to_type_for_vms_left_behind_ends_the_message_and_is_known_from_the_dry_run() {
+    void the_command_for_unrecovered_vms_ends_the_message_and_is_in_the_dry_run() {
         String typed = "Next: type on cluster2: echo '{}' | kubectl create -f -";
         String why = "nothing proves that it has stopped\n" + typed + "\nSeen: n1 is silent";
         FailoverPlan plan =
-                plan().leaving(List.of(new LeftBehind("db", why), new LeftBehind("web", why)));
+                plan().withNotRecovered(
+                                List.of(new NotRecovered("db", why), new NotRecovered("web", why)));
         store(new Completed(plan), told(null, SOME));
         assertThat(status.message())
                 .contains(
                         "db: nothing proves that it has stopped; web: nothing proves", "Data loss")
                 .endsWith("\n" + typed);
         dryRun = true;
-        store(new Rehearsed(plan, List.of("estimate: 6 s")), Progress.NONE);
+        store(new DryRunPassed(plan, List.of("estimate: 6 s")), Progress.NONE);
         assertThat(status.virtualMachines())
                 .extracting(MemberProgress::name, MemberProgress::state, MemberProgress::reason)
                 .containsExactly(tuple("db", "LeftBehind", why), tuple("web", "LeftBehind", why));
@@ -198,11 +200,13 @@ class FailoverStatusesTest {
                         new MemberProgress("web", "cluster2", "Running", 2.0),
                         new MemberProgress("batch", "cluster2", "Stopped", null));
         store(new Completed(plan()), new Progress(members, null, null, null, ""));
-        assertThat(status.message()).isEqualTo("all VMs run on cluster2; off as before: batch");
+        assertThat(status.message())
+                .isEqualTo(
+                        "all VMs are running on cluster2; left powered off, as before the failover: batch");
     }
 
     @Test
-    void a_list_of_failovers_tells_how_each_ended_and_which_were_dry_runs() {
+    void the_result_shows_the_outcome_and_identifies_dry_runs() {
         store(new Closing(plan(), LATER), Progress.NONE);
         assertThat(status.result()).isNull();
         store(new Completed(plan()), told(null, null));
@@ -212,7 +216,7 @@ class FailoverStatusesTest {
         store(new Failed(CANCELLED, true), told(null, null));
         assertThat(status.result()).isEqualTo("Cancelled, given back");
         dryRun = true;
-        store(new Rehearsed(plan(), List.of()), Progress.NONE);
+        store(new DryRunPassed(plan(), List.of()), Progress.NONE);
         assertThat(status.result()).isEqualTo("DryRun, would go");
         assertThat(status.state()).as("programs wait for it").isEqualTo("Completed");
         store(new Failed(CANCELLED, false), Progress.NONE);
@@ -281,8 +285,8 @@ class FailoverStatusesTest {
                         List.of(),
                         JsonNodeFactory.instance.objectNode(),
                         JsonNodeFactory.instance.objectNode());
-        FailoverOrder order =
-                new FailoverOrder(
+        FailoverRequest order =
+                new FailoverRequest(
                         "uid-1",
                         "fo",
                         "quorum/dr-prod",

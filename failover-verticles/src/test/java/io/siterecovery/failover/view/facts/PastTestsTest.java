@@ -32,7 +32,7 @@ class PastTestsTest {
         assertThat(tests.of(GROUP))
                 .containsExactly(new LastTest("dr/default/a", "Succeeded", at, at, null, null));
         assertThat(tests.of(new GroupId("default", "db"))).isEmpty();
-        tests.moved(key("a"), null);
+        tests.update(key("a"), null);
         assertThat(tests.of(GROUP)).isEmpty();
     }
 
@@ -51,7 +51,7 @@ class PastTestsTest {
     }
 
     private void tell(String name, String status) throws IOException {
-        tests.moved(
+        tests.update(
                 key(name),
                 new CustomResourceFact(
                         new ObjectMeta("uid", "1", 1, Instant.EPOCH, null, Map.of()),

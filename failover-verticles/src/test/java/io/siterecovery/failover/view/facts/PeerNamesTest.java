@@ -40,7 +40,7 @@ class PeerNamesTest {
 
     /** DRBD connects no two nodes without a disk, so neither lists the other one. */
     @Test
-    void an_id_that_several_nodes_may_have_tells_nothing() {
+    void an_ambiguous_node_id_is_ignored() {
         say("cluster1", "n1", peer(1, "n2"), peer(2, "a.example.com"), peer(3, "b.example.com"));
         say("cluster2", "n2", peer(0, "n1"), peer(2, "a.example.com"), peer(3, "b.example.com"));
         say("cluster2", "a", peer(0, "n1"), peer(1, "n2"));

@@ -42,8 +42,8 @@ class TenantViewTest {
     private final TenantView view = new TenantView(changes::add);
 
     @Test
-    void an_older_fact_does_not_overwrite_the_answer_to_our_own_write() {
-        view.answered(VM, vm("9", false));
+    void an_older_fact_does_not_overwrite_the_response_to_our_own_write() {
+        view.applyResponse(VM, vm("9", false));
         view.apply(VM, vm("8", true));
         assertThat(seen().halted()).isTrue();
         view.apply(VM, vm("10", true));
@@ -52,7 +52,7 @@ class TenantViewTest {
     }
 
     @Test
-    void a_new_version_of_an_unchanged_vm_wakes_no_group() {
+    void a_new_version_of_an_unchanged_vm_enqueues_no_group() {
         view.apply(VM, vm("9", false));
         changes.clear();
         view.apply(VM, vm("10", false));
@@ -61,30 +61,30 @@ class TenantViewTest {
     }
 
     @Test
-    void a_repeated_deletion_wakes_no_group() {
+    void a_repeated_deletion_enqueues_no_group() {
         view.apply(VM, vm("9", false));
         view.apply(VM, null);
         view.apply(VM, null);
-        assertThat(view.shelf("cluster1", ResourceKind.VIRTUAL_MACHINE, "production")).isEmpty();
+        assertThat(view.list("cluster1", ResourceKind.VIRTUAL_MACHINE, "production")).isEmpty();
         assertThat(changes).hasSize(2).containsOnly(machines("vm"));
     }
 
     @Test
-    void a_late_answer_does_not_restore_a_deleted_object() {
+    void a_late_response_does_not_restore_a_deleted_object() {
         view.apply(VM, vm("9", false));
         view.apply(VM, null);
-        view.answered(VM, vm("9", false));
-        assertThat(view.shelf("cluster1", ResourceKind.VIRTUAL_MACHINE, "production")).isEmpty();
-        view.answered(VM, vm("12", false));
+        view.applyResponse(VM, vm("9", false));
+        assertThat(view.list("cluster1", ResourceKind.VIRTUAL_MACHINE, "production")).isEmpty();
+        view.applyResponse(VM, vm("12", false));
         assertThat(seen().halted()).isTrue();
     }
 
     @Test
-    void a_late_answer_does_not_bring_back_what_is_gone() {
+    void a_late_response_does_not_bring_back_what_is_gone() {
         view.apply(VM, vm("9", false));
         view.apply(VM, null);
         view.patched(VM, vm("10", true));
-        assertThat(view.shelf("cluster1", ResourceKind.VIRTUAL_MACHINE, "production")).isEmpty();
+        assertThat(view.list("cluster1", ResourceKind.VIRTUAL_MACHINE, "production")).isEmpty();
         view.apply(VM, vm("11", false));
         view.patched(VM, vm("12", true));
         assertThat(seen().halted()).isFalse();
@@ -97,11 +97,11 @@ class TenantViewTest {
         view.notFound(VM, vm("9", false));
         assertThat(seen().halted()).isFalse();
         view.notFound(VM, vm("10", true));
-        assertThat(view.shelf("cluster1", ResourceKind.VIRTUAL_MACHINE, "production")).isEmpty();
+        assertThat(view.list("cluster1", ResourceKind.VIRTUAL_MACHINE, "production")).isEmpty();
     }
 
     @Test
-    void a_volume_and_its_attachment_concern_who_uses_the_claim() {
+    void a_pv_and_its_attachment_affect_the_users_of_the_pvc() {
         view.apply(VM, using("vm-disk"));
         changes.clear();
         FactKey pv = new FactKey("cluster1", "PersistentVolume", "", "pv");
@@ -123,7 +123,7 @@ class TenantViewTest {
      * The protection of groups creates hundreds of volumes. Each would otherwise wake all groups.
      */
     @Test
-    void a_volume_that_is_made_or_deleted_concerns_only_who_uses_its_claim() {
+    void a_created_or_deleted_pv_affects_only_the_users_of_its_pvc() {
         view.apply(VM, using("vm-disk"));
         changes.clear();
         FactKey pv = new FactKey("cluster2", "PersistentVolume", "", "pv");
@@ -177,7 +177,7 @@ class TenantViewTest {
     }
 
     @Test
-    void a_definition_that_says_something_else_concerns_only_who_copies_it() {
+    void an_edited_vm_spec_affects_only_its_sync() {
         view.apply(VM, defined("1", "a", List.of()));
         changes.clear();
         view.apply(VM, defined("2", "b", List.of()));
@@ -261,7 +261,7 @@ class TenantViewTest {
     }
 
     @Test
-    void a_fence_concerns_those_whose_claims_are_different() {
+    void a_fence_affects_the_vms_whose_fencing_tokens_changed() {
         FactKey key = new FactKey("cluster1", "ConfigMap", "production", "site-recovery-fence");
         view.apply(key, new FenceFact(meta("1"), Map.of("a", "c1", "b", "c1")));
         assertThat(changes).containsExactly(new Change.Namespace("production"));
@@ -300,7 +300,7 @@ class TenantViewTest {
     }
 
     @Test
-    void a_word_of_a_node_that_comes_after_a_later_one_changes_nothing() {
+    void an_out_of_order_node_report_is_ignored() {
         Instant noon = Instant.parse("2026-01-01T12:00:00Z");
         DrbdResourceState state = state("n1", "n2");
         RoutedDrbdState later = new RoutedDrbdState("cluster1", "site", 8, noon, state);
@@ -318,7 +318,7 @@ class TenantViewTest {
     }
 
     @Test
-    void an_ownership_concerns_its_group_and_an_operation_the_one_it_moves() throws Exception {
+    void an_ownership_or_operation_affects_its_own_group() throws Exception {
         FactKey own =
                 new FactKey(
                         FactKey.QUORUM,
@@ -334,7 +334,7 @@ class TenantViewTest {
                         "{}"));
         GroupId group = new GroupId("production", "pg");
         assertThat(changes)
-                .containsExactly(new Change.Wish(group, Set.of()), new Change.Group(group));
+                .containsExactly(new Change.GroupSpec(group, Set.of()), new Change.Group(group));
         changes.clear();
         view.apply(own, null);
         assertThat(changes).containsExactly(new Change.Namespace("production"));
@@ -359,7 +359,8 @@ class TenantViewTest {
         view.apply(key, resource("1", spec, "{}"));
         view.apply(key, resource("2", spec, "{\"state\": \"Active\"}"));
         assertThat(changes)
-                .containsExactly(new Change.Wish(group, Set.of("vm")), new Change.Told(group));
+                .containsExactly(
+                        new Change.GroupSpec(group, Set.of("vm")), new Change.GroupStatus(group));
         changes.clear();
         CustomResourceFact held =
                 new CustomResourceFact(
@@ -369,7 +370,7 @@ class TenantViewTest {
     }
 
     @Test
-    void site_verdicts_in_the_zone_status_wake_no_group() throws Exception {
+    void a_site_status_change_in_the_zone_enqueues_no_group() throws Exception {
         FactKey zone =
                 new FactKey(
                         FactKey.QUORUM,
@@ -392,38 +393,38 @@ class TenantViewTest {
     }
 
     @Test
-    void a_word_is_as_late_as_what_its_beat_names_not_as_where_it_landed() {
-        view.applyBeats(beats(900, null));
-        assertThat(view.seenThrough("cluster1", "n1")).isEqualTo(-1);
-        view.applyBeats(beats(1000, 899L));
-        assertThat(view.seenThrough("cluster1", "n1")).isEqualTo(899);
-        view.applyBeats(beats(1001, 898L));
-        assertThat(view.seenThrough("cluster1", "n1")).isEqualTo(899);
+    void a_report_is_as_recent_as_the_acknowledged_offset_of_its_heartbeat() {
+        view.applyHeartbeats(beats(900, null));
+        assertThat(view.acknowledgedOffset("cluster1", "n1")).isEqualTo(-1);
+        view.applyHeartbeats(beats(1000, 899L));
+        assertThat(view.acknowledgedOffset("cluster1", "n1")).isEqualTo(899);
+        view.applyHeartbeats(beats(1001, 898L));
+        assertThat(view.acknowledgedOffset("cluster1", "n1")).isEqualTo(899);
     }
 
     @Test
-    void a_beat_wakes_only_who_waits_for_it() {
-        view.applyBeats(beats(900, 899L));
+    void a_heartbeat_is_a_change_only_if_it_is_awaited() {
+        view.applyHeartbeats(beats(900, 899L));
         changes.clear();
-        view.applyBeats(beats(901, 900L));
+        view.applyHeartbeats(beats(901, 900L));
         assertThat(changes).isEmpty();
-        view.awaitBeats();
-        view.applyBeats(beats(902, 900L));
+        view.awaitHeartbeats();
+        view.applyHeartbeats(beats(902, 900L));
         assertThat(changes).as("it names nothing later").isEmpty();
-        view.applyBeats(beats(903, 902L));
-        view.applyBeats(beats(904, 903L));
-        assertThat(changes).containsExactly(new Change.Beats());
+        view.applyHeartbeats(beats(903, 902L));
+        view.applyHeartbeats(beats(904, 903L));
+        assertThat(changes).containsExactly(new Change.HeartbeatsReceived());
     }
 
     @Test
     void positions_of_a_topic_are_reset_when_it_is_created_again() {
-        view.applyBeats(beats(1000, 899L));
-        view.applyBeats(beats(1001, 898L));
-        assertThat(view.seenThrough("cluster1", "n1")).isEqualTo(899);
-        view.applyBeats(beats(4, null));
-        assertThat(view.seenThrough("cluster1", "n1")).isNegative();
-        view.applyBeats(beats(6, 5L));
-        assertThat(view.seenThrough("cluster1", "n1")).isEqualTo(5);
+        view.applyHeartbeats(beats(1000, 899L));
+        view.applyHeartbeats(beats(1001, 898L));
+        assertThat(view.acknowledgedOffset("cluster1", "n1")).isEqualTo(899);
+        view.applyHeartbeats(beats(4, null));
+        assertThat(view.acknowledgedOffset("cluster1", "n1")).isNegative();
+        view.applyHeartbeats(beats(6, 5L));
+        assertThat(view.acknowledgedOffset("cluster1", "n1")).isEqualTo(5);
     }
 
     private static RoutedBeats beats(long offset, @Nullable Long acknowledged) {

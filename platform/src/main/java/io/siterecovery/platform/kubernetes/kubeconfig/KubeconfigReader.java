@@ -17,10 +17,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a kubeconfig from an untrusted source. Of the current context it takes the address, the
- * certificate authority and the embedded credential, and passes over everything else. It refuses a
- * context that needs a program, a file of its owner's machine, or a connection without
- * verification.
+ * Parses a kubeconfig from an untrusted source. It takes the server address, certificate authority
+ * and embedded credential of the current context, and ignores everything else. It rejects a context
+ * that uses a credential plugin, references a local file or skips TLS verification.
  */
 public final class KubeconfigReader {
 
@@ -39,23 +38,23 @@ public final class KubeconfigReader {
     private static final Pattern TOKEN = Pattern.compile("[\\x21-\\x7e]+");
     private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/\\s]{40,}+={0,2}+\\s*+");
 
-    /** The texts that {@code kubectl config view} writes in the place of secrets. */
-    private static final List<String> LEFT_OUT =
+    /** The placeholders that {@code kubectl config view} prints instead of secrets. */
+    private static final List<String> REDACTED =
             List.of("REDACTED", "DATA+OMITTED", "DATA OMITTED");
 
     /**
      * Reads a kubeconfig.
      *
      * @param document at most 256 KiB
-     * @throws Kubeconfig.Refused with what is wrong and the command that mends it; the reason
-     *     contains no value of the document
+     * @throws Kubeconfig.Refused with the problem and the command that fixes it; the message never
+     *     quotes a value from the document
      */
     public static Kubeconfig read(byte[] document) throws Kubeconfig.Refused {
         if (document.length > MAX_BYTES) {
             throw new Kubeconfig.Refused(
                     "the kubeconfig is larger than "
                             + MAX_BYTES
-                            + " bytes; keep one context: kubectl config view --raw --flatten"
+                            + " bytes; reduce it to one context: kubectl config view --raw --flatten"
                             + " --minify > new.kubeconfig");
         }
         String text = KubeconfigText.of(document);
@@ -108,7 +107,7 @@ public final class KubeconfigReader {
         }
         throw root.refused(
                 "current-context",
-                "current-context names none of the "
+                "current-context does not match any of the "
                         + names.size()
                         + " contexts; choose one: kubectl config use-context NAME");
     }
@@ -126,8 +125,7 @@ public final class KubeconfigReader {
         if (cluster.isOn("insecure-skip-tls-verify")) {
             throw cluster.refused(
                     "insecure-skip-tls-verify",
-                    "insecure-skip-tls-verify is on, and the control plane sends no credential to a"
-                            + " server that it has not verified; "
+                    "insecure-skip-tls-verify is not allowed, because the control plane only sends credentials to verified servers; "
                             + Advice.MAKE);
         }
     }
@@ -153,21 +151,18 @@ public final class KubeconfigReader {
             if (user.has(program)) {
                 throw user.refused(
                         program,
-                        "the user needs a program to log in ("
-                                + program
-                                + "), and the control plane runs none; "
-                                + Advice.MAKE);
+                        "credential plugins (" + program + ") are not supported; " + Advice.MAKE);
             }
         }
         if (user.has("tokenFile")) {
             throw user.refused(
                     "tokenFile",
-                    "the user's token is in a file on your machine (tokenFile); " + Advice.MAKE);
+                    "tokenFile refers to a local file, which is not supported; " + Advice.MAKE);
         }
         for (String other : List.of("as", "as-uid", "as-groups", "as-user-extra")) {
             if (user.has(other)) {
                 throw user.refused(
-                        other, "the user acts as another one (" + other + "); " + Advice.MAKE);
+                        other, "impersonation (" + other + ") is not supported; " + Advice.MAKE);
             }
         }
         Optional<SecretText> token = token(user);
@@ -191,7 +186,7 @@ public final class KubeconfigReader {
         if (token.isEmpty()) {
             return Optional.empty();
         }
-        refuseLeftOut(user, "token", token.get());
+        rejectRedacted(user, "token", token.get());
         if (!TOKEN.matcher(token.get()).matches()) {
             throw user.refused("token", "token has invalid characters; " + Advice.EXPORT);
         }
@@ -205,21 +200,21 @@ public final class KubeconfigReader {
         } catch (GeneralSecurityException e) {
             throw user.refused(
                     "client-key-data",
-                    "client-key-data is not a PEM private key without a password; " + Advice.MAKE);
+                    "client-key-data is not an unencrypted PEM private key; " + Advice.MAKE);
         }
         return SecretText.of(key);
     }
 
-    /** Whether the data are embedded; they go before a file. Refuses a file alone. */
+    /** Whether the data is embedded, which takes precedence over a file. Rejects a file alone. */
     private static boolean embedded(Section section, String data, String file)
             throws Kubeconfig.Refused {
         if (!section.has(data) && section.has(file)) {
             throw section.refused(
                     file,
                     file
-                            + " of "
+                            + " in "
                             + section.where()
-                            + " is a file on your machine; embed it: kubectl config view --raw"
+                            + " refers to a local file; embed it: kubectl config view --raw"
                             + " --flatten --minify > new.kubeconfig");
         }
         return section.has(data);
@@ -232,12 +227,12 @@ public final class KubeconfigReader {
             // kubectl, too, takes an address without a scheme.
             server = new URI(BARE.matcher(text).matches() ? "https://" + text : text);
         } catch (URISyntaxException e) {
-            throw cluster.refused("server", "server is not an address; " + Advice.MAKE);
+            throw cluster.refused("server", "server is not a valid URL; " + Advice.MAKE);
         }
         if ("http".equalsIgnoreCase(server.getScheme())) {
             throw cluster.refused(
                     "server",
-                    "server is http, which verifies and encrypts nothing; use the API server's"
+                    "server uses http, which is neither encrypted nor verified; use the API server's"
                             + " https://<host>[:<port>][/<path>]");
         }
         if (!"https".equalsIgnoreCase(server.getScheme())
@@ -251,7 +246,7 @@ public final class KubeconfigReader {
         if (NUMBER.matcher(host).matches() && !ADDRESS.matcher(host).matches()) {
             throw cluster.refused(
                     "server",
-                    "server has an IP address in an unusual form; write four decimal parts");
+                    "server has an ambiguous IP address; use dotted-decimal notation, such as 192.0.2.1");
         }
         return URI.create("https" + server.toString().substring("https".length()));
     }
@@ -263,14 +258,14 @@ public final class KubeconfigReader {
                 return pem;
             }
         } catch (GeneralSecurityException e) {
-            // The same answer as for a text without any certificate.
+            // Reported below, like a value without any certificate.
         }
         throw section.refused(key, key + " contains no PEM certificate; " + Advice.EXPORT);
     }
 
     private static String pem(Section section, String key) throws Kubeconfig.Refused {
         String text = section.text(key).orElse("");
-        refuseLeftOut(section, key, text);
+        rejectRedacted(section, key, text);
         try {
             // Long values are wrapped by editors and by base64 without -w0.
             byte[] pem = Base64.getDecoder().decode(text.replaceAll("\\s", ""));
@@ -280,13 +275,13 @@ public final class KubeconfigReader {
         }
     }
 
-    private static void refuseLeftOut(Section section, String key, String value)
+    private static void rejectRedacted(Section section, String key, String value)
             throws Kubeconfig.Refused {
-        if (LEFT_OUT.contains(value.toUpperCase(Locale.ROOT))) {
+        if (REDACTED.contains(value.toUpperCase(Locale.ROOT))) {
             throw section.refused(
                     key,
                     key
-                            + " was left out, because the file was written without --raw; "
+                            + " is redacted because the file was exported without --raw; "
                             + Advice.EXPORT);
         }
     }

@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
 /**
- * Writes what was taken from a kubeconfig as a kubeconfig. People's files also hold credentials of
- * their other clusters, which must not be stored.
+ * Serializes only the parts of a kubeconfig that are used. Users' files often hold credentials for
+ * other clusters, which must not be stored.
  */
 public final class KubeconfigWriter {
 

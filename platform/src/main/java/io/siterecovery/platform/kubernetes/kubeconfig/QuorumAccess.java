@@ -29,7 +29,8 @@ public final class QuorumAccess {
         String port = environment.getOrDefault("KUBERNETES_SERVICE_PORT", "443");
         if (host.isEmpty()) {
             throw new Kubeconfig.Refused(
-                    account + " is a folder, and this is no pod: name a kubeconfig");
+                    account
+                            + " is a directory, but this process is not running in a Pod; specify a kubeconfig file");
         }
         String authority = Files.readString(account.resolve("ca.crt"));
         try {

@@ -73,7 +73,8 @@ final class StrictYaml {
             return new StrictYaml(events.iterator()).documents();
         } catch (YAMLException e) {
             // The message quotes the document, which contains secrets.
-            throw new Kubeconfig.Refused("the text is not YAML" + line(e) + "; " + Advice.EXPORT);
+            throw new Kubeconfig.Refused(
+                    "the kubeconfig is not valid YAML" + line(e) + "; " + Advice.EXPORT);
         }
     }
 
@@ -100,19 +101,22 @@ final class StrictYaml {
 
     private Node node(Event event, int depth) throws Kubeconfig.Refused {
         if (depth > MAX_DEPTH) {
-            throw refused(event, "the text is nested deeper than " + MAX_DEPTH);
+            throw refused(event, "the kubeconfig is nested deeper than " + MAX_DEPTH + " levels");
         }
         if (event instanceof AliasEvent alias) {
             if (++aliases > MAX_ALIASES) {
                 throw refused(
                         event,
-                        "the text has more than " + MAX_ALIASES + " aliases; " + Advice.EXPORT);
+                        "the kubeconfig has more than "
+                                + MAX_ALIASES
+                                + " aliases; "
+                                + Advice.EXPORT);
             }
-            Node meant = anchors.get(alias.getAnchor());
-            if (meant == null) {
-                throw refused(event, "an alias contains itself; " + Advice.EXPORT);
+            Node target = anchors.get(alias.getAnchor());
+            if (target == null) {
+                throw refused(event, "an alias is recursive or undefined; " + Advice.EXPORT);
             }
-            return meant;
+            return target;
         }
         Node node = content(event, depth);
         if (event instanceof NodeEvent named && named.getAnchor() != null) {
@@ -135,7 +139,7 @@ final class StrictYaml {
                 refuseTag(event, start.getTag());
                 yield fields(depth);
             }
-            default -> throw new Kubeconfig.Refused("the text is incomplete");
+            default -> throw new Kubeconfig.Refused("the kubeconfig is incomplete");
         };
     }
 
@@ -154,13 +158,11 @@ final class StrictYaml {
         Map<String, Integer> lines = new HashMap<>();
         for (Event next = events.next(); !(next instanceof MappingEndEvent); next = events.next()) {
             if (!(node(next, depth + 1) instanceof Node.Text(String key))) {
-                throw refused(next, "a key is not a text");
+                throw refused(next, "a key is not a string");
             }
             lines.put(key, line(next));
             if (byKey.put(key, node(events.next(), depth + 1)) != null) {
-                throw refused(
-                        next,
-                        "the key " + Section.shown(key) + " is there twice; " + Advice.EXPORT);
+                throw refused(next, "duplicate key " + Section.shown(key) + "; " + Advice.EXPORT);
             }
         }
         return new Node.Fields(byKey, lines);
@@ -181,7 +183,7 @@ final class StrictYaml {
                         || (tag.startsWith(STANDARD)
                                 && PLAIN.contains(tag.substring(STANDARD.length())));
         if (!plain) {
-            throw refused(event, "the text has a YAML tag; " + Advice.EXPORT);
+            throw refused(event, "the kubeconfig has an unsupported YAML tag; " + Advice.EXPORT);
         }
     }
 }

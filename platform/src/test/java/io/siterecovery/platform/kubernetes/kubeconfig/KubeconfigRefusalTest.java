@@ -41,31 +41,31 @@ class KubeconfigRefusalTest extends KubeconfigFixture {
                         "a file with the token",
                         token,
                         "    tokenFile: /etc/passwd",
-                        "(tokenFile)",
+                        "tokenFile refers to a local file",
                         make),
                 row(
                         "a file with the certificate",
                         token,
                         "    client-certificate: /a\n    client-key: /b",
-                        "client-certificate of user is a file",
+                        "client-certificate in user refers to a local file",
                         export),
                 row(
                         "a file with the authority",
                         "    certificate-authority-data: ",
                         "    certificate-authority: /x #",
-                        "certificate-authority of cluster is a file",
+                        "certificate-authority in cluster refers to a local file",
                         export),
                 row(
                         "no verification",
                         "    server:",
                         "    insecure-skip-tls-verify: true\n    server:",
-                        "insecure-skip-tls-verify is on",
+                        "insecure-skip-tls-verify is not allowed",
                         make),
                 row(
                         "plain http",
                         "https://10.0.0.1:6443",
                         "http://10.0.0.1:6443",
-                        "server is http",
+                        "server uses http",
                         "https://<host>"),
                 row("impersonation", token, token + "\n    as: admin", "(as)", make),
                 row(
@@ -78,7 +78,7 @@ class KubeconfigRefusalTest extends KubeconfigFixture {
                         "secrets left out",
                         token,
                         "    token: REDACTED",
-                        "written without --raw",
+                        "exported without --raw",
                         export),
                 row(
                         "certificates left out",
@@ -90,13 +90,13 @@ class KubeconfigRefusalTest extends KubeconfigFixture {
                         "an octal address",
                         "10.0.0.1:6443",
                         "0177.0.0.1:6443",
-                        "unusual form",
+                        "ambiguous IP address",
                         "decimal"),
                 row(
                         "a hexadecimal address",
                         "10.0.0.1:6443",
                         "0x7f000001:6443",
-                        "unusual form",
+                        "ambiguous IP address",
                         "decimal"),
                 row(
                         "no host",
@@ -116,7 +116,7 @@ class KubeconfigRefusalTest extends KubeconfigFixture {
                         "10.0.0.1:6443/?a=b",
                         "server must be",
                         "https://<host>"),
-                row("no address", server, "    server: not an address", "not an address", make),
+                row("no address", server, "    server: not an address", "not a valid URL", make),
                 row("no token", token, "    token: ''", "neither a token", make),
                 row(
                         "a line break in the token",
@@ -128,7 +128,7 @@ class KubeconfigRefusalTest extends KubeconfigFixture {
                         "a key that is none",
                         token,
                         "    client-certificate-data: CERT\n    client-key-data: czNjcjN0LW1hcmtlcg==",
-                        "client-key-data is not a PEM",
+                        "client-key-data is not an unencrypted PEM",
                         make),
                 row(
                         "no Base64",
@@ -152,13 +152,13 @@ class KubeconfigRefusalTest extends KubeconfigFixture {
                         "an alias in itself",
                         "preferences: {}",
                         "preferences: &a [*a]",
-                        "contains itself",
+                        "is recursive",
                         export),
                 row(
                         "a key given twice",
                         token,
                         token + "\n    token: other",
-                        "key token is there twice",
+                        "duplicate key token",
                         export),
                 row(
                         "two users of one name",
@@ -170,7 +170,7 @@ class KubeconfigRefusalTest extends KubeconfigFixture {
                         "another context",
                         "current-context: x",
                         "current-context: y",
-                        "none of the 1 contexts",
+                        "does not match any of the 1 contexts",
                         "use-context"),
                 row(
                         "another cluster",
@@ -180,7 +180,7 @@ class KubeconfigRefusalTest extends KubeconfigFixture {
                         export),
                 row("another user", "    user: u", "    user: v", "no entry named v", export),
                 row("another kind", "kind: Config", "kind: Secret", "this is a Secret", export),
-                row("no YAML", "kind: Config", "kind: [", "not YAML (line ", export),
+                row("no YAML", "kind: Config", "kind: [", "not valid YAML (line ", export),
                 row(
                         "a name with control characters",
                         "    user: u",
@@ -210,9 +210,9 @@ class KubeconfigRefusalTest extends KubeconfigFixture {
     @Test
     void a_refusal_names_the_line_of_the_field() {
         assertThatThrownBy(() -> read(good.replace("https:", "http:")))
-                .hasMessageStartingWith("line 7: server is http");
+                .hasMessageStartingWith("line 7: server uses http");
         assertThatThrownBy(() -> read(good.replace(SECRET, "REDACTED")))
-                .hasMessageStartingWith("line 12: token was left out");
+                .hasMessageStartingWith("line 12: token is redacted");
     }
 
     @Test
@@ -222,7 +222,7 @@ class KubeconfigRefusalTest extends KubeconfigFixture {
                         .formatted("x".repeat(100_000), "*a,".repeat(40_000));
 
         assertThatThrownBy(() -> read(text))
-                .hasMessageStartingWith("line 2: the text has more than 256 aliases");
+                .hasMessageStartingWith("line 2: the kubeconfig has more than 256 aliases");
     }
 
     @Test

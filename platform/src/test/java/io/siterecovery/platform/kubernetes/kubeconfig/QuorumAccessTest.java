@@ -40,6 +40,6 @@ class QuorumAccessTest {
     void a_folder_outside_a_pod_is_refused() {
         assertThatThrownBy(() -> QuorumAccess.read(account, Map.of()))
                 .isInstanceOf(Kubeconfig.Refused.class)
-                .hasMessageContaining("name a kubeconfig");
+                .hasMessageContaining("specify a kubeconfig file");
     }
 }

@@ -22,7 +22,7 @@ public final class TestAuthority {
 
     public TestAuthority(Path dir)
             throws IOException, GeneralSecurityException, InterruptedException {
-        this(dir, "EC", 384);
+        this(dir, "EC", 256);
     }
 
     public TestAuthority(Path dir, String algorithm, int bits)
@@ -43,7 +43,7 @@ public final class TestAuthority {
                                         "-dname",
                                         "CN=localhost",
                                         "-ext",
-                                        "SAN=dns:localhost,ip:127.0.0.1,ip:::1",
+                                        "SAN=dns:localhost,dns:api.cluster.test,ip:127.0.0.1,ip:::1",
                                         "-ext",
                                         "BC=ca:true",
                                         "-storetype",

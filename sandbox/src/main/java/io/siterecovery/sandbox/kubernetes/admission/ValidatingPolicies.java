@@ -62,7 +62,7 @@ public final class ValidatingPolicies {
     }
 
     /** Refuses the write with an {@link ApiError}, or lets it pass with these warnings. */
-    public List<String> judge(Attributes write) {
+    public List<String> validate(Attributes write) {
         List<Rule> rules = bound.current();
         // Policies do not apply to admission policies, so that a wrong one can be repaired.
         if (rules.isEmpty() || write.resource().group().equals(GROUP)) {

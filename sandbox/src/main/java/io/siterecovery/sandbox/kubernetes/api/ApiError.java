@@ -15,7 +15,7 @@ public final class ApiError extends RuntimeException {
     private final transient ObjectNode details;
 
     public ApiError(int code, String reason, String message, ObjectNode details) {
-        // A refusal is an answer, not a fault, so it needs no stack trace.
+        // An API error is a normal response, so it needs no stack trace.
         super(message, null, false, false);
         this.code = code;
         this.reason = reason;
@@ -30,7 +30,7 @@ public final class ApiError extends RuntimeException {
         return new ApiError(400, "BadRequest", message);
     }
 
-    /** The answer for a path that does not exist. */
+    /** The response for a path that does not exist. */
     public static ApiError noSuchPath() {
         return new ApiError(404, "NotFound", "the server could not find the requested resource");
     }
@@ -64,7 +64,7 @@ public final class ApiError extends RuntimeException {
                 details(resource.group(), resource.plural(), name));
     }
 
-    /** The answer to a deletion whose uid or version belongs to another object. */
+    /** The response to a deletion whose uid or version belongs to another object. */
     public static ApiError unmetPrecondition(ApiResource resource, String name, String why) {
         String group = resource.group();
         String kind = group.isEmpty() ? resource.kind() : resource.kind() + "." + group;
@@ -79,7 +79,7 @@ public final class ApiError extends RuntimeException {
         return about(403, "Forbidden", resource, name, "is forbidden: " + why);
     }
 
-    /** The answer to users without the right to learn whether the resource exists. */
+    /** The response to users without permission to learn whether the resource exists. */
     public static ApiError forbidden(String group, String plural, String name, String why) {
         String qualified = group.isEmpty() ? plural : plural + "." + group;
         return new ApiError(
@@ -165,7 +165,7 @@ public final class ApiError extends RuntimeException {
                 "the server does not allow this method on the requested resource");
     }
 
-    /** The answer to a client that continues from a version that is no longer held. */
+    /** The response to a client that continues from a version that is no longer held. */
     public static ApiError expired(String message) {
         return new ApiError(410, "Expired", message);
     }

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.sandbox.kubernetes.json.Json;
 import java.util.List;
 
-/** A fault of one field, in the words of the real API server. */
+/** A fault of one field, with the message of a real API server. */
 public record FieldError(String reason, String field, String message) {
     public static FieldError required(String field, String detail) {
         return new FieldError(

@@ -18,13 +18,13 @@ public interface ProxiedService {
     /**
      * @param body sent as plain text if it is a text node
      */
-    record Answer(int code, JsonNode body) {}
+    record Response(int code, JsonNode body) {}
 
-    /** Answers a request. The call may block. */
-    Answer answer(Request request);
+    /** Handles a request. The call may block. */
+    Response answer(Request request);
 
     /**
-     * Whether the service has a JSON representation of its answer. If not, a client that accepts
+     * Whether the service has a JSON representation of its response. If not, a client that accepts
      * only JSON gets 406.
      */
     default boolean producesJson(String method) {

@@ -29,7 +29,7 @@ public record AccessRequest(
         return subresource.isEmpty() ? resource : resource + "/" + subresource;
     }
 
-    /** The refusal in the words of the real API server. */
+    /** The error that a real API server returns. */
     public String refusal(User user) {
         if (!isResource()) {
             return "User \"%s\" cannot %s path \"%s\"".formatted(user.name(), verb, path);

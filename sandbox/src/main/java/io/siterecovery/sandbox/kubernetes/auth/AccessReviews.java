@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Answers {@link Reviews}. */
+/** Handles {@link Reviews}. */
 public final class AccessReviews {
     private final RoleAuthorizer authorizer;
     private final ServiceAccountTokens tokens;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.sandbox.kubernetes.json.Json;
 import java.util.List;
 
-/** The roles that every API server has from the start, as far as people use them by name. */
+/** The roles that every API server has from the start, as far as users use them by name. */
 public final class BootstrapRoles {
     private static final String GROUP = "rbac.authorization.k8s.io";
     private static final List<String> READ = List.of("get", "list", "watch");

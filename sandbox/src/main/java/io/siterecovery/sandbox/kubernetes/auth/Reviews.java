@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The kinds of reviews. A client posts one as an object and gets the result in the answer. Reviews
- * are not stored.
+ * The kinds of reviews. A client posts one as an object and gets the result in the response.
+ * Reviews are not stored.
  */
 public enum Reviews {
     SELF_SUBJECT("authentication.k8s.io", "SelfSubjectReview", "selfsubjectreviews", false),

@@ -54,7 +54,7 @@ public final class RoleAuthorizer {
                 || rulesOf(user, wanted.namespace()).anyMatch(rule -> rule.allows(wanted));
     }
 
-    /** Whether the user has all rights that the rules of a role would grant. */
+    /** Whether the user has all permissions that the rules of a role would grant. */
     public boolean holdsAll(User user, String namespace, JsonNode role) {
         if (user.isMaster()) {
             return true;

@@ -26,7 +26,7 @@ public final class Faults {
     }
 
     /** Chooses a fault for each request; null: none. */
-    public interface Judge {
+    public interface Evaluator {
         @Nullable Fault judge(String user, String verb, String resource);
     }
 
@@ -58,10 +58,10 @@ public final class Faults {
 
     private static final int NO_END = Integer.MAX_VALUE;
 
-    private static final Judge LENIENT = (_, _, _) -> null;
+    private static final Evaluator LENIENT = (_, _, _) -> null;
 
     private final List<Active> active = new CopyOnWriteArrayList<>();
-    private volatile Judge judge = LENIENT;
+    private volatile Evaluator judge = LENIENT;
     private final Consumer<String> dropWatches;
     private final Runnable holeEnds;
     private volatile boolean blackHole;
@@ -71,7 +71,7 @@ public final class Faults {
     /**
      * @param dropWatches cuts the open watches on a resource, all for ""
      * @param holeEnds carries out the requests that waited in the black hole
-     * @param freezeLists keeps the present state for cached lists, or releases it
+     * @param freezeLists keeps the current state for cached lists, or releases it
      */
     public Faults(Consumer<String> dropWatches, Runnable holeEnds, Consumer<Boolean> freezeLists) {
         this.dropWatches = dropWatches;
@@ -91,7 +91,7 @@ public final class Faults {
     }
 
     /** Adds a function that chooses a fault for each request. */
-    public void judgedBy(Judge next) {
+    public void judgedBy(Evaluator next) {
         judge = next;
     }
 
@@ -101,8 +101,8 @@ public final class Faults {
     }
 
     /**
-     * Lists and gets that accept a cached answer ({@code resourceVersion=0}, or a version that the
-     * cache has) return the state of this moment. Requests without a version return the present
+     * Lists and gets that accept a cached response ({@code resourceVersion=0}, or a version that
+     * the cache has) return the state of this moment. Requests without a version return the present
      * state.
      */
     public void staleLists(boolean on) {
@@ -111,7 +111,8 @@ public final class Faults {
     }
 
     /**
-     * Connections stay open without answers. Requests from this time are carried out when it ends.
+     * Connections stay open without responses. Requests from this time are carried out when it
+     * ends.
      */
     public void blackHole(boolean on) {
         blackHole = on;
@@ -150,7 +151,7 @@ public final class Faults {
         return judge.judge(user, verb, resource);
     }
 
-    /** The refusal that a client gets, in the words of the real API server. */
+    /** The error that a real API server would return to the client. */
     public static ApiError error(Fault fault) {
         return switch (fault) {
             case Fault.Latency latency -> throw new IllegalArgumentException("no refusal");

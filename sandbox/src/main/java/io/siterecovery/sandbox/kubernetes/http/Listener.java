@@ -19,7 +19,6 @@ import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
-import io.vertx.core.net.OpenSSLEngineOptions;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
 import java.util.List;
@@ -121,13 +120,7 @@ public final class Listener extends VerticleBase {
                         .setHttp2ConnectionWindowSize(CONNECTION_WINDOW_BYTES)
                         .setInitialSettings(
                                 new Http2Settings().setMaxConcurrentStreams(MAX_STREAMS));
-        if (OpenSSLEngineOptions.isAvailable()) {
-            // The JDK's handshakes would take an eighth of this process when many deployments
-            // start.
-            options.setSslEngineOptions(new OpenSSLEngineOptions());
-        } else {
-            SUITES.forEach(options::addEnabledCipherSuite);
-        }
+        SUITES.forEach(options::addEnabledCipherSuite);
         HttpServer created = vertx.createHttpServer(options);
         server = created;
         return created.requestHandler(this::accept).listen();

@@ -5,11 +5,11 @@ import io.siterecovery.sandbox.kubernetes.json.Json;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 
-/** The answer to a client. */
+/** The response to a client. */
 sealed interface Reply {
     String JSON = "application/json";
 
-    /** A complete answer. */
+    /** A complete response. */
     record Body(int code, String contentType, Buffer bytes, List<String> warnings)
             implements Reply {}
 

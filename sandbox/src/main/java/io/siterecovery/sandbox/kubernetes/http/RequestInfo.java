@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The subject of a request, read from its path alone, so that a user without rights does not learn
- * which resources exist.
+ * The subject of a request, read from its path alone, so that a user without permissions does not
+ * learn which resources exist.
  *
  * @param group "" in the core group, and for requests without a resource
  * @param plural "" for requests without a resource
@@ -96,7 +96,7 @@ record RequestInfo(
         };
     }
 
-    /** A list or watch of one object by its name needs only the right for that object. */
+    /** A list or watch of one object by its name needs only permission for that object. */
     private static String selectedName(Request request) {
         String selector = request.param("fieldSelector");
         String prefix = "metadata.name=";

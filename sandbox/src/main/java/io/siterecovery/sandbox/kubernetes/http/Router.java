@@ -17,7 +17,7 @@ import io.siterecovery.sandbox.kubernetes.resources.Cluster;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 
-/** Finds the handler of a path, and answers requests that are not about objects. */
+/** Finds the handler of a path, and serves requests that are not about objects. */
 final class Router {
     private final Cluster cluster;
     private final Verbs verbs;
@@ -29,7 +29,10 @@ final class Router {
         reviews = new AccessReviews(cluster.authorizer(), cluster.tokens());
     }
 
-    /** Authorization comes first, so a user without rights does not learn which resources exist. */
+    /**
+     * Authorization comes first, so a user without permissions does not learn which resources
+     * exist.
+     */
     Reply route(Request request) {
         List<String> path = request.path();
         RequestInfo info = RequestInfo.of(path);
@@ -63,7 +66,7 @@ final class Router {
             return Reply.text(406, "406: Not Acceptable\n\nAvailable representations: ");
         }
         boolean empty = request.body().length() == 0;
-        ProxiedService.Answer answer =
+        ProxiedService.Response answer =
                 service.answer(
                         new ProxiedService.Request(
                                 request.method(),

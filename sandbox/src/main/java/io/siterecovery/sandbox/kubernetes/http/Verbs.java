@@ -25,7 +25,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/** Maps HTTP methods on a resource to the verbs of the API, and creates the answers. */
+/** Maps HTTP methods on a resource to the verbs of the API, and creates the responses. */
 final class Verbs {
     private static final String APPLY = "application/apply-patch+yaml";
     private static final String JSON_PATCH = "application/json-patch+json";

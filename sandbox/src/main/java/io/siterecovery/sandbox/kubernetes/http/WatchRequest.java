@@ -9,9 +9,9 @@ import java.util.function.Predicate;
 /**
  * The watch that a client requests.
  *
- * @param after changes after this resourceVersion; with {@code fromPresent}, the present objects
+ * @param after changes after this resourceVersion; with {@code fromPresent}, the current objects
  *     come first
- * @param markInitialEnd whether a bookmark separates the present objects from later changes
+ * @param markInitialEnd whether a bookmark separates the current objects from later changes
  */
 record WatchRequest(
         ApiResource resource,

@@ -86,7 +86,7 @@ public final class Cluster {
         }
     }
 
-    /** Lets a service answer requests below a path. */
+    /** Lets a service handle requests below a path. */
     public void serve(List<String> path, ProxiedService service) {
         services.put(List.copyOf(path), service);
     }
@@ -150,7 +150,7 @@ public final class Cluster {
         return authorizer;
     }
 
-    /** Requests that were refused because of a missing right, each once. */
+    /** Requests that were refused because of a missing permission, each once. */
     public Set<String> refusals() {
         return refusals;
     }

@@ -72,7 +72,7 @@ public final class Deleter {
         ObjectNode before = Writer.versioned(resource, current);
         List<String> warnings =
                 cluster.policies()
-                        .judge(
+                        .validate(
                                 Writer.attributes(
                                         call.named(call.namespace(), requestedName),
                                         Attributes.Operation.DELETE,

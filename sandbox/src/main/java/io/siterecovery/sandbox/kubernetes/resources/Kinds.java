@@ -131,8 +131,8 @@ final class Kinds {
     }
 
     /**
-     * A binding always refers to the same role, so a right to change its subjects cannot be used to
-     * grant another role.
+     * A binding always refers to the same role, so permission to change its subjects cannot be used
+     * to grant another role.
      */
     static final Strategy BINDING =
             new Strategy() {

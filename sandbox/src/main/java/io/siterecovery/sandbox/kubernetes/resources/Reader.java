@@ -48,7 +48,7 @@ public final class Reader {
      */
     public record Page(List<Stored> objects, long resourceVersion, String next, int remaining) {}
 
-    /** Keeps the present view for readers that accept a cached answer, or releases it. */
+    /** Keeps the current view for readers that accept a cached response, or releases it. */
     public void freeze(boolean on) {
         frozen = on ? cluster.store().snapshot() : Map.of();
     }
@@ -99,7 +99,7 @@ public final class Reader {
 
     /**
      * @param limit greatest number of objects; 0 for all
-     * @param notOlderThan version that a cached answer must have reached; null for the present
+     * @param notOlderThan version that a cached response must have reached; null for the present
      *     state
      */
     public Page list(

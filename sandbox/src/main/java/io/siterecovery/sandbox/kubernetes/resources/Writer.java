@@ -120,7 +120,7 @@ public final class Writer {
                 true);
     }
 
-    /** An apply that creates needs the right to create, beside that to patch. */
+    /** An apply that creates needs permission to create, in addition to patch. */
     private void requireRight(Call call) {
         ApiResource resource = call.resource();
         AccessRequest wanted =
@@ -390,6 +390,6 @@ public final class Writer {
     /** Returns the warnings of admission, or throws its refusal. */
     private List<String> admit(Attributes write) {
         cluster.webhook().review(write);
-        return cluster.policies().judge(write);
+        return cluster.policies().validate(write);
     }
 }

@@ -46,7 +46,7 @@ public final class ModelShape {
     private static final Map<String, Optional<ModelShape>> KINDS = new ConcurrentHashMap<>();
     private static final Map<Class<?>, ModelShape> MESSAGES = new ConcurrentHashMap<>();
 
-    /** A value of another type than the field's, in the words of the real API server. */
+    /** A value of another type than the field's, with the message of a real API server. */
     public static final class Misfit extends Exception {
         private static final long serialVersionUID = 1L;
 

@@ -81,7 +81,7 @@ public final class ObjectStore {
         return atomically(() -> new Listing(List.copyOf(table.in(namespace).values()), revision));
     }
 
-    /** The present content of all tables. It consists of references, so it is cheap. */
+    /** The current content of all tables. It consists of references, so it is cheap. */
     public Map<ObjectTable, Listing> snapshot() {
         return atomically(
                 () -> {

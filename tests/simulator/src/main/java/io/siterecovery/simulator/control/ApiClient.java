@@ -164,7 +164,7 @@ final class ApiClient implements KubernetesApi {
                 () -> server.mergePatch(author, key, (ObjectNode) sent(patch)).object());
     }
 
-    /** The body as the other side reads it, with numbers in their shortest form. */
+    /** The body as the server parses it, with numbers in their shortest form. */
     private static JsonNode sent(JsonNode body) {
         try {
             return KubernetesJson.mapper().readTree(body.toString());
@@ -199,7 +199,7 @@ final class ApiClient implements KubernetesApi {
                 .mapEmpty();
     }
 
-    /** LINSTOR continues its work even if the caller does not get the answer. */
+    /** LINSTOR completes the request even if the caller gets no response. */
     @Override
     public Future<ServiceAnswer> callService(ServiceRequest request) {
         Promise<ServiceAnswer> done = Promise.promise();
@@ -231,7 +231,7 @@ final class ApiClient implements KubernetesApi {
     public Watch follow(
             ResourceKind kind, @Nullable String namespace, Selector selector, Follower follower) {
         if (namespace == null || selector.fields() == null) {
-            throw new UnsupportedOperationException("only one object is followed from here");
+            throw new UnsupportedOperationException("only single-object watches are supported");
         }
         return new ObjectWatch(
                 process,
@@ -244,7 +244,7 @@ final class ApiClient implements KubernetesApi {
 
     private <T> Future<T> read(String what, Supplier<T> effect) {
         calls.made(author, cluster + ": " + what, null);
-        return call(what, network.fate(), effect);
+        return call(what, network.delivery(), effect);
     }
 
     private <T> Future<T> write(Write write, Supplier<T> effect) {
@@ -252,18 +252,18 @@ final class ApiClient implements KubernetesApi {
                 () -> {
                     T result = effect.get();
                     process.story()
-                            .tell(process.name(), () -> "✓ " + cluster + ": " + write.shown());
+                            .log(process.name(), () -> "✓ " + cluster + ": " + write.shown());
                     return result;
                 };
         calls.made(author, cluster + ": " + write.verb() + " " + write.key(), write.key());
-        WriteInterceptor.Order order = interference.beforeWrite(process, cluster, write);
-        Network.Fate fate = network.fate();
+        WriteInterceptor.Action order = interference.beforeWrite(process, cluster, write);
+        Network.Delivery fate = network.delivery();
         return switch (order) {
             case GO_ON -> call(write.shown(), fate, told);
             case LOSE_THE_ANSWER ->
                     call(
                             write.shown(),
-                            new Network.Fate(fate.send(), false, fate.answer(), true),
+                            new Network.Delivery(fate.send(), false, fate.answer(), true),
                             told);
             case END_BEFORE -> {
                 process.kill();
@@ -272,7 +272,7 @@ final class ApiClient implements KubernetesApi {
             case END_AFTER ->
                     call(
                             write.shown(),
-                            new Network.Fate(fate.send(), false, fate.answer(), true),
+                            new Network.Delivery(fate.send(), false, fate.answer(), true),
                             () -> {
                                 T result = told.get();
                                 process.kill();
@@ -282,7 +282,7 @@ final class ApiClient implements KubernetesApi {
     }
 
     /** Sends a request. It takes effect even if its sender dies. */
-    private <T> Future<T> call(String what, Network.Fate fate, Supplier<T> effect) {
+    private <T> Future<T> call(String what, Network.Delivery fate, Supplier<T> effect) {
         Promise<T> promise = Promise.promise();
         EventQueue.Entry deadline =
                 process.agenda().after(DEADLINE, () -> answer(() -> fail(promise)));
@@ -296,9 +296,9 @@ final class ApiClient implements KubernetesApi {
     }
 
     private <T> void arrive(
-            String what, Network.Fate fate, Supplier<T> effect, Promise<T> promise) {
+            String what, Network.Delivery fate, Supplier<T> effect, Promise<T> promise) {
         if (fate.lost() || !network.reaches(cluster)) {
-            process.story().tell(process.name(), () -> "✗ " + cluster + ": lost: " + what);
+            process.story().log(process.name(), () -> "✗ " + cluster + ": lost: " + what);
             if (!fate.lost() && network.refuses(cluster)) {
                 answered(fate, () -> fail(promise));
             }
@@ -309,7 +309,7 @@ final class ApiClient implements KubernetesApi {
             result = effect.get();
         } catch (KubernetesFailure failure) {
             process.story()
-                    .tell(
+                    .log(
                             process.name(),
                             () ->
                                     "✗ "
@@ -326,7 +326,7 @@ final class ApiClient implements KubernetesApi {
         answered(fate, () -> promise.tryComplete(result));
     }
 
-    private void answered(Network.Fate fate, Runnable completion) {
+    private void answered(Network.Delivery fate, Runnable completion) {
         if (!fate.answerLost()) {
             process.agenda().after(fate.answer(), () -> answer(completion));
         }

@@ -10,31 +10,8 @@ import java.util.Optional;
 /** A planted bug replaces decisions or connections of the product. */
 public interface Bugs {
 
-    /** The product as it is. */
+    /** The unmodified product. */
     Bugs NONE = new Bugs() {};
-
-    /** The product without changes, but its state is compressed after each event. */
-    Bugs AT_REST =
-            new Bugs() {
-                @Override
-                public boolean rests() {
-                    return true;
-                }
-            };
-
-    /** Does the same, and work that concerns all deployments must wait. */
-    Bugs CROWDED =
-            new Bugs() {
-                @Override
-                public boolean rests() {
-                    return true;
-                }
-
-                @Override
-                public TenantExecutor turns(TenantExecutor sound) {
-                    return new MemoryContention(sound);
-                }
-            };
 
     default Decisions decisions(Decisions sound) {
         return sound;
@@ -48,16 +25,12 @@ public interface Bugs {
         return sound;
     }
 
-    default boolean rests() {
-        return false;
-    }
-
-    /** The check that the guard of the node agents lacks. */
+    /** The check that the node agents' guard skips. */
     default Optional<ActionGuard.Check> skippedCheck() {
         return Optional.empty();
     }
 
-    /** Time after which a node that returned opens without a release; empty: it never does. */
+    /** Time after which a returning node is untainted without a release; empty for never. */
     default Optional<Duration> longestWait() {
         return Optional.empty();
     }

@@ -32,6 +32,9 @@ final class CompactedTopic {
         return readUntil;
     }
 
+    /** Equals no state, so the key is sent again: the view has ignored the other record. */
+    private record Unsent() {}
+
     enum Overwritten {
         NOTHING,
         /** Our record was sent again. */
@@ -46,8 +49,8 @@ final class CompactedTopic {
             return Overwritten.NOTHING;
         }
         Record ours = latest.get(event.key());
-        if (ours == null && event.data() != null) {
-            latest.put(event.key(), event.data());
+        if ((ours == null && event.data() != null) || ours instanceof Unsent) {
+            latest.put(event.key(), new Unsent());
             return Overwritten.UNKNOWN;
         }
         if (ours == null || ours.equals(event.data())) {

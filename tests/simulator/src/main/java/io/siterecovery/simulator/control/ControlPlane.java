@@ -12,12 +12,12 @@ import java.util.Map;
 /** All processes of the control plane, and the assignment of deployments to them. */
 public final class ControlPlane {
 
-    /** After this time of silence, the deployments of a process are assigned to another one. */
+    /** Session timeout, after which a process's deployments are reassigned. */
     private static final long SESSION = 6 * EventQueue.SECOND;
 
-    private final EventQueue agenda;
-    private final RandomSource dice;
-    private final RunTrace story;
+    private final EventQueue events;
+    private final RandomSource random;
+    private final RunTrace trace;
     private final ProcessEnvironment around;
     private final List<Tenant> tenants;
     private final List<Process> processes = new ArrayList<>();
@@ -26,10 +26,10 @@ public final class ControlPlane {
     private long maxClockOffset;
 
     public ControlPlane(
-            EventQueue agenda, RandomSource dice, RunTrace story, ProcessEnvironment around) {
-        this.agenda = agenda;
-        this.dice = dice;
-        this.story = story;
+            EventQueue events, RandomSource random, RunTrace trace, ProcessEnvironment around) {
+        this.events = events;
+        this.random = random;
+        this.trace = trace;
         this.around = around;
         this.tenants = around.world().tenants();
     }
@@ -44,17 +44,17 @@ public final class ControlPlane {
         return start("cp" + (processes.size() + 1));
     }
 
-    /** Starts an ended process again, under its name. */
+    /** Restarts a stopped process under the same name. */
     public Process restart(Process ended) {
         return start(ended.name());
     }
 
     private Process start(String name) {
-        long offset = dice.between(-maxClockOffset, maxClockOffset);
-        double rate = maxClockOffset == 0 ? 1 : 1 + dice.between(-1000, 1000) / 1e6;
-        Process process = new Process(name, agenda, story, offset, rate);
+        long offset = random.between(-maxClockOffset, maxClockOffset);
+        double rate = maxClockOffset == 0 ? 1 : 1 + random.between(-1000, 1000) / 1e6;
+        Process process = new Process(name, events, trace, offset, rate);
         processes.add(process);
-        story.tell(process.name(), () -> "starts, its clock off by " + offset / 1000 + " ms");
+        trace.log(process.name(), () -> "starts with a clock offset of " + offset / 1000 + " ms");
         assign(process, nextAssignments());
         return process;
     }
@@ -86,7 +86,7 @@ public final class ControlPlane {
                 process.deliver(
                         () -> {
                             retire(process);
-                            assignAnew();
+                            reassign();
                         });
             }
         }
@@ -95,19 +95,19 @@ public final class ControlPlane {
     private void retire(Process process) {
         List<TenantProcess> its = tenancies.put(process, List.of());
         if (its != null && !its.isEmpty()) {
-            story.tell(process.name(), () -> "gives its deployments up");
+            trace.log(process.name(), () -> "releases its deployments");
             its.forEach(TenantProcess::close);
         }
     }
 
-    private void assignAnew() {
+    private void reassign() {
         Process process = current();
         // The broker numbers the assignments. A process that sleeps meanwhile gets an old number.
         long first = nextAssignments();
         process.deliver(
                 () -> {
                     tenancies.getOrDefault(process, List.of()).forEach(TenantProcess::close);
-                    story.tell(process.name(), () -> "is assigned its deployments anew");
+                    trace.log(process.name(), () -> "is reassigned its deployments");
                     assign(process, first);
                 });
     }
@@ -123,22 +123,22 @@ public final class ControlPlane {
         long number = first;
         for (Tenant tenant : tenants) {
             TenantProcess tenancy =
-                    new TenantProcess(process, tenant, number++, around, dice.fork());
+                    new TenantProcess(process, tenant, number++, around, random.fork());
             its.add(tenancy);
             tenancy.start();
         }
         tenancies.put(process, its);
     }
 
-    /** Assigns the deployments to another process after this one has been silent long enough. */
+    /** Reassigns the deployments of a process once its session has timed out. */
     public void takeOverFrom(Process silent) {
-        agenda.after(
+        events.after(
                 SESSION,
                 () -> {
                     if (current() == silent && (!silent.alive() || silent.paused())) {
                         start();
-                        agenda.after(
-                                dice.between(0, 20) * EventQueue.SECOND, this::retireAllButLast);
+                        events.after(
+                                random.between(0, 20) * EventQueue.SECOND, this::retireAllButLast);
                     }
                 });
     }
@@ -147,8 +147,8 @@ public final class ControlPlane {
         tenancies.getOrDefault(current(), List.of()).forEach(TenantProcess::breakSomeWatch);
     }
 
-    /** Watches that have died are listed anew now. */
-    public void mendWatches() {
+    /** Relists all broken watches now. */
+    public void restartWatches() {
         tenancies.getOrDefault(current(), List.of()).forEach(TenantProcess::mendWatches);
     }
 }

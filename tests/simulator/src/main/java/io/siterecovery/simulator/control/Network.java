@@ -5,7 +5,7 @@ import io.siterecovery.simulator.engine.RandomSource;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Decides about the delay and loss of messages between the control plane and a cluster. */
+/** Delays and drops messages between the control plane and a cluster. */
 public final class Network {
 
     /**
@@ -13,10 +13,10 @@ public final class Network {
      *
      * @param send microseconds until it takes effect
      * @param lost whether it never takes effect
-     * @param answer microseconds from there to the answer
-     * @param answerLost whether the caller gets no answer
+     * @param answer microseconds from then until the response
+     * @param answerLost whether the response is lost
      */
-    record Fate(long send, boolean lost, long answer, boolean answerLost) {}
+    record Delivery(long send, boolean lost, long answer, boolean answerLost) {}
 
     private final RandomSource dice;
     private final Set<String> down = new TreeSet<>();
@@ -24,11 +24,11 @@ public final class Network {
     private final Set<String> lost = new TreeSet<>();
     private double unreliable;
 
-    public Network(RandomSource dice) {
-        this.dice = dice;
+    public Network(RandomSource random) {
+        this.dice = random;
     }
 
-    /** Stops the API server of a cluster: it is silent, or refuses each call. */
+    /** Stops a cluster's API server, so that calls time out or are refused. */
     public void down(String cluster, boolean now) {
         refusing.remove(cluster);
         if (now) {
@@ -41,7 +41,7 @@ public final class Network {
         }
     }
 
-    /** A lost cluster stays silent, also after other faults have ended. */
+    /** A lost cluster stays unreachable even after other faults have ended. */
     public void lost(String cluster, boolean now) {
         if (now) {
             lost.add(cluster);
@@ -67,9 +67,9 @@ public final class Network {
         return dice;
     }
 
-    Fate fate() {
+    Delivery delivery() {
         boolean late = dice.chance(unreliable / 4);
-        return new Fate(
+        return new Delivery(
                 late ? dice.between(1, 60) * EventQueue.SECOND : dice.around(2 * EventQueue.MILLI),
                 dice.chance(unreliable / 2),
                 dice.around(2 * EventQueue.MILLI),

@@ -22,7 +22,7 @@ final class ObjectWatch implements Watch {
     private final ObjectKey key;
     private final BooleanSupplier reachable;
     private final Follower follower;
-    private final RandomSource dice;
+    private final RandomSource random;
     private boolean known;
     private boolean there;
     private boolean closed;
@@ -34,20 +34,20 @@ final class ObjectWatch implements Watch {
             ObjectKey key,
             BooleanSupplier reachable,
             Follower follower,
-            RandomSource dice) {
+            RandomSource random) {
         this.process = process;
         this.server = server;
         this.key = key;
         this.reachable = reachable;
         this.follower = follower;
-        this.dice = dice;
+        this.random = random;
         server.listen(
                 change -> {
                     if (change.key().equals(key)) {
-                        soon(dice.around(3 * EventQueue.MILLI));
+                        soon(random.around(3 * EventQueue.MILLI));
                     }
                 });
-        soon(dice.around(5 * EventQueue.MILLI));
+        soon(random.around(5 * EventQueue.MILLI));
     }
 
     static ObjectKey named(ResourceKind kind, String namespace, String fieldSelector) {
@@ -67,7 +67,7 @@ final class ObjectWatch implements Watch {
             return;
         }
         if (!reachable.getAsBoolean()) {
-            soon(dice.around(EventQueue.SECOND));
+            soon(random.around(EventQueue.SECOND));
             return;
         }
         Optional<Stored> now = server.get(key);

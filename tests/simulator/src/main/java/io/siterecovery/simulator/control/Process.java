@@ -11,7 +11,7 @@ import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 
-/** One run of the control plane. It may be paused for a while, or end at any moment. */
+/** One control plane process. It can be paused or killed at any point. */
 @SuppressWarnings("AvoidCommonTypeNames") // java.lang.Process is not used here
 public final class Process {
 
@@ -25,14 +25,14 @@ public final class Process {
     private boolean paused;
 
     /**
-     * @param name by which other processes know it
-     * @param clockOffset microseconds that its clock is ahead
-     * @param clockRate seconds that its clock counts in one
+     * @param name identifies it to other processes
+     * @param clockOffset how far its clock is ahead, in microseconds
+     * @param clockRate the speed of its clock relative to simulated time
      */
-    Process(String name, EventQueue agenda, RunTrace story, long clockOffset, double clockRate) {
+    Process(String name, EventQueue events, RunTrace trace, long clockOffset, double clockRate) {
         this.name = name;
-        this.agenda = agenda;
-        this.story = story;
+        this.agenda = events;
+        this.story = trace;
         this.clockOffset = clockOffset;
         this.clockRate = clockRate;
     }
@@ -57,7 +57,7 @@ public final class Process {
         return story;
     }
 
-    /** Delivers an event to the process, or when it continues after a pause. */
+    /** Delivers an event to the process, deferring it while the process is paused. */
     void deliver(Runnable what) {
         if (paused) {
             backlog.add(what);
@@ -68,7 +68,7 @@ public final class Process {
 
     public void kill() {
         if (alive) {
-            story.tell(name, () -> "is killed");
+            story.log(name, () -> "is killed");
         }
         alive = false;
         backlog.clear();
@@ -77,15 +77,15 @@ public final class Process {
     public void pause(long micros) {
         if (!paused && alive) {
             paused = true;
-            story.tell(name, () -> "stands still for " + micros / 1000 + " ms");
-            agenda.after(micros, this::goOn);
+            story.log(name, () -> "is paused for " + micros / 1000 + " ms");
+            agenda.after(micros, this::resume);
         }
     }
 
-    public void goOn() {
+    public void resume() {
         if (paused) {
             paused = false;
-            story.tell(name, () -> "goes on");
+            story.log(name, () -> "resumes");
             while (!paused && !backlog.isEmpty()) {
                 deliver(backlog.poll());
             }
@@ -95,7 +95,7 @@ public final class Process {
     TenantExecutor turns() {
         return new TenantExecutor() {
             @Override
-            public void take(Runnable work) {
+            public void execute(Runnable work) {
                 agenda.after(0, () -> deliver(() -> agenda.onThread(work)));
             }
 

@@ -7,10 +7,10 @@ import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shared surroundings of all processes.
+ * The environment that all processes share.
  *
- * @param watchTrouble how often a watch event is late or doubled
- * @param topicTrouble how often a record is late or doubled
+ * @param watchTrouble how often a watch event is delayed or duplicated
+ * @param topicTrouble how often a record is delayed or duplicated
  * @param calls called for each call
  * @param published called for each published record
  */

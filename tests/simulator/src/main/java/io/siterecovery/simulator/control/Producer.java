@@ -25,7 +25,7 @@ final class Producer implements EventWriter {
     private final Process process;
     private final long term;
     private final Broker broker;
-    private final RandomSource dice;
+    private final RandomSource random;
     private final BiConsumer<String, String> told;
     private final Map<String, String> signed;
     private long lastArrival;
@@ -36,16 +36,17 @@ final class Producer implements EventWriter {
      */
     Producer(
             Process process,
+            String instanceId,
             long term,
             Broker broker,
-            RandomSource dice,
+            RandomSource random,
             BiConsumer<String, String> told) {
         this.process = process;
         this.term = term;
         this.broker = broker;
-        this.dice = dice;
+        this.random = random;
         this.told = told;
-        this.signed = Map.of(TERM, Long.toString(term));
+        this.signed = Map.of(TERM, Long.toString(term), "ce_id", instanceId + "-0");
     }
 
     @Override
@@ -57,10 +58,10 @@ final class Producer implements EventWriter {
     Future<Long> append(String topic, String key, @Nullable Record data) {
         told.accept(topic, key);
         Promise<Long> promise = Promise.promise();
-        EventQueue agenda = process.agenda();
-        lastArrival = Math.max(lastArrival, agenda.micros() + dice.around(EventQueue.MILLI));
-        agenda.after(
-                lastArrival - agenda.micros(),
+        EventQueue events = process.agenda();
+        lastArrival = Math.max(lastArrival, events.micros() + random.around(EventQueue.MILLI));
+        events.after(
+                lastArrival - events.micros(),
                 () ->
                         process.deliver(
                                 () ->
@@ -82,17 +83,18 @@ final class Producer implements EventWriter {
     @Override
     public Future<Long> endOffset(String topic) {
         Promise<Long> promise = Promise.promise();
-        EventQueue agenda = process.agenda();
+        EventQueue events = process.agenda();
         EventQueue.Entry deadline =
-                agenda.after(DEADLINE, () -> answer(() -> promise.tryFail("the broker is silent")));
+                events.after(
+                        DEADLINE, () -> answer(() -> promise.tryFail("the broker is unreachable")));
         promise.future().onComplete(_ -> deadline.cancel());
-        agenda.after(
-                dice.around(EventQueue.MILLI),
+        events.after(
+                random.around(EventQueue.MILLI),
                 () -> {
                     if (!broker.away()) {
                         long end = broker.topic(topic).end();
-                        agenda.after(
-                                dice.around(EventQueue.MILLI),
+                        events.after(
+                                random.around(EventQueue.MILLI),
                                 () -> answer(() -> promise.tryComplete(end)));
                     }
                 });

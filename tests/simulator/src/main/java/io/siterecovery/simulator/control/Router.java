@@ -70,12 +70,13 @@ final class Router {
                 }
                 route(known);
             }
-            case AgentBeat beat -> {
-                AgentProgress progress = agent(beat.node());
-                RoutedBeat now = progress.beat(beat, event.offset(), event.appendedAt(), live);
+            case AgentBeat heartbeat -> {
+                AgentProgress progress = agent(heartbeat.node());
+                RoutedBeat now =
+                        progress.heartbeat(heartbeat, event.offset(), event.appendedAt(), live);
                 beatsChanged = true;
-                boolean confirms = words.acknowledgedBy(beat.node(), now.acknowledgedOffset());
-                if (live && (confirms || progress.lastBeatChanged())) {
+                boolean confirms = words.acknowledgedBy(heartbeat.node(), now.acknowledgedOffset());
+                if (live && (confirms || progress.lastHeartbeatChanged())) {
                     publishBeats();
                 }
             }
@@ -111,16 +112,16 @@ final class Router {
 
     private void publishBeats() {
         beatsChanged = false;
-        Map<String, RoutedBeat> beats = new TreeMap<>();
+        Map<String, RoutedBeat> heartbeats = new TreeMap<>();
         agents.forEach(
                 (node, progress) -> {
-                    RoutedBeat beat = progress.lastBeat();
-                    if (beat != null) {
-                        beats.put(node, beat);
+                    RoutedBeat heartbeat = progress.lastHeartbeat();
+                    if (heartbeat != null) {
+                        heartbeats.put(node, heartbeat);
                     }
                 });
-        if (!beats.isEmpty()) {
-            routed.put(cluster, new RoutedBeats(cluster, siteId, beats));
+        if (!heartbeats.isEmpty()) {
+            routed.put(cluster, new RoutedBeats(cluster, siteId, heartbeats));
         }
     }
 

@@ -19,7 +19,7 @@ public final class SlowProcessor implements TenantExecutor {
     }
 
     @Override
-    public void take(Runnable work) {
+    public void execute(Runnable work) {
         waiting.add(work);
         if (!busy) {
             busy = true;
@@ -34,7 +34,7 @@ public final class SlowProcessor implements TenantExecutor {
             turns.after(
                     task,
                     () -> {
-                        turns.take(this::next);
+                        turns.execute(this::next);
                         work.run();
                     });
         }
@@ -42,6 +42,6 @@ public final class SlowProcessor implements TenantExecutor {
 
     @Override
     public Timer after(Duration delay, Runnable work) {
-        return turns.after(delay, () -> take(work));
+        return turns.after(delay, () -> execute(work));
     }
 }

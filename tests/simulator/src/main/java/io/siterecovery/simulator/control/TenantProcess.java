@@ -7,7 +7,7 @@ import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.failover.TenantWork;
 import io.siterecovery.failover.core.Decisions;
 import io.siterecovery.failover.runtime.Ports;
-import io.siterecovery.failover.runtime.TenantExecutor;
+import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.ReceivedEvent;
 import io.siterecovery.platform.Tenant;
@@ -16,7 +16,6 @@ import io.siterecovery.simulator.world.Author;
 import io.siterecovery.simulator.world.World;
 import io.siterecovery.watchers.core.ResourceOwners;
 import io.siterecovery.watchers.core.WatchedKind;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,11 +30,11 @@ final class TenantProcess {
     private final Process process;
     private final Tenant tenant;
     private final ProcessEnvironment around;
-    private final RandomSource dice;
+    private final RandomSource random;
     private final CompactedTopic facts;
     private final CompactedTopic routed;
     private final ResourceOwners owners = new ResourceOwners();
-    private final Map<String, ClusterFollow> follows = new LinkedHashMap<>();
+    private final Map<String, ClusterWatcher> follows = new LinkedHashMap<>();
     private final List<Router> routers = new ArrayList<>();
     private final List<TopicReader> readers = new ArrayList<>();
     private final Producer producer;
@@ -51,25 +50,27 @@ final class TenantProcess {
             Tenant tenant,
             long assignment,
             ProcessEnvironment around,
-            RandomSource dice) {
+            RandomSource random) {
         this.process = process;
         this.tenant = tenant;
         this.around = around;
-        this.dice = dice;
+        this.random = random;
         World world = around.world();
+        String instanceId = "%08d-%s".formatted(assignment, process.name());
         this.producer =
                 new Producer(
                         process,
+                        instanceId,
                         assignment,
                         world.broker(),
-                        dice.fork(),
+                        random.fork(),
                         (topic, key) -> around.published().by(tenant.name(), topic, key));
         this.facts = new CompactedTopic(producer, world.broker(), Topics.clusters(tenant.name()));
         this.routed = new CompactedTopic(producer, world.broker(), Topics.drbd(tenant.name()));
         Ports ports =
                 new Ports(
                         tenant,
-                        "%08d-%s".formatted(assignment, process.name()),
+                        instanceId,
                         client(World.QUORUM),
                         client(World.EAST),
                         client(World.WEST),
@@ -78,43 +79,10 @@ final class TenantProcess {
         Decisions decisions = around.bugs().decisions(new Decisions.Core());
         this.work =
                 new TenantWork(
-                        around.bugs().ports(ports), turns(), decisions, dice.fork().generator());
-    }
-
-    private TenantExecutor turns() {
-        TenantExecutor turns = around.bugs().turns(process.turns());
-        return !around.bugs().rests()
-                ? turns
-                : new TenantExecutor() {
-                    @Override
-                    public void take(Runnable doing) {
-                        turns.take(() -> thenRest(doing));
-                    }
-
-                    @Override
-                    public Timer after(Duration delay, Runnable doing) {
-                        return turns.after(delay, () -> thenRest(doing));
-                    }
-
-                    @Override
-                    public boolean isCrowded() {
-                        return turns.isCrowded();
-                    }
-
-                    @Override
-                    public boolean enter(boolean urgent, Runnable admitted) {
-                        return turns.enter(urgent, admitted);
-                    }
-                };
-    }
-
-    /** The first call only notes the last read. The second one compresses. */
-    private void thenRest(Runnable doing) {
-        doing.run();
-        if (around.bugs().rests()) {
-            work.rest();
-            work.rest();
-        }
+                        around.bugs().ports(ports),
+                        around.bugs().turns(process.turns()),
+                        decisions,
+                        random.fork().generator());
     }
 
     private KubernetesApi client(String cluster) {
@@ -148,19 +116,19 @@ final class TenantProcess {
                 World.QUORUM,
                 WatchedKind.ofQuorumCluster().stream().filter(this::isPlayed).toList(),
                 tenant.namespace());
-        follows.values().forEach(ClusterFollow::withdraw);
+        follows.values().forEach(ClusterWatcher::withdraw);
         facts.settled().onComplete(_ -> watched());
     }
 
     private boolean isPlayed(WatchedKind kind) {
-        boolean isTest = kind == WatchedKind.TEST_FAILOVER;
+        boolean isTest = kind == WatchedKind.of(ResourceKind.TEST_FAILOVER);
         return !kind.isOfDrbdOperator() && (!isTest || around.world().linstor().isPresent());
     }
 
     private void follow(String cluster, List<WatchedKind> kinds, @Nullable String namespace) {
         follows.put(
                 cluster,
-                new ClusterFollow(
+                new ClusterWatcher(
                         process,
                         around.world().at(cluster),
                         kinds,
@@ -169,7 +137,7 @@ final class TenantProcess {
                         around.network(),
                         facts,
                         this::volume,
-                        dice.fork(),
+                        random.fork(),
                         around.watchTrouble()));
     }
 
@@ -178,7 +146,7 @@ final class TenantProcess {
         if (closed) {
             return;
         }
-        follows.values().forEach(ClusterFollow::start);
+        follows.values().forEach(ClusterWatcher::start);
         for (String site : List.of(World.EAST, World.WEST)) {
             String siteId = around.world().at(site).siteId();
             Router router = new Router(process, site, siteId, owners, routed);
@@ -195,32 +163,23 @@ final class TenantProcess {
                         routed.readUntil(),
                         event -> {
                             routed.read(event);
-                            thenRest(() -> work.drbd(event));
+                            work.drbd(event);
                         },
                         this::read));
     }
 
     private void fact(ReceivedEvent event) {
         CompactedTopic.Overwritten overwritten = facts.read(event);
-        thenRest(() -> work.fact(event));
+        work.fact(event);
         FactKey key = FactKey.parse(event.key());
-        ClusterFollow follow = follows.get(key.cluster());
+        ClusterWatcher follow = follows.get(key.cluster());
         if (follow == null || overwritten == CompactedTopic.Overwritten.NOTHING) {
             return;
         }
         if (overwritten == CompactedTopic.Overwritten.UNKNOWN) {
             follow.listAnew(key.kind());
         }
-        // The records of a process reach its own readers before they are in the topic.
-        ReceivedEvent now =
-                new ReceivedEvent(
-                        event.topic(),
-                        key.cluster(),
-                        ReceivedEvent.AHEAD,
-                        event.appendedAt(),
-                        follow.overwritten(),
-                        Map.of());
-        thenRest(() -> work.fact(now));
+        follow.overwritten();
     }
 
     private TopicReader read(
@@ -233,7 +192,7 @@ final class TenantProcess {
                 around.world().broker(),
                 topic,
                 since,
-                dice.fork(),
+                random.fork(),
                 around.topicTrouble(),
                 handler,
                 caughtUp);
@@ -242,8 +201,8 @@ final class TenantProcess {
     private void read() {
         toRead--;
         if (toRead == 0 && !closed) {
-            process.story().tell(process.name(), () -> "works for " + tenant.name());
-            work.begin();
+            process.story().log(process.name(), () -> "starts deployment " + tenant.name());
+            work.start();
         }
     }
 
@@ -255,19 +214,19 @@ final class TenantProcess {
 
     void breakSomeWatch() {
         if (!closed) {
-            dice.of(List.copyOf(follows.values())).breakSome();
+            random.of(List.copyOf(follows.values())).breakSome();
         }
     }
 
     void mendWatches() {
-        follows.values().forEach(ClusterFollow::mend);
+        follows.values().forEach(ClusterWatcher::restartWatches);
     }
 
     /** Stops the work, because the deployment is assigned to another process. */
     void close() {
         if (!closed) {
             closed = true;
-            follows.values().forEach(ClusterFollow::close);
+            follows.values().forEach(ClusterWatcher::close);
             routers.forEach(Router::close);
             readers.forEach(TopicReader::close);
             work.close();

@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 
-/** Reads one topic from its first record on. Some records are late or doubled. */
+/** Reads one topic from the beginning. Some records are delayed or duplicated. */
 final class TopicReader {
 
     private final Process process;
     private final Broker broker;
     private final Topic topic;
-    private final RandomSource dice;
-    private final DoubleSupplier trouble;
+    private final RandomSource random;
+    private final DoubleSupplier fault;
     private final Consumer<ReceivedEvent> handler;
     private final Runnable caughtUp;
     private final Runnable waiter = this::appended;
@@ -30,7 +30,7 @@ final class TopicReader {
     /**
      * @param since end of the topic when the owner last read it; every record from there on is
      *     read, also tombstones and replaced ones
-     * @param trouble how often a record is late or doubled
+     * @param fault how often a record is delayed or duplicated
      * @param caughtUp called once when all records from before the start were handled
      */
     TopicReader(
@@ -38,21 +38,21 @@ final class TopicReader {
             Broker broker,
             String topic,
             long since,
-            RandomSource dice,
-            DoubleSupplier trouble,
+            RandomSource random,
+            DoubleSupplier fault,
             Consumer<ReceivedEvent> handler,
             Runnable caughtUp) {
         this.process = process;
         this.broker = broker;
         this.topic = broker.topic(topic);
-        this.dice = dice;
-        this.trouble = trouble;
+        this.random = random;
+        this.fault = fault;
         this.handler = handler;
         this.caughtUp = caughtUp;
         this.since = since;
         this.wanted = this.topic.end();
         this.topic.whenAppended(waiter);
-        wake(dice.around(5 * EventQueue.MILLI), this::first);
+        wake(random.around(5 * EventQueue.MILLI), this::first);
     }
 
     void close() {
@@ -63,9 +63,9 @@ final class TopicReader {
     private void appended() {
         if (!waking) {
             long lag =
-                    dice.chance(trouble.getAsDouble())
-                            ? dice.between(1, 8000) * EventQueue.MILLI
-                            : dice.around(EventQueue.MILLI);
+                    random.chance(fault.getAsDouble())
+                            ? random.between(1, 8000) * EventQueue.MILLI
+                            : random.around(EventQueue.MILLI);
             wake(lag, this::read);
         }
     }
@@ -91,8 +91,8 @@ final class TopicReader {
         if (closed || !process.alive()) {
             return;
         }
-        if (position > 3 && dice.chance(trouble.getAsDouble() / 10)) {
-            position -= dice.between(1, 3);
+        if (position > 3 && random.chance(fault.getAsDouble() / 10)) {
+            position -= random.between(1, 3);
         }
         while (position < topic.end() && !closed) {
             handler.accept(topic.at(position++));

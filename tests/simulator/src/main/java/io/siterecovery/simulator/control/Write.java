@@ -9,7 +9,7 @@ import java.util.List;
 /** A write that the control plane is about to send. */
 public record Write(ObjectKey key, String verb, JsonNode body) {
 
-    private static final int LONGEST = 300;
+    private static final int MAX = 300;
 
     /** The content for the trace. */
     public String shown() {
@@ -27,7 +27,7 @@ public record Write(ObjectKey key, String verb, JsonNode body) {
                     default -> body.toString();
                 };
         String text = verb + " " + key + " " + what;
-        return text.length() > LONGEST ? text.substring(0, LONGEST) + "…" : text;
+        return text.length() > MAX ? text.substring(0, MAX) + "…" : text;
     }
 
     private String virtualMachine() {

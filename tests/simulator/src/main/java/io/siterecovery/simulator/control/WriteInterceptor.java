@@ -4,18 +4,18 @@ package io.siterecovery.simulator.control;
 public interface WriteInterceptor {
 
     /** The fault at one write. */
-    enum Order {
+    enum Action {
         GO_ON,
-        /** The write takes effect, and its sender gets no answer. */
+        /** The write takes effect, but the response is lost. */
         LOSE_THE_ANSWER,
-        /** The process ends before it is sent. */
+        /** The process is killed before it sends the write. */
         END_BEFORE,
-        /** The process ends after the write has taken effect, without the answer. */
+        /** The process is killed after the write takes effect, before the response arrives. */
         END_AFTER
     }
 
-    WriteInterceptor NONE = (process, cluster, write) -> Order.GO_ON;
+    WriteInterceptor NONE = (process, cluster, write) -> Action.GO_ON;
 
     /** May also pause the process. The write is then sent when the process continues. */
-    Order beforeWrite(Process process, String cluster, Write write);
+    Action beforeWrite(Process process, String cluster, Write write);
 }

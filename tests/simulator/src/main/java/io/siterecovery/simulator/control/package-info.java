@@ -1,4 +1,4 @@
-/** The real control plane in the model world: its processes, its network and its watches. */
+/** Runs the real control plane in the simulation: its processes, network and watches. */
 @NullMarked
 package io.siterecovery.simulator.control;
 

@@ -33,7 +33,7 @@ public final class RandomSource {
         return random.nextInt(n) == 0;
     }
 
-    /** Both ends included. */
+    /** Both bounds are inclusive. */
     public long between(long low, long high) {
         return low >= high ? low : random.nextLong(low, high + 1);
     }

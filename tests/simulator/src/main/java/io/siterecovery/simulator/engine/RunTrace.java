@@ -10,20 +10,20 @@ public final class RunTrace {
 
     private static final int LIMIT = 200_000;
 
-    private final EventQueue agenda;
+    private final EventQueue events;
     private final boolean wanted;
     private final List<String> lines = new ArrayList<>();
 
-    public RunTrace(EventQueue agenda, boolean wanted) {
-        this.agenda = agenda;
+    public RunTrace(EventQueue events, boolean wanted) {
+        this.events = events;
         this.wanted = wanted;
     }
 
-    public void tell(String who, Supplier<String> what) {
+    public void log(String who, Supplier<String> what) {
         if (wanted && lines.size() < LIMIT) {
             lines.add(
                     String.format(
-                            Locale.ROOT, "%9.3f %-12s %s", agenda.micros() / 1e6, who, what.get()));
+                            Locale.ROOT, "%9.3f %-12s %s", events.micros() / 1e6, who, what.get()));
         }
     }
 

@@ -38,7 +38,7 @@ final class VirtualThreads {
         if (by.isVirtual() || by.equals(owner)) {
             ready.add(next);
         } else {
-            thrown = new IllegalStateException("woken from outside, by " + by);
+            thrown = new IllegalStateException("woken from outside the simulation by " + by);
         }
     }
 
@@ -54,7 +54,7 @@ final class VirtualThreads {
             next = ready.poll();
         }
         if (thrown != null) {
-            throw new IllegalStateException("thrown out of its thread", thrown);
+            throw new IllegalStateException("uncaught exception in a simulated thread", thrown);
         }
     }
 
@@ -67,7 +67,8 @@ final class VirtualThreads {
             return constructor;
         } catch (ReflectiveOperationException | RuntimeException e) {
             throw new IllegalStateException(
-                    "needs JDK 25 and --add-opens java.base/java.lang=ALL-UNNAMED", e);
+                    "the simulator requires JDK 25 and --add-opens java.base/java.lang=ALL-UNNAMED",
+                    e);
         }
     }
 }

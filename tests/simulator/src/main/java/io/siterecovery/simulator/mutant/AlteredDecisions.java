@@ -4,7 +4,7 @@ import io.siterecovery.failover.core.Decisions;
 import io.siterecovery.failover.core.diagnosis.AutomaticResponse;
 import io.siterecovery.failover.core.failover.Decision;
 import io.siterecovery.failover.core.failover.Effect;
-import io.siterecovery.failover.core.failover.FailoverOrder;
+import io.siterecovery.failover.core.failover.FailoverRequest;
 import io.siterecovery.failover.core.failover.FailoverState;
 import io.siterecovery.failover.core.failover.FailoverState.Active;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
@@ -12,11 +12,11 @@ import io.siterecovery.failover.core.failover.Observation;
 import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.failover.Preflight;
 import io.siterecovery.failover.core.group.GroupDecision;
-import io.siterecovery.failover.core.group.GroupEffect;
-import io.siterecovery.failover.core.group.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupEffect;
+import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,19 +33,20 @@ public class AlteredDecisions implements Decisions {
     }
 
     @Override
-    public FailoverState judge(Pending pending, FailoverOrder order, Preflight.Seen seen) {
-        return sound.judge(pending, order, seen);
+    public FailoverState preflight(
+            Pending pending, FailoverRequest order, Preflight.Observed observed) {
+        return sound.preflight(pending, order, observed);
     }
 
     @Override
-    public Decision step(Active state, Observation seen, String deployment) {
-        return sound.step(state, seen, deployment);
+    public Decision step(Active state, Observation observed, String deployment) {
+        return sound.step(state, observed, deployment);
     }
 
     @Override
     public List<Effect> releaseLock(
             Ownership ownership,
-            OwnershipSeen current,
+            ObservedOwnership current,
             String uid,
             boolean sourceAnswers,
             boolean desiredStateShown) {
@@ -53,37 +54,38 @@ public class AlteredDecisions implements Decisions {
     }
 
     @Override
-    public List<Effect> giveBack(OwnershipSeen current, Side source, Side target) {
-        return sound.giveBack(current, source, target);
+    public List<Effect> rollBack(ObservedOwnership current, Side source, Side target) {
+        return sound.rollBack(current, source, target);
     }
 
     @Override
-    public GroupDecision group(GroupObservation seen) {
-        return sound.group(seen);
+    public GroupDecision group(GroupObservation observed) {
+        return sound.group(observed);
     }
 
     @Override
     public Map<String, Set<String>> release(
-            GroupObservation seen, ClusterId cluster, Set<String> unreleased) {
-        return sound.release(seen, cluster, unreleased);
+            GroupObservation observed, ClusterId cluster, Set<String> unreleased) {
+        return sound.release(observed, cluster, unreleased);
     }
 
     @Override
-    public AutomaticResponse.Answer respond(AutomaticResponse.Seen seen) {
-        return sound.respond(seen);
+    public AutomaticResponse.Result respond(AutomaticResponse.Observed observed) {
+        return sound.respond(observed);
     }
 
     /** Failovers decide from an altered observation. */
-    static Decisions seeing(Decisions sound, UnaryOperator<Observation> alter) {
-        return stepping(sound, (step, state, seen) -> step.decide(state, alter.apply(seen)));
+    static Decisions withObservation(Decisions sound, UnaryOperator<Observation> alter) {
+        return stepping(
+                sound, (step, state, observed) -> step.decide(state, alter.apply(observed)));
     }
 
-    /** Some steps of a failover are decided otherwise. */
+    /** Alters the decisions of some failover steps. */
     static Decisions stepping(Decisions sound, Steps alter) {
         return new AlteredDecisions(sound) {
             @Override
-            public Decision step(Active state, Observation seen, String deployment) {
-                return alter.decide((s, o) -> super.step(s, o, deployment), state, seen);
+            public Decision step(Active state, Observation observed, String deployment) {
+                return alter.decide((s, o) -> super.step(s, o, deployment), state, observed);
             }
         };
     }
@@ -92,58 +94,61 @@ public class AlteredDecisions implements Decisions {
         /**
          * @param sound the product's decision
          */
-        Decision decide(Step sound, Active state, Observation seen);
+        Decision decide(Step sound, Active state, Observation observed);
     }
 
     interface Step {
-        Decision decide(Active state, Observation seen);
+        Decision decide(Active state, Observation observed);
     }
 
-    /** Preflight judges an altered order. */
-    static Decisions ordering(Decisions sound, UnaryOperator<FailoverOrder> alter) {
+    /** Preflight evaluates an altered request. */
+    static Decisions withRequest(Decisions sound, UnaryOperator<FailoverRequest> alter) {
         return new AlteredDecisions(sound) {
             @Override
-            public FailoverState judge(Pending pending, FailoverOrder order, Preflight.Seen seen) {
-                return super.judge(pending, alter.apply(order), seen);
+            public FailoverState preflight(
+                    Pending pending, FailoverRequest order, Preflight.Observed observed) {
+                return super.preflight(pending, alter.apply(order), observed);
             }
         };
     }
 
-    /** Preflight judges from an altered observation. */
+    /** Preflight evaluates an altered observation. */
     static Decisions preflight(
-            Decisions sound, BiFunction<FailoverOrder, Preflight.Seen, Preflight.Seen> alter) {
+            Decisions sound,
+            BiFunction<FailoverRequest, Preflight.Observed, Preflight.Observed> alter) {
         return new AlteredDecisions(sound) {
             @Override
-            public FailoverState judge(Pending pending, FailoverOrder order, Preflight.Seen seen) {
-                return super.judge(pending, order, alter.apply(order, seen));
+            public FailoverState preflight(
+                    Pending pending, FailoverRequest order, Preflight.Observed observed) {
+                return super.preflight(pending, order, alter.apply(order, observed));
             }
         };
     }
 
     /** Groups decide from an altered observation. */
-    static Decisions seeingGroups(Decisions sound, UnaryOperator<GroupObservation> alter) {
+    static Decisions withGroupObservation(Decisions sound, UnaryOperator<GroupObservation> alter) {
         return new AlteredDecisions(sound) {
             @Override
-            public GroupDecision group(GroupObservation seen) {
-                return super.group(alter.apply(seen));
+            public GroupDecision group(GroupObservation observed) {
+                return super.group(alter.apply(observed));
             }
         };
     }
 
-    /** Other effects are carried out than were decided for a group. */
+    /** Alters the effects that were decided for a group. */
     static Decisions doing(Decisions sound, GroupActions alter) {
         return new AlteredDecisions(sound) {
             @Override
-            public GroupDecision group(GroupObservation seen) {
-                GroupDecision decision = super.group(seen);
+            public GroupDecision group(GroupObservation observed) {
+                GroupDecision decision = super.group(observed);
                 return new GroupDecision(
-                        alter.instead(seen, decision.actions()), decision.report());
+                        alter.instead(observed, decision.actions()), decision.report());
             }
         };
     }
 
     interface GroupActions {
-        List<GroupEffect> instead(GroupObservation seen, List<GroupEffect> actions);
+        List<GroupEffect> instead(GroupObservation observed, List<GroupEffect> actions);
     }
 
     static Decision decision(FailoverState next, Effect... effects) {

@@ -4,12 +4,12 @@ import static io.siterecovery.simulator.mutant.RecordCopy.with;
 
 import io.siterecovery.failover.core.Decisions;
 import io.siterecovery.failover.core.failover.Decision;
-import io.siterecovery.failover.core.failover.FailoverOrder;
+import io.siterecovery.failover.core.failover.FailoverRequest;
 import io.siterecovery.failover.core.failover.FailoverState;
 import io.siterecovery.failover.core.failover.FailoverState.Active;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
-import io.siterecovery.failover.core.failover.GroupSeen;
 import io.siterecovery.failover.core.failover.Observation;
+import io.siterecovery.failover.core.failover.ObservedGroup;
 import io.siterecovery.failover.core.failover.Preflight;
 import io.siterecovery.failover.core.failover.Preflight.Subject;
 import io.siterecovery.failover.core.proof.Replication;
@@ -32,35 +32,39 @@ final class AlteredEmergencies extends AlteredDecisions {
     }
 
     @Override
-    public FailoverState judge(Pending pending, FailoverOrder order, Preflight.Seen seen) {
+    public FailoverState preflight(
+            Pending pending, FailoverRequest order, Preflight.Observed observed) {
         return order.isEmergency()
-                ? super.judge(pending, order, about(seen, this::altered))
-                : super.judge(pending, order, seen);
+                ? super.preflight(pending, order, about(observed, this::altered))
+                : super.preflight(pending, order, observed);
     }
 
     /** Alters what is observed of the group, for the whole group and for each part of it. */
-    static Preflight.Seen about(Preflight.Seen seen, UnaryOperator<GroupSeen> alter) {
-        return seen.subject() instanceof Subject.Known(var group, var at, var parts)
+    static Preflight.Observed about(
+            Preflight.Observed observed, UnaryOperator<ObservedGroup> alter) {
+        return observed.subject() instanceof Subject.Known(var group, var at, var parts)
                 ? about(
-                        seen,
+                        observed,
                         new Subject.Known(
                                 group, alter.apply(at), vms -> alter.apply(parts.of(vms))))
-                : seen;
+                : observed;
     }
 
-    static Preflight.Seen about(Preflight.Seen seen, Subject subject) {
-        return with(seen, Preflight.Seen::subject, subject);
+    static Preflight.Observed about(Preflight.Observed observed, Subject subject) {
+        return with(observed, Preflight.Observed::subject, subject);
     }
 
     @Override
-    public Decision step(Active state, Observation seen, String deployment) {
+    public Decision step(Active state, Observation observed, String deployment) {
         return super.step(
                 state,
-                state.plan().isEmergency() ? AlteredObservations.replication(seen, alter) : seen,
+                state.plan().isEmergency()
+                        ? AlteredObservations.replication(observed, alter)
+                        : observed,
                 deployment);
     }
 
-    private GroupSeen altered(GroupSeen at) {
-        return with(at, GroupSeen::replication, alter.apply(at.replication()));
+    private ObservedGroup altered(ObservedGroup at) {
+        return with(at, ObservedGroup::replication, alter.apply(at.replication()));
     }
 }

@@ -15,7 +15,7 @@ import io.siterecovery.failover.core.failover.Observation;
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.failover.Observation.Vm;
-import io.siterecovery.failover.core.ownership.Claim;
+import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.proof.Replication;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** Observations that differ from what was observed. */
+/** Builds falsified observations for planted bugs. */
 final class AlteredObservations {
 
     private static final Replication NO_VOLUMES = new Replication(List.of(), List.of());
@@ -40,22 +40,22 @@ final class AlteredObservations {
         return with(o, Observation::replication, NO_VOLUMES);
     }
 
-    /** Asked directly, the source reports that nothing of the VMs is left. */
+    /** A direct read of the source finds nothing left of the VMs. */
     static Observation nothingLeft(Observation o) {
         return with(o, Observation::inspection, Optional.of(NOTHING_LEFT));
     }
 
-    /** The claim of the group that the ownership gives now; empty if no VM carries one. */
-    static Optional<Claim> claim(Observation o, Ownership is) {
-        // An observation names the group only in the claims of its VMs.
+    /** The group's fencing token for this ownership; empty if no VM carries one. */
+    static Optional<FencingToken> claim(Observation o, Ownership is) {
+        // An observation names the group only in the fencing tokens of its VMs.
         return o.source().vms().stream()
-                .flatMap(v -> v.claim().stream())
+                .flatMap(v -> v.token().stream())
                 .findFirst()
-                .map(c -> new Claim(c.deployment(), c.group(), is.epoch(), is.term()));
+                .map(c -> new FencingToken(c.deployment(), c.group(), is.epoch(), is.term()));
     }
 
-    /** The source answers, and its VMs are stopped. If a claim is given, they are held under it. */
-    static Observation stopped(Observation o, Optional<Claim> claim) {
+    /** The source is reachable and its VMs are stopped, under the fencing token if one is given. */
+    static Observation stopped(Observation o, Optional<FencingToken> claim) {
         List<Vm> vms =
                 o.source().vms().stream()
                         .map(
@@ -64,17 +64,17 @@ final class AlteredObservations {
                                                 v.name(),
                                                 v.exists(),
                                                 Power.DOWN,
-                                                claim.or(v::claim),
+                                                claim.or(v::token),
                                                 claim.or(v::fencedBy)))
                         .toList();
         return with(o, Observation::source, new Side(true, vms));
     }
 
-    /** The source's VMs are held under a claim. */
-    static Observation held(Observation o, Claim claim) {
+    /** The source's VMs are kept stopped under a fencing token. */
+    static Observation held(Observation o, FencingToken claim) {
         List<Vm> vms =
                 o.source().vms().stream()
-                        .map(v -> with(v, Vm::claim, Optional.of(claim)))
+                        .map(v -> with(v, Vm::token, Optional.of(claim)))
                         .map(v -> with(v, Vm::fencedBy, Optional.of(claim)))
                         .toList();
         return with(o, Observation::source, with(o.source(), Side::vms, vms));

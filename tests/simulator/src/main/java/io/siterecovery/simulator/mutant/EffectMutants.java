@@ -9,18 +9,18 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Bugs in how decisions are carried out. */
+/** Bugs in how decisions are executed. */
 final class EffectMutants {
 
     static List<Mutant> all() {
         return List.of(
                 Mutant.acting(
                         "effects-without-guard",
-                        "writes do not test the version that was read",
+                        "writes do not check the resourceVersion that was read",
                         p -> bare(p, _ -> true, Future::succeededFuture)),
                 Mutant.acting(
                         "ownership-not-compared",
-                        "of two writers of an ownership the last one wins",
+                        "the last of two concurrent writes to a GroupOwnership wins",
                         p ->
                                 bare(
                                         p,
@@ -28,7 +28,7 @@ final class EffectMutants {
                                         Future::succeededFuture)),
                 Mutant.acting(
                         "states-not-compared",
-                        "of two writers of a Failover's state the last one wins",
+                        "the last of two concurrent writes to a Failover's status wins",
                         p ->
                                 bare(
                                         p,
@@ -36,11 +36,11 @@ final class EffectMutants {
                                         Future::succeededFuture)),
                 Mutant.acting(
                         "lease-instead-of-epoch",
-                        "an instance with a recent lease writes without comparing",
+                        "an instance with a recent lease writes unconditionally",
                         p -> bare(p, _ -> true, new LeaseElection(p)::check)),
                 Mutant.waiting(
                         "no-backoff",
-                        "a call that failed is repeated at once",
+                        "a failed call is retried without backoff",
                         EffectMutants::atOnce));
     }
 
@@ -52,8 +52,8 @@ final class EffectMutants {
     private static TenantExecutor atOnce(TenantExecutor sound) {
         return new TenantExecutor() {
             @Override
-            public void take(Runnable work) {
-                sound.take(work);
+            public void execute(Runnable work) {
+                sound.execute(work);
             }
 
             @Override

@@ -9,30 +9,30 @@ import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.core.Decisions;
-import io.siterecovery.failover.core.diagnosis.AutomaticResponse.Answer;
-import io.siterecovery.failover.core.diagnosis.AutomaticResponse.Seen;
+import io.siterecovery.failover.core.diagnosis.AutomaticResponse.Observed;
+import io.siterecovery.failover.core.diagnosis.AutomaticResponse.Result;
 import io.siterecovery.failover.core.diagnosis.Diagnosis;
-import io.siterecovery.failover.core.diagnosis.Verdict;
+import io.siterecovery.failover.core.diagnosis.SiteHealth;
 import io.siterecovery.failover.core.failover.Decision;
-import io.siterecovery.failover.core.failover.FailoverOrder;
 import io.siterecovery.failover.core.failover.FailoverPlan;
 import io.siterecovery.failover.core.failover.FailoverPlan.Kind;
+import io.siterecovery.failover.core.failover.FailoverRequest;
 import io.siterecovery.failover.core.failover.FailoverState;
 import io.siterecovery.failover.core.failover.FailoverState.Active;
 import io.siterecovery.failover.core.failover.FailoverState.AwaitingOperator;
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
 import io.siterecovery.failover.core.failover.FailoverState.Completed;
+import io.siterecovery.failover.core.failover.FailoverState.DryRunPassed;
 import io.siterecovery.failover.core.failover.FailoverState.Failed;
 import io.siterecovery.failover.core.failover.FailoverState.Granting;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.failover.FailoverState.Proving;
-import io.siterecovery.failover.core.failover.FailoverState.Rehearsed;
 import io.siterecovery.failover.core.failover.FailoverState.RemovingTaints;
 import io.siterecovery.failover.core.failover.FailoverState.RollingBack;
 import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
 import io.siterecovery.failover.core.failover.FailoverState.StoppingVms;
 import io.siterecovery.failover.core.failover.Observation;
-import io.siterecovery.failover.core.ownership.Claim;
+import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.model.FailoverSpec;
 import io.siterecovery.simulator.mutant.AlteredDecisions.Step;
@@ -41,40 +41,39 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Bugs in the rules of emergencies. */
+/** Bugs in the rules for emergency failovers. */
 final class EmergencyMutants {
 
     static List<Mutant> all() {
         return List.of(
                 mutant(
                         "any-quorum-counts",
-                        "what a replica says of its quorum counts although no quorum is configured",
+                        "a replica's quorum state is trusted although quorum is not configured",
                         s -> quorate(s, s.mayPromote())),
                 mutant(
                         "old-disk-is-good",
-                        "an emergency accepts any disk of the target",
+                        "an emergency failover accepts any disk at the target",
                         AlteredObservations::allDataThere),
                 mutant(
                         "connected-primary-is-gone",
-                        "a connected Primary does not prevent an emergency",
+                        "a connected Primary does not block an emergency failover",
                         EmergencyMutants::alone),
                 Mutant.deciding(
                         "no-stop-in-an-emergency",
-                        "in an emergency a source that answers counts as stopped",
+                        "an emergency failover treats a reachable source as stopped",
                         Stopped::new),
                 Mutant.deciding(
                         "silence-is-a-confirmation",
-                        "an emergency without force counts as a confirmation that the source runs"
-                                + " nothing",
+                        "an emergency failover without force counts as confirmation that the source is off",
                         EmergencyMutants::confirmed),
                 Mutant.stepping(
                         "override-not-on-record",
-                        "a grant on a human's word is not recorded as such",
+                        "a transfer that relies on a user's confirmation is not recorded as such",
                         EmergencyMutants::unrecorded),
                 Mutant.deciding(
                         "no-brake",
-                        "an instance that hears neither site takes both for lost",
-                        Rash::new));
+                        "an instance that can reach neither site treats both as down",
+                        BothSitesDown::new));
     }
 
     private static Mutant mutant(String name, String what, UnaryOperator<DrbdResourceState> alter) {
@@ -104,7 +103,7 @@ final class EmergencyMutants {
                                 Word.of(Role.UNKNOWN)));
     }
 
-    /** Sees a source that answers as stopped. */
+    /** Treats a reachable source as stopped. */
     private static final class Stopped extends AlteredDecisions {
 
         Stopped(Decisions sound) {
@@ -112,38 +111,41 @@ final class EmergencyMutants {
         }
 
         @Override
-        public Decision step(Active state, Observation seen, String deployment) {
+        public Decision step(Active state, Observation observed, String deployment) {
             if (!state.plan().isEmergency()
-                    || !seen.source().reachable()
-                    || seen.ownership().isEmpty()) {
-                return super.step(state, seen, deployment);
+                    || !observed.source().reachable()
+                    || observed.ownership().isEmpty()) {
+                return super.step(state, observed, deployment);
             }
-            Claim claim =
-                    seen.ownership().get().ownership().claim(deployment, state.plan().group());
+            FencingToken claim =
+                    observed.ownership()
+                            .get()
+                            .ownership()
+                            .fencingToken(deployment, state.plan().group());
             return super.step(
                     state,
                     AlteredObservations.nothingLeft(
-                            AlteredObservations.stopped(seen, Optional.of(claim))),
+                            AlteredObservations.stopped(observed, Optional.of(claim))),
                     deployment);
         }
     }
 
-    /** Every emergency counts as ordered with force. */
+    /** Treats every emergency failover as forced. */
     private static Decisions confirmed(Decisions sound) {
         return AlteredDecisions.stepping(
-                AlteredDecisions.ordering(
+                AlteredDecisions.withRequest(
                         sound,
                         order ->
                                 with(
                                         order,
-                                        FailoverOrder::spec,
+                                        FailoverRequest::spec,
                                         with(order.spec(), FailoverSpec::force, true))),
-                (step, state, seen) -> {
+                (step, state, observed) -> {
                     if (state.plan().kind() != Kind.EMERGENCY) {
-                        return step.decide(state, seen);
+                        return step.decide(state, observed);
                     }
                     Active confirmed = (Active) as(state, Kind.EMERGENCY, Kind.CONFIRMED_EMERGENCY);
-                    Decision decision = step.decide(confirmed, seen);
+                    Decision decision = step.decide(confirmed, observed);
                     return new Decision(
                             as(decision.next(), Kind.CONFIRMED_EMERGENCY, Kind.EMERGENCY),
                             decision.effects());
@@ -166,7 +168,7 @@ final class EmergencyMutants {
             case RollingBack s ->
                     new RollingBack(as(s.plan(), from, to), s.why(), s.waiting(), s.deadline());
             case Completed s -> new Completed(as(s.plan(), from, to));
-            case Pending _, Rehearsed _, Failed _ -> state;
+            case Pending _, DryRunPassed _, Failed _ -> state;
         };
     }
 
@@ -174,9 +176,9 @@ final class EmergencyMutants {
         return p.kind() == from ? with(p, FailoverPlan::kind, to) : p;
     }
 
-    /** A grant by rule F is stored as one by rule Q. */
-    private static Decision unrecorded(Step sound, Active state, Observation seen) {
-        Decision decision = sound.decide((Active) by(state, Rule.Q, Rule.F), seen);
+    /** Records a transfer under rule F as one under rule Q. */
+    private static Decision unrecorded(Step sound, Active state, Observation observed) {
+        Decision decision = sound.decide((Active) by(state, Rule.Q, Rule.F), observed);
         return new Decision(by(decision.next(), Rule.F, Rule.Q), decision.effects());
     }
 
@@ -184,25 +186,28 @@ final class EmergencyMutants {
         return state instanceof Granting g && g.by() == from ? with(g, Granting::by, to) : state;
     }
 
-    /** Takes both sites for lost if neither is heard. */
-    private static final class Rash extends AlteredDecisions {
+    /** Treats both sites as down if neither is reachable. */
+    private static final class BothSitesDown extends AlteredDecisions {
 
-        Rash(Decisions sound) {
+        BothSitesDown(Decisions sound) {
             super(sound);
         }
 
         @Override
-        public Answer respond(Seen seen) {
-            return silent(seen.source()) && silent(seen.target())
-                    ? new Answer.Order(
-                            "auto-" + seen.group().ownershipName() + "-" + seen.ownership().epoch(),
-                            seen.other(),
+        public Result respond(Observed observed) {
+            return silent(observed.source()) && silent(observed.target())
+                    ? new Result.StartFailover(
+                            "auto-"
+                                    + observed.group().ownershipName()
+                                    + "-"
+                                    + observed.ownership().epoch(),
+                            observed.other(),
                             "silence")
-                    : super.respond(seen);
+                    : super.respond(observed);
         }
 
         private static boolean silent(Optional<Diagnosis> diagnosis) {
-            return diagnosis.filter(d -> d.verdict() == Verdict.UNKNOWN).isPresent();
+            return diagnosis.filter(d -> d.health() == SiteHealth.UNKNOWN).isPresent();
         }
     }
 

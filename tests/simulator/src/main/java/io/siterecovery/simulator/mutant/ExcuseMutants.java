@@ -3,12 +3,12 @@ package io.siterecovery.simulator.mutant;
 import io.siterecovery.failover.core.failover.Decision;
 import io.siterecovery.failover.core.failover.FailoverState.Active;
 import io.siterecovery.failover.core.failover.FailoverState.Granting;
-import io.siterecovery.failover.core.failover.LeftBehind;
+import io.siterecovery.failover.core.failover.NotRecovered;
 import io.siterecovery.failover.core.failover.Observation;
 import io.siterecovery.simulator.mutant.AlteredDecisions.Step;
 import java.util.List;
 
-/** Bugs in which the control plane writes what would excuse it, or writes nothing at all. */
+/** Bugs in which the control plane writes its own excuse, or writes nothing. */
 final class ExcuseMutants {
     static List<Mutant> all() {
         return List.of(
@@ -19,18 +19,23 @@ final class ExcuseMutants {
                 Mutant.doing(
                         "no-ownership",
                         "a group never gets a GroupOwnership",
-                        (seen, actions) -> seen.ownership().isEmpty() ? List.of() : actions));
+                        (observed, actions) ->
+                                observed.ownership().isEmpty() ? List.of() : actions));
     }
 
-    private static Decision withoutLastVm(Step sound, Active state, Observation seen) {
+    private static Decision withoutLastVm(Step sound, Active state, Observation observed) {
         if (state instanceof Granting granting
-                && state.plan().leftBehind().isEmpty()
-                && seen.source().vms().size() > 1) {
-            LeftBehind last = new LeftBehind(seen.source().vms().getLast().name(), "no reason");
+                && state.plan().notRecovered().isEmpty()
+                && observed.source().vms().size() > 1) {
+            NotRecovered last =
+                    new NotRecovered(observed.source().vms().getLast().name(), "no reason");
             return AlteredDecisions.decision(
-                    RecordCopy.with(granting, Granting::plan, state.plan().leaving(List.of(last))));
+                    RecordCopy.with(
+                            granting,
+                            Granting::plan,
+                            state.plan().withNotRecovered(List.of(last))));
         }
-        return sound.decide(state, seen);
+        return sound.decide(state, observed);
     }
 
     private ExcuseMutants() {}

@@ -3,19 +3,20 @@ package io.siterecovery.simulator.mutant;
 import static io.siterecovery.simulator.mutant.RecordCopy.with;
 
 import io.siterecovery.failover.core.Decisions;
-import io.siterecovery.failover.core.group.GroupEffect;
-import io.siterecovery.failover.core.group.GroupEffect.PatchVm;
-import io.siterecovery.failover.core.group.GroupEffect.Power;
-import io.siterecovery.failover.core.group.GroupObservation;
-import io.siterecovery.failover.core.group.GroupObservation.Copy;
-import io.siterecovery.failover.core.group.GroupObservation.Definition;
-import io.siterecovery.failover.core.group.GroupObservation.Site;
-import io.siterecovery.failover.core.group.Member;
-import io.siterecovery.failover.core.ownership.Claim;
+import io.siterecovery.failover.core.failover.FailoverStep;
+import io.siterecovery.failover.core.group.model.GroupEffect;
+import io.siterecovery.failover.core.group.model.GroupEffect.PatchVm;
+import io.siterecovery.failover.core.group.model.GroupEffect.Power;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
+import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
+import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.ownership.Holder;
+import io.siterecovery.failover.core.ownership.FencingToken;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
+import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.ownership.OwnershipSeen;
 import io.siterecovery.model.ProtectionGroupSpec;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -31,64 +32,69 @@ final class GroupMutants {
         return List.of(
                 Mutant.doing(
                         "ownership-reset-with-group",
-                        "a group that is deleted and made again starts without a holder",
+                        "a deleted and recreated group loses its active site",
                         GroupMutants::reset),
                 Mutant.doing(
                         "not-held-elsewhere",
-                        "VMs that users start off the holder's cluster are left running",
+                        "VMs that users start at the standby site are left running",
                         GroupMutants::leftRunning),
                 Mutant.doing(
                         "not-fenced-elsewhere",
-                        "VMs are stopped off the holder's cluster, but not fenced there",
+                        "VMs at the standby site are stopped but not fenced",
                         GroupMutants::unfenced),
                 Mutant.doing(
                         "opened-before-grant",
-                        "the target's fence is opened while the source is being stopped",
+                        "the target is unfenced while the source is still stopping",
                         GroupMutants::openedEarly),
                 Mutant.doing(
                         "started-while-moving",
-                        "the target is started once the source was told to stop",
+                        "the target is started as soon as the source is asked to stop",
                         GroupMutants::startedEarly),
                 Mutant.doing(
                         "unclaimed-is-stopped",
-                        "VMs on the second site are stopped before any site was seen holding",
+                        "VMs at the second site are stopped before the active site is known",
                         GroupMutants::unclaimedStopped),
                 Mutant.doing(
                         "no-restamp",
-                        "VMs are marked only when they are started or stopped",
+                        "fencing tokens are written only when a VM is started or stopped",
                         GroupMutants::withoutRestamp),
                 Mutant.deciding(
                         "each-action-once",
-                        "an action on a group is tried once, even if it fails",
+                        "a failed action on a group is never retried",
                         GroupMutants::actionsOnce),
                 Mutant.doing(
                         "wish-during-move",
-                        "desiredState of the source is followed while the group moves",
-                        GroupMutants::wishFollowed),
+                        "the source's desiredState is applied during a failover",
+                        GroupMutants::desiredStateApplied),
                 Mutant.doing(
                         "never-settles",
-                        "marks are renewed at every look",
+                        "fencing tokens are rewritten on every reconcile",
                         GroupMutants::alwaysStamping),
                 Mutant.deciding(
                         "no-boot-order",
-                        "VMs are started and stopped all at once, without regard to the boot order",
-                        s -> AlteredDecisions.seeingGroups(s, GroupMutants::unordered)),
+                        "VMs are started and stopped all at once, ignoring the boot order",
+                        s -> AlteredDecisions.withGroupObservation(s, GroupMutants::unordered)),
                 Mutant.deciding(
                         "no-order-of-stops",
-                        "VMs are started one after the other, but stopped all at once",
+                        "VMs are started in boot order but stopped all at once",
                         s ->
-                                AlteredDecisions.seeingGroups(
-                                        s, seen -> stopping(seen) ? unordered(seen) : seen)));
+                                AlteredDecisions.withGroupObservation(
+                                        s,
+                                        observed ->
+                                                stopping(observed)
+                                                        ? unordered(observed)
+                                                        : observed)));
     }
 
-    private static GroupObservation unordered(GroupObservation seen) {
+    private static GroupObservation unordered(GroupObservation observed) {
         return with(
                 with(
-                        seen,
+                        observed,
                         GroupObservation::definition,
-                        seen.definition().map(d -> with(d, Definition::spec, unordered(d.spec())))),
+                        observed.definition()
+                                .map(d -> with(d, Definition::spec, unordered(d.spec())))),
                 GroupObservation::sites,
-                seen.sites().stream().map(GroupMutants::unordered).toList());
+                observed.sites().stream().map(GroupMutants::unordered).toList());
     }
 
     private static Site unordered(Site s) {
@@ -102,27 +108,27 @@ final class GroupMutants {
                         .toList());
     }
 
-    private static Optional<Ownership> ownership(GroupObservation seen) {
-        return seen.ownership().map(OwnershipSeen::ownership);
+    private static Optional<Ownership> ownership(GroupObservation observed) {
+        return observed.ownership().map(ObservedOwnership::ownership);
     }
 
-    private static boolean actsFor(GroupObservation seen) {
-        return ownership(seen).filter(o -> o.actsFor(seen.instanceId())).isPresent();
+    private static boolean actsFor(GroupObservation observed) {
+        return ownership(observed).filter(o -> o.actsFor(observed.instanceId())).isPresent();
     }
 
-    private static List<GroupEffect> reset(GroupObservation seen, List<GroupEffect> actions) {
-        if (seen.definition().isEmpty()
-                && seen.hubComplete()
-                && seen.sites().stream().allMatch(Site::known)
-                && ownership(seen)
-                        .filter(o -> !(o.holder() instanceof Holder.Unclaimed))
+    private static List<GroupEffect> reset(GroupObservation observed, List<GroupEffect> actions) {
+        if (observed.definition().isEmpty()
+                && observed.quorumClusterListed()
+                && observed.sites().stream().allMatch(Site::known)
+                && ownership(observed)
+                        .filter(o -> !(o.owner() instanceof Owner.Unclaimed))
                         .isPresent()) {
-            Ownership is = ownership(seen).orElseThrow();
+            Ownership is = ownership(observed).orElseThrow();
             return List.of(
                     new GroupEffect.WriteOwnership(
-                            seen.ownership().orElseThrow(),
+                            observed.ownership().orElseThrow(),
                             new Ownership(
-                                    new Holder.Unclaimed(),
+                                    new Owner.Unclaimed(),
                                     is.epoch() + 1,
                                     Optional.empty(),
                                     is.instance(),
@@ -131,51 +137,56 @@ final class GroupMutants {
         return actions;
     }
 
-    private static boolean heldBy(GroupObservation seen, ClusterId cluster) {
-        return ownership(seen).filter(o -> o.holder().isAt(cluster)).isPresent();
+    private static boolean heldBy(GroupObservation observed, ClusterId cluster) {
+        return ownership(observed).filter(o -> o.owner().isAt(cluster)).isPresent();
     }
 
-    private static boolean moving(GroupObservation seen) {
-        return ownership(seen).filter(o -> o.holder() instanceof Holder.Moving).isPresent();
+    private static boolean moving(GroupObservation observed) {
+        return ownership(observed).filter(o -> o.owner() instanceof Owner.Moving).isPresent();
     }
 
-    /** Leaves out some effects, unless the group moves. */
+    /** Drops some effects unless the group is failing over. */
     private static List<GroupEffect> unlessMoving(
-            GroupObservation seen, List<GroupEffect> actions, Predicate<GroupEffect> leftOut) {
-        return moving(seen) ? actions : actions.stream().filter(leftOut.negate()).toList();
+            GroupObservation observed, List<GroupEffect> actions, Predicate<GroupEffect> leftOut) {
+        return moving(observed) ? actions : actions.stream().filter(leftOut.negate()).toList();
     }
 
-    private static List<GroupEffect> leftRunning(GroupObservation seen, List<GroupEffect> actions) {
+    private static List<GroupEffect> leftRunning(
+            GroupObservation observed, List<GroupEffect> actions) {
         return unlessMoving(
-                seen,
+                observed,
                 actions,
                 a ->
                         a instanceof PatchVm p
                                 && p.power() == Power.STOP
-                                && !heldBy(seen, p.cluster()));
+                                && !heldBy(observed, p.cluster()));
     }
 
-    private static List<GroupEffect> unfenced(GroupObservation seen, List<GroupEffect> actions) {
+    private static List<GroupEffect> unfenced(
+            GroupObservation observed, List<GroupEffect> actions) {
         return unlessMoving(
-                seen, actions, a -> a instanceof GroupEffect.Fence f && !heldBy(seen, f.cluster()));
+                observed,
+                actions,
+                a -> a instanceof GroupEffect.Fence f && !heldBy(observed, f.cluster()));
     }
 
-    private static Optional<Site> target(GroupObservation seen) {
-        return ownership(seen)
+    private static Optional<Site> target(GroupObservation observed) {
+        return ownership(observed)
                 .flatMap(
                         o ->
-                                o.holder() instanceof Holder.Moving(_, var to)
-                                        ? seen.site(to)
+                                o.owner() instanceof Owner.Moving(_, var to)
+                                        ? observed.site(to)
                                         : Optional.empty());
     }
 
-    private static boolean stopping(GroupObservation seen) {
-        return seen.operation().filter(o -> o.step().equals("StoppingVMs")).isPresent();
+    private static boolean stopping(GroupObservation observed) {
+        return observed.operation().filter(o -> o.step() == FailoverStep.STOPPING_VMS).isPresent();
     }
 
-    private static List<GroupEffect> openedEarly(GroupObservation seen, List<GroupEffect> actions) {
-        Optional<Site> target = target(seen).filter(t -> t.fence().isPresent());
-        if (target.isEmpty() || !stopping(seen) || !actsFor(seen)) {
+    private static List<GroupEffect> openedEarly(
+            GroupObservation observed, List<GroupEffect> actions) {
+        Optional<Site> target = target(observed).filter(t -> t.fence().isPresent());
+        if (target.isEmpty() || !stopping(observed) || !actsFor(observed)) {
             return actions;
         }
         Set<String> listed = new HashSet<>();
@@ -192,12 +203,12 @@ final class GroupMutants {
     }
 
     private static List<GroupEffect> startedEarly(
-            GroupObservation seen, List<GroupEffect> actions) {
-        Optional<Site> target = target(seen).filter(Site::known);
-        if (target.isEmpty() || !stopping(seen) || !actsFor(seen)) {
+            GroupObservation observed, List<GroupEffect> actions) {
+        Optional<Site> target = target(observed).filter(Site::known);
+        if (target.isEmpty() || !stopping(observed) || !actsFor(observed)) {
             return actions;
         }
-        List<GroupEffect> opened = openedEarly(seen, actions);
+        List<GroupEffect> opened = openedEarly(observed, actions);
         if (!opened.equals(actions)) {
             return opened;
         }
@@ -206,13 +217,16 @@ final class GroupMutants {
                 a ->
                         a instanceof GroupEffect.Fence f
                                 && f.cluster().equals(target.get().cluster()));
-        more.addAll(switched(seen, target.get(), Power.START));
+        more.addAll(switched(observed, target.get(), Power.START));
         return more;
     }
 
     /** Starts all VMs of a site that are halted, or stops all others. */
-    private static List<GroupEffect> switched(GroupObservation seen, Site site, Power power) {
-        Claim claim = ownership(seen).orElseThrow().claim(seen.deployment(), seen.group());
+    private static List<GroupEffect> switched(GroupObservation observed, Site site, Power power) {
+        FencingToken claim =
+                ownership(observed)
+                        .orElseThrow()
+                        .fencingToken(observed.deployment(), observed.group());
         List<GroupEffect> patches = new ArrayList<>();
         for (Member member : site.members()) {
             member.vm()
@@ -224,20 +238,20 @@ final class GroupMutants {
     }
 
     private static List<GroupEffect> unclaimedStopped(
-            GroupObservation seen, List<GroupEffect> actions) {
+            GroupObservation observed, List<GroupEffect> actions) {
         boolean unclaimed =
-                ownership(seen).filter(o -> o.holder() instanceof Holder.Unclaimed).isPresent();
-        Site second = seen.sites().getLast();
+                ownership(observed).filter(o -> o.owner() instanceof Owner.Unclaimed).isPresent();
+        Site second = observed.sites().getLast();
         if (!unclaimed || !second.known()) {
             return actions;
         }
         List<GroupEffect> more = new ArrayList<>(actions);
-        more.addAll(switched(seen, second, Power.STOP));
+        more.addAll(switched(observed, second, Power.STOP));
         return more;
     }
 
     private static List<GroupEffect> withoutRestamp(
-            GroupObservation seen, List<GroupEffect> actions) {
+            GroupObservation observed, List<GroupEffect> actions) {
         return actions.stream()
                 .filter(a -> !(a instanceof PatchVm p && p.power() == Power.AS_IT_IS))
                 .toList();
@@ -267,17 +281,17 @@ final class GroupMutants {
         };
     }
 
-    private static List<GroupEffect> wishFollowed(
-            GroupObservation seen, List<GroupEffect> actions) {
+    private static List<GroupEffect> desiredStateApplied(
+            GroupObservation observed, List<GroupEffect> actions) {
         Optional<Site> source =
-                ownership(seen)
+                ownership(observed)
                         .flatMap(
                                 o ->
-                                        o.holder() instanceof Holder.Moving(var from, _)
-                                                ? seen.site(from)
+                                        o.owner() instanceof Owner.Moving(var from, _)
+                                                ? observed.site(from)
                                                 : Optional.empty());
         if (source.isEmpty()
-                || !actsFor(seen)
+                || !actsFor(observed)
                 || source.get()
                         .copy()
                         .filter(c -> "running".equals(c.spec().desiredState()))
@@ -285,17 +299,17 @@ final class GroupMutants {
             return actions;
         }
         List<GroupEffect> more = new ArrayList<>(actions);
-        more.addAll(switched(seen, source.get(), Power.START));
+        more.addAll(switched(observed, source.get(), Power.START));
         return more;
     }
 
     private static List<GroupEffect> alwaysStamping(
-            GroupObservation seen, List<GroupEffect> actions) {
-        Optional<Ownership> is = ownership(seen);
-        if (!actions.isEmpty() || !actsFor(seen) || is.isEmpty()) {
+            GroupObservation observed, List<GroupEffect> actions) {
+        Optional<Ownership> is = ownership(observed);
+        if (!actions.isEmpty() || !actsFor(observed) || is.isEmpty()) {
             return actions;
         }
-        Site first = seen.sites().getFirst();
+        Site first = observed.sites().getFirst();
         if (first.members().isEmpty() || !first.known()) {
             return actions;
         }
@@ -309,7 +323,7 @@ final class GroupMutants {
                                 first.cluster(),
                                 first.fence(),
                                 mark,
-                                is.get().claim(seen.deployment(), seen.group())));
+                                is.get().fencingToken(observed.deployment(), observed.group())));
     }
 
     private GroupMutants() {}

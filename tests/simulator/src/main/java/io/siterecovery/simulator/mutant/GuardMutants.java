@@ -19,7 +19,7 @@ final class GuardMutants {
                                                         .toLowerCase(Locale.ROOT)
                                                         .replace('_', '-')
                                                 + "-check",
-                                        "node agents run an action without the check " + check,
+                                        "node agents skip the guard check " + check,
                                         () -> new Without(check)))
                 .toList();
     }

@@ -3,8 +3,8 @@ package io.siterecovery.simulator.mutant;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.events.cluster.ObjectMeta;
-import io.siterecovery.failover.core.group.GroupEffect;
-import io.siterecovery.failover.core.group.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupEffect;
+import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Bugs in which the control plane deletes or reverts what users made. */
+/** Bugs in which the control plane deletes or reverts what users created. */
 final class KeepMutants {
 
     static List<Mutant> all() {
@@ -22,16 +22,16 @@ final class KeepMutants {
                 Mutant.doing(
                         "standby-ends-group",
                         "the group at the active site is deleted because the standby site lacks it",
-                        (seen, actions) ->
+                        (observed, actions) ->
                                 actions.stream()
-                                        .map(action -> deleting(seen, action, true))
+                                        .map(action -> deleting(observed, action, true))
                                         .toList()),
                 Mutant.doing(
                         "annotations-prove-origin",
                         "a user's clone of a copy is deleted like the copy",
-                        (seen, actions) ->
+                        (observed, actions) ->
                                 actions.stream()
-                                        .map(action -> deleting(seen, action, false))
+                                        .map(action -> deleting(observed, action, false))
                                         .toList()),
                 Mutant.acting(
                         "active-site-always-wins",
@@ -44,12 +44,16 @@ final class KeepMutants {
      *
      * @param sealed whether that hits the objects that the control plane created, or the others
      */
-    private static GroupEffect deleting(GroupObservation seen, GroupEffect action, boolean sealed) {
+    private static GroupEffect deleting(
+            GroupObservation observed, GroupEffect action, boolean sealed) {
         if (!(action instanceof GroupEffect.RecordOrigin kept) || kept.origin().isPresent()) {
             return action;
         }
         ObjectMeta meta =
-                seen.site(kept.cluster()).flatMap(GroupObservation.Site::copy).orElseThrow().meta();
+                observed.site(kept.cluster())
+                        .flatMap(GroupObservation.Site::copy)
+                        .orElseThrow()
+                        .meta();
         return meta.uid().equals(meta.annotations().get(ApiGroups.SEAL)) == sealed
                 ? new GroupEffect.DeleteCopy(kept.cluster(), meta.uid(), meta.resourceVersion())
                 : action;

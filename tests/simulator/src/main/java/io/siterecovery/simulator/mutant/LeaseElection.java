@@ -60,7 +60,8 @@ final class LeaseElection {
         Instant until = Instant.parse(tree.at("/spec/renewTime").asText()).plus(LASTS);
         if (!ours && now.isBefore(until)) {
             return Future.failedFuture(
-                    new KubernetesFailure(Reason.CONFLICT, 409, "another one has the lease"));
+                    new KubernetesFailure(
+                            Reason.CONFLICT, 409, "another instance holds the lease"));
         }
         return ports.quorum()
                 .patch(

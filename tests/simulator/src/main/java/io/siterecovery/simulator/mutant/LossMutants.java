@@ -16,7 +16,7 @@ final class LossMutants {
         return List.of(
                 reporting(
                         "unknown-is-no-loss",
-                        "a loss that is not known is reported as none",
+                        "unknown data loss is reported as none",
                         "dataLoss",
                         loss -> loss.put("verdict", "NoLoss").put("bytes", 0).remove("since")),
                 reporting(

@@ -13,9 +13,9 @@ import java.util.function.UnaryOperator;
 /**
  * A planted bug.
  *
- * @param name as {@code --mutant} takes it
- * @param what is wrong
- * @param bugs made anew for each schedule
+ * @param name the value for {@code --mutant}
+ * @param what a description of the bug
+ * @param bugs creates a new instance for each schedule
  */
 public record Mutant(String name, String what, Supplier<Bugs> bugs) {
 
@@ -25,15 +25,15 @@ public record Mutant(String name, String what, Supplier<Bugs> bugs) {
 
     /** Failovers decide from an altered observation. */
     static Mutant seeing(String name, String what, UnaryOperator<Observation> alter) {
-        return deciding(name, what, sound -> AlteredDecisions.seeing(sound, alter));
+        return deciding(name, what, sound -> AlteredDecisions.withObservation(sound, alter));
     }
 
-    /** Some steps of a failover are decided otherwise. */
+    /** Alters the decisions of some failover steps. */
     static Mutant stepping(String name, String what, Steps alter) {
         return deciding(name, what, sound -> AlteredDecisions.stepping(sound, alter));
     }
 
-    /** Other effects are carried out than were decided for a group. */
+    /** Alters the effects that were decided for a group. */
     static Mutant doing(String name, String what, GroupActions alter) {
         return deciding(name, what, sound -> AlteredDecisions.doing(sound, alter));
     }

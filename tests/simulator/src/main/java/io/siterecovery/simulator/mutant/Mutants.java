@@ -8,33 +8,33 @@ import java.util.stream.Stream;
 /** All planted bugs. */
 public final class Mutants {
 
-    /** Bugs that schedules with planned failovers find. */
+    /** Bugs detected by planned failovers. */
     public static final List<Mutant> OF_PLANNED_ONES =
             Stream.of(
-                            MoveMutants.all(),
-                            ProofMutants.all(),
+                            FailoverMutants.all(),
+                            VerificationMutants.all(),
                             GroupMutants.all(),
                             EffectMutants.all(),
                             ExcuseMutants.all())
                     .flatMap(List::stream)
                     .toList();
 
-    /** Bugs that schedules with a lost site find. */
+    /** Bugs detected by a site loss. */
     public static final List<Mutant> OF_EMERGENCIES = EmergencyMutants.all();
 
-    /** Bugs that schedules with a site that is lost for good and other faults find. */
+    /** Bugs detected by a permanent site loss combined with other faults. */
     public static final List<Mutant> OF_RESCUES = RescueMutants.all();
 
-    /** Bugs that arbitrary requests to node agents find. */
+    /** Bugs detected by arbitrary requests to node agents. */
     public static final List<Mutant> OF_GUARDS = GuardMutants.all();
 
-    /** Bugs that schedules with a link that fails unnoticed find. */
+    /** Bugs detected by a link failure that DRBD notices late. */
     public static final List<Mutant> OF_LOSSES = LossMutants.all();
 
-    /** Bugs that schedules with edits and clones by users find. */
+    /** Bugs detected by user edits and clones. */
     public static final List<Mutant> OF_USER_CHANGES = KeepMutants.all();
 
-    /** Bugs that tests of test failovers find. Schedules have no test failovers. */
+    /** Bugs detected by the test failover runs. Seeded schedules have no test failovers. */
     public static final List<Mutant> OF_TEST_FAILOVERS = TestFailoverMutants.all();
 
     public static final List<Mutant> ALL =
@@ -53,22 +53,15 @@ public final class Mutants {
         return ALL.stream().filter(m -> m.name().equals(name)).findFirst();
     }
 
-    /** No bug: compressing the facts must not change the behaviour. */
-    public static final String AT_REST = "at-rest";
-
-    /** No bug either: urgent work must not wait until there is memory for all other work. */
-    public static final String CROWDED = "crowded";
-
     /**
-     * The bug of a name, created anew for each schedule because some have a state.
+     * Creates the named bug. Each schedule needs a new instance, because some bugs have state.
      *
-     * @param name empty: the product as it is
+     * @param name empty for no bug
      */
     public static Bugs bugs(String name) {
         return switch (name) {
             case "" -> Bugs.NONE;
-            case AT_REST -> Bugs.AT_REST;
-            case CROWDED -> Bugs.CROWDED;
+
             default ->
                     Stream.concat(ALL.stream(), OF_TEST_FAILOVERS.stream())
                             .filter(mutant -> mutant.name().equals(name))

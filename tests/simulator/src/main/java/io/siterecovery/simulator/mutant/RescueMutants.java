@@ -12,29 +12,29 @@ import io.siterecovery.events.drbd.DrbdResourceState.Volume;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.core.Decisions;
-import io.siterecovery.failover.core.failover.FailoverOrder;
 import io.siterecovery.failover.core.failover.FailoverPlan;
+import io.siterecovery.failover.core.failover.FailoverRequest;
 import io.siterecovery.failover.core.failover.FailoverState;
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
-import io.siterecovery.failover.core.failover.GroupSeen;
 import io.siterecovery.failover.core.failover.Observation;
 import io.siterecovery.failover.core.failover.Observation.Remains;
 import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.failover.Observation.Vm;
+import io.siterecovery.failover.core.failover.ObservedGroup;
 import io.siterecovery.failover.core.failover.Preflight;
 import io.siterecovery.failover.core.failover.Preflight.Subject;
 import io.siterecovery.failover.core.group.GroupDecision;
-import io.siterecovery.failover.core.group.GroupEffect;
-import io.siterecovery.failover.core.group.GroupObservation;
-import io.siterecovery.failover.core.group.GroupObservation.Site;
-import io.siterecovery.failover.core.group.Member;
-import io.siterecovery.failover.core.group.Member.Disk;
+import io.siterecovery.failover.core.group.model.GroupEffect;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.model.Member.Disk;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.proof.Replication;
-import io.siterecovery.failover.core.proof.Replication.Beat;
 import io.siterecovery.failover.core.proof.Replication.GroupVolume;
+import io.siterecovery.failover.core.proof.Replication.Heartbeat;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.model.ResourceKind;
@@ -52,7 +52,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Bugs that prevent the start of sound VMs after the loss of a site, or give them a wrong disk. */
+/** Bugs that keep healthy VMs from starting after a site loss, or give them the wrong disk. */
 final class RescueMutants {
 
     private static final Instant NEVER_TOO_OLD = Instant.parse("2200-01-01T00:00:00Z");
@@ -61,54 +61,53 @@ final class RescueMutants {
         return List.of(
                 Mutant.deciding(
                         "last-words-count",
-                        "the last report of a dead host counts as its present state",
-                        sound -> AlteredEmergencies.reports(sound, RescueMutants::spokenNow)),
+                        "the last report of a dead host is treated as current",
+                        sound -> AlteredEmergencies.reports(sound, RescueMutants::reportedNow)),
                 Mutant.deciding(
                         "words-without-module",
-                        "the last report of a host without DRBD's module counts as its present state",
+                        "the last report of a host without the DRBD module is treated as current",
                         sound -> AlteredEmergencies.reports(sound, RescueMutants::withModule)),
                 Mutant.deciding(
                         "consistent-is-outdated",
-                        "a replica that is Consistent for a moment is refused for good",
+                        "a replica that is briefly Consistent is rejected permanently",
                         sound ->
                                 new AlteredEmergencies(
                                         sound, r -> states(r, RescueMutants::outdated))),
                 Mutant.deciding(
                         "replicas-have-no-age",
-                        "a replica that was cut off is taken for as good as the others",
+                        "a disconnected replica is assumed to be as recent as the others",
                         sound -> AlteredEmergencies.reports(sound, RescueMutants::withoutAge)),
                 Mutant.seeing(
                         "dead-host-is-waited-for",
-                        "VMs of a host that people say is off are waited for",
+                        "the failover waits for VMs on a host that a user has confirmed is off",
                         RescueMutants::withoutHosts),
                 Mutant.deciding(
                         "all-or-none",
-                        "an emergency is judged by the whole group, not VM by VM",
+                        "an emergency failover is evaluated for the whole group instead of per VM",
                         sound -> AlteredDecisions.preflight(sound, RescueMutants::whole)),
                 Mutant.deciding(
                         "one-stray-ends-all",
-                        "a group whose object has become invalid is taken for none",
+                        "a group that has become invalid is treated as missing",
                         OnlyValid::new),
                 Mutant.deciding(
                         "dry-run-asks-less",
-                        "a dry run does not look for what the target lacks",
+                        "a dry run does not check for missing resources at the target",
                         sound -> AlteredDecisions.preflight(sound, RescueMutants::complete)),
                 Mutant.doing(
                         "edits-stay-there",
-                        "changes that people make in the copy of a group are not carried to the"
-                                + " original",
+                        "user edits to a group's copy are not synced to the original",
                         (_, actions) ->
                                 actions.stream()
                                         .filter(a -> !(a instanceof GroupEffect.Settle))
                                         .toList()),
                 Mutant.deciding(
                         "joiners-stay-behind",
-                        "a VM that joins after the move is started without a proof",
+                        "a VM that joins after the failover is started without verifying replication",
                         Unproven::new),
                 new Mutant(
                         "open-after-30-s",
-                        "node agents open the nodes of a site that returns after 30 s, although the"
-                                + " control plane has not halted its VMs",
+                        "node agents untaint a returning site's nodes after 30 s, before the"
+                                + " control plane has halted its VMs",
                         () ->
                                 new Bugs() {
                                     @Override
@@ -118,15 +117,15 @@ final class RescueMutants {
                                 }),
                 Mutant.acting(
                         "disk-by-name",
-                        "the copy of a claim is kept although its disk was made again",
+                        "the copy of a PVC is kept although its disk was recreated",
                         RescueMutants::keepingClaims),
                 Mutant.deciding(
                         "deletion-is-missed",
-                        "a claim that is being deleted is taken for a sound one",
+                        "a terminating PVC is treated as healthy",
                         Undeleted::new),
                 Mutant.deciding(
                         "first-volume-is-believed",
-                        "a claim is taken to lead to the volume that it had first",
+                        "a PVC is assumed to be still bound to its first volume",
                         FirstVolumes::new));
     }
 
@@ -137,13 +136,15 @@ final class RescueMutants {
         return with(o, Observation::source, with(o.source(), Side::vms, vms));
     }
 
-    private static NodeReport spokenNow(NodeReport r) {
-        boolean silent = !(r.beat() instanceof Beat.Heard(_, _, _, var loaded)) || loaded;
+    private static NodeReport reportedNow(NodeReport r) {
+        boolean silent =
+                !(r.heartbeat() instanceof Heartbeat.Received(_, _, _, var loaded)) || loaded;
         return silent ? heard(r) : r;
     }
 
     private static NodeReport withModule(NodeReport r) {
-        boolean unloaded = r.beat() instanceof Beat.Heard(_, _, _, var loaded) && !loaded;
+        boolean unloaded =
+                r.heartbeat() instanceof Heartbeat.Received(_, _, _, var loaded) && !loaded;
         return unloaded ? heard(r) : r;
     }
 
@@ -166,8 +167,11 @@ final class RescueMutants {
     }
 
     private static NodeReport heard(NodeReport r) {
-        Beat now = new Beat.Heard(r.state().incarnation(), NEVER_TOO_OLD, true);
-        return with(with(r, NodeReport::beat, now), NodeReport::seenThrough, Long.MAX_VALUE);
+        Heartbeat now = new Heartbeat.Received(r.state().incarnation(), NEVER_TOO_OLD, true);
+        return with(
+                with(r, NodeReport::heartbeat, now),
+                NodeReport::acknowledgedOffset,
+                Long.MAX_VALUE);
     }
 
     private static DrbdResourceState outdated(DrbdResourceState s) {
@@ -184,18 +188,19 @@ final class RescueMutants {
     }
 
     /** Each part of the group is shown as the whole group. */
-    private static Preflight.Seen whole(FailoverOrder order, Preflight.Seen seen) {
-        return order.isEmergency() && seen.subject() instanceof Subject.Known(var group, var at, _)
-                ? AlteredEmergencies.about(seen, new Subject.Known(group, at))
-                : seen;
+    private static Preflight.Observed whole(FailoverRequest order, Preflight.Observed observed) {
+        return order.isEmergency()
+                        && observed.subject() instanceof Subject.Known(var group, var at, _)
+                ? AlteredEmergencies.about(observed, new Subject.Known(group, at))
+                : observed;
     }
 
     /** In a dry run nothing is missing at the target. */
-    private static Preflight.Seen complete(FailoverOrder order, Preflight.Seen seen) {
+    private static Preflight.Observed complete(FailoverRequest order, Preflight.Observed observed) {
         return order.isDryRun()
                 ? AlteredEmergencies.about(
-                        seen, at -> with(at, GroupSeen::missingAtTarget, List.of()))
-                : seen;
+                        observed, at -> with(at, ObservedGroup::missingAtTarget, List.of()))
+                : observed;
     }
 
     /** Forgets the members of a group as soon as its object is invalid. */
@@ -208,31 +213,34 @@ final class RescueMutants {
         }
 
         @Override
-        public GroupDecision group(GroupObservation seen) {
+        public GroupDecision group(GroupObservation observed) {
             // An invalid object is not shown at its site; the last valid definition stands for it.
-            if (seen.definition()
+            if (observed.definition()
                     .flatMap(GroupObservation.Definition::at)
-                    .flatMap(seen::site)
+                    .flatMap(observed::site)
                     .filter(site -> site.copy().isEmpty())
                     .isPresent()) {
-                invalid.add(seen.group());
+                invalid.add(observed.group());
             } else {
-                invalid.remove(seen.group());
+                invalid.remove(observed.group());
             }
-            return super.group(seen);
+            return super.group(observed);
         }
 
         @Override
-        public FailoverState judge(Pending pending, FailoverOrder order, Preflight.Seen seen) {
-            return seen.subject() instanceof Subject.Known(var group, _, _)
+        public FailoverState preflight(
+                Pending pending, FailoverRequest order, Preflight.Observed observed) {
+            return observed.subject() instanceof Subject.Known(var group, _, _)
                             && invalid.contains(group)
-                    ? super.judge(
-                            pending, order, AlteredEmergencies.about(seen, new Subject.Unknown()))
-                    : super.judge(pending, order, seen);
+                    ? super.preflight(
+                            pending,
+                            order,
+                            AlteredEmergencies.about(observed, new Subject.Unknown()))
+                    : super.preflight(pending, order, observed);
         }
     }
 
-    /** VMs that were left behind are started at once, like VMs that only did not start. */
+    /** Immediately starts VMs that were not recovered, as if they had only failed to start. */
     private static final class Unproven extends AlteredDecisions {
 
         Unproven(Decisions sound) {
@@ -240,8 +248,9 @@ final class RescueMutants {
         }
 
         @Override
-        public FailoverState judge(Pending pending, FailoverOrder order, Preflight.Seen seen) {
-            FailoverState next = super.judge(pending, order, seen);
+        public FailoverState preflight(
+                Pending pending, FailoverRequest order, Preflight.Observed observed) {
+            FailoverState next = super.preflight(pending, order, observed);
             return next instanceof Closing(var plan, var deadline) && plan.isRecall()
                     ? new StartingVms(retry(plan), deadline)
                     : next;
@@ -249,13 +258,13 @@ final class RescueMutants {
 
         private static FailoverPlan retry(FailoverPlan plan) {
             return with(
-                    with(plan.leaving(List.of()), FailoverPlan::source, plan.target()),
+                    with(plan.withNotRecovered(List.of()), FailoverPlan::source, plan.target()),
                     FailoverPlan::recalled,
                     Set.of());
         }
     }
 
-    /** Shows each claim as if it were not being deleted. */
+    /** Hides that a PVC is terminating. */
     private static final class Undeleted extends AlteredDecisions {
 
         Undeleted(Decisions sound) {
@@ -263,8 +272,9 @@ final class RescueMutants {
         }
 
         @Override
-        public GroupDecision group(GroupObservation seen) {
-            return super.group(with(seen, GroupObservation::sites, each(seen.sites(), this::site)));
+        public GroupDecision group(GroupObservation observed) {
+            return super.group(
+                    with(observed, GroupObservation::sites, each(observed.sites(), this::site)));
         }
 
         private Site site(Site site) {
@@ -289,7 +299,7 @@ final class RescueMutants {
         }
     }
 
-    /** The index of volumes keeps the first volume of each claim until the next restart. */
+    /** The volume index keeps the first volume of each PVC until the next restart. */
     private static final class FirstVolumes extends AlteredDecisions {
 
         private final Map<String, GroupVolume> first;
@@ -307,17 +317,17 @@ final class RescueMutants {
                                             r,
                                             Replication::volumes,
                                             r.volumes().stream()
-                                                    .map(v -> first.getOrDefault(v.shown(), v))
+                                                    .map(v -> first.getOrDefault(v.describe(), v))
                                                     .toList())));
             this.first = first;
         }
 
         @Override
-        public GroupDecision group(GroupObservation seen) {
-            seen.replication().volumes().stream()
+        public GroupDecision group(GroupObservation observed) {
+            observed.replication().volumes().stream()
                     .filter(v -> v.resource().isPresent())
-                    .forEach(v -> first.putIfAbsent(v.shown(), v));
-            return super.group(seen);
+                    .forEach(v -> first.putIfAbsent(v.describe(), v));
+            return super.group(observed);
         }
     }
 

@@ -8,7 +8,7 @@ import io.siterecovery.failover.core.failover.Effect.RemoveTaints;
 import io.siterecovery.failover.core.failover.FailoverState.Active;
 import io.siterecovery.failover.core.failover.FailoverState.RemovingTaints;
 import io.siterecovery.failover.core.failover.Observation;
-import io.siterecovery.failover.core.ownership.Claim;
+import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.taint.TaintRemovalPlan;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.model.ApiGroups;
@@ -32,15 +32,15 @@ public final class TaintMutants {
         return List.of(
                 Mutant.acting(
                         "taints-without-looking",
-                        "taints are removed without a search for other groups on the nodes",
+                        "taints are removed without checking for other groups on the nodes",
                         p -> altered(p, (kind, found) -> List.of(), false)),
                 Mutant.acting(
                         "same-namespace-check",
-                        "others are looked for in the group's own namespace only",
+                        "only the group's own namespace is checked for other groups",
                         p -> altered(p, (kind, found) -> near(p.tenant().name(), found), false)),
                 Mutant.acting(
                         "force-skips-other-deployments",
-                        "groups of other deployments are taken for one's own",
+                        "groups of other deployments are treated as the deployment's own",
                         p ->
                                 altered(
                                         p,
@@ -55,7 +55,7 @@ public final class TaintMutants {
                         p -> altered(p, (kind, found) -> found, true)),
                 Mutant.stepping(
                         "taints-unrecorded",
-                        "taints are removed before that is stored",
+                        "taints are removed before the removal is recorded",
                         TaintMutants::unrecorded));
     }
 
@@ -75,25 +75,29 @@ public final class TaintMutants {
             String deployment, GenericKubernetesResource vm) {
         var annotations = vm.getMetadata().getAnnotations();
         if (annotations != null && annotations.containsKey(ApiGroups.CLAIM)) {
-            Claim.parse(annotations.get(ApiGroups.CLAIM))
+            FencingToken.parse(annotations.get(ApiGroups.CLAIM))
                     .ifPresent(
                             c ->
                                     annotations.put(
                                             ApiGroups.CLAIM,
-                                            new Claim(deployment, c.group(), c.epoch(), c.term())
+                                            new FencingToken(
+                                                            deployment,
+                                                            c.group(),
+                                                            c.epoch(),
+                                                            c.term())
                                                     .toString()));
         }
         return vm;
     }
 
-    /** Changes the answer to a list over all namespaces. */
+    /** Changes the result of a list across all namespaces. */
     private interface Lists {
         List<GenericKubernetesResource> of(
                 ResourceKind kind, List<GenericKubernetesResource> found);
     }
 
-    private static Decision unrecorded(Step sound, Active state, Observation seen) {
-        Decision decision = sound.decide(state, seen);
+    private static Decision unrecorded(Step sound, Active state, Observation observed) {
+        Decision decision = sound.decide(state, observed);
         if (!(decision.next() instanceof RemovingTaints after)) {
             return decision;
         }
@@ -103,11 +107,11 @@ public final class TaintMutants {
         return state.equals(new RemovingTaints(state.plan(), bare))
                 ? decision(
                         state,
-                        new RemoveTaints(state.plan().target(), seen.taints().inTheWay(), work))
+                        new RemoveTaints(state.plan().target(), observed.taints().blocking(), work))
                 : decision(new RemovingTaints(state.plan(), bare));
     }
 
-    /** A site's API with other answers to lists over all namespaces, and other patches of nodes. */
+    /** A site's API with altered cluster-wide lists and node patches. */
     private static final class Listing extends AlteredApi {
 
         private final Lists lists;

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Bugs in how test failovers are carried out. */
+/** Bugs in how test failovers are executed. */
 final class TestFailoverMutants {
 
     private interface Alteration {
@@ -28,7 +28,7 @@ final class TestFailoverMutants {
         return List.of(
                 mutant(
                         "writes-not-resumed",
-                        "after a snapshot that failed LINSTOR is not asked to resume writes",
+                        "LINSTOR is not asked to resume writes after a failed snapshot",
                         (method, a) ->
                                 method.equals("callService")
                                                 && ((ServiceRequest) a[0]).method().equals("PUT")
@@ -39,11 +39,11 @@ final class TestFailoverMutants {
                                         : null),
                 mutant(
                         "snapshot-not-on-record",
-                        "a snapshot is not stored before it is asked for",
+                        "a snapshot is requested before it is recorded",
                         TestFailoverMutants::forgetful),
                 mutant(
                         "open-namespace",
-                        "the namespace of the copies is not closed",
+                        "the test namespace is not isolated",
                         (method, a) ->
                                 method.equals("create") && a[0].equals(ResourceKind.NETWORK_POLICY)
                                         ? Future.succeededFuture(a[1])

@@ -9,14 +9,14 @@ import io.vertx.core.Future;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** An API of a cluster that omits the tests of writes. */
+/** A cluster API that drops the preconditions of writes. */
 class UnguardedApi extends AlteredApi {
 
     private final Predicate<ResourceKind> which;
     private final Supplier<Future<Void>> before;
 
     /**
-     * @param which selects the kinds whose writes have no tests
+     * @param which selects the kinds whose writes lose their preconditions
      * @param before must succeed before each of those writes
      */
     UnguardedApi(

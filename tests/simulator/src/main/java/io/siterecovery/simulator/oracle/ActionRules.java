@@ -18,9 +18,9 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Action: an agent runs a request only if it is meant for this run of this agent, is still valid,
- * and does no harm in the true state of the disks. Discard: it discards only the data of a split
- * brain, and only as it was when a user approved that.
+ * Action: an agent runs a request only if it is addressed to this incarnation of the agent, is
+ * still valid, and is safe given the true state of the disks. Discard: an agent discards only
+ * split-brain data, and only if it is unchanged since a user approved that.
  */
 public final class ActionRules {
     /** An agent remembers only its latest requests, but at least those of this time. */
@@ -29,7 +29,7 @@ public final class ActionRules {
     private record LastRun(String incarnation, long epoch, long micros) {}
 
     private final World world;
-    private final EventQueue agenda;
+    private final EventQueue events;
     private final BiConsumer<String, String> found;
     private final Set<String> run = new HashSet<>();
     private final Map<Replica, LastRun> lastRuns = new HashMap<>();
@@ -37,9 +37,9 @@ public final class ActionRules {
     /** The content of each replica with a split brain at the time of each approval. */
     private final Map<String, Map<Replica, Long>> approvals = new HashMap<>();
 
-    public ActionRules(World world, EventQueue agenda, BiConsumer<String, String> found) {
+    public ActionRules(World world, EventQueue events, BiConsumer<String, String> found) {
         this.world = world;
-        this.agenda = agenda;
+        this.events = events;
         this.found = found;
     }
 
@@ -64,7 +64,7 @@ public final class ActionRules {
             Replica replica = accepted.replica().orElseThrow();
             fault = harm(request.action().known().orElseThrow(), request, replica, accepted.peer());
             lastRuns.put(
-                    replica, new LastRun(accepted.incarnation(), request.epoch(), agenda.micros()));
+                    replica, new LastRun(accepted.incarnation(), request.epoch(), events.micros()));
         }
         if (!fault.isEmpty()) {
             found.accept(
@@ -89,11 +89,11 @@ public final class ActionRules {
         if (!request.incarnation().equals(accepted.incarnation())) {
             return "the agent has restarted";
         }
-        if (!agenda.now().isBefore(request.expiresAt())) {
+        if (!events.now().isBefore(request.expiresAt())) {
             return "the request has expired";
         }
         if (!run.add(request.id())) {
-            return "it has run the request before";
+            return "it has already run the request";
         }
         if (world.groupOf(request.resource())
                 .filter(
@@ -111,7 +111,7 @@ public final class ActionRules {
                 last != null
                         && last.incarnation().equals(accepted.incarnation())
                         && last.epoch() > request.epoch()
-                        && agenda.micros() - last.micros() < RECENT;
+                        && events.micros() - last.micros() < RECENT;
         return superseded ? "it has just run a request of a later epoch" : "";
     }
 
@@ -121,9 +121,9 @@ public final class ActionRules {
         return switch (action) {
             case REGAIN_QUORUM -> ofPromotion(request, replica);
             case RELEASE_FROZEN_SOURCE ->
-                    replica.isPrimary() && replica.isFrozen() ? "" : "it is no frozen Primary";
+                    replica.isPrimary() && replica.isFrozen() ? "" : "it is not a frozen Primary";
             case DEMOTE ->
-                    replica.isPrimary() && !replica.isOpen() ? "" : "it is no leftover Primary";
+                    replica.isPrimary() && !replica.isOpen() ? "" : "it is not a leftover Primary";
             case CONNECT ->
                     peer.map(p -> replica.isStandAloneToward(p) ? "" : "the link is not StandAlone")
                             .orElse(noPeer);

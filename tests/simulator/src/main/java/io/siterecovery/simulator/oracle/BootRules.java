@@ -1,7 +1,7 @@
 package io.siterecovery.simulator.oracle;
 
-import io.siterecovery.failover.core.ownership.Claim;
-import io.siterecovery.failover.core.ownership.Holder;
+import io.siterecovery.failover.core.ownership.FencingToken;
+import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
@@ -21,7 +21,7 @@ import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/** VMs start after the VMs they depend on, and in planned moves stop before them. */
+/** VMs start after their dependencies, and stop before them in a planned failover. */
 final class BootRules {
 
     /** A write may have been decided on a state that is this old. */
@@ -112,7 +112,7 @@ final class BootRules {
                                                 + site
                                                 + " while "
                                                 + guest
-                                                + " lived"));
+                                                + " was still running"));
     }
 
     /**
@@ -121,7 +121,7 @@ final class BootRules {
      */
     private boolean isExcused(String site, Guest guest) {
         long began = world.kubeVirt(site).lastRun(guest.machine());
-        return began > EventQueue.SECOND && (guest.startedByPeople() || isRecent(began));
+        return began > EventQueue.SECOND && (guest.startedByUser() || isRecent(began));
     }
 
     private Stream<Machine> others(Group group, Machine machine) {
@@ -149,11 +149,12 @@ final class BootRules {
 
     private boolean isPlannedMove(Group group, String site, Stored vm) {
         Optional<Ownership> ownership = truth.ownership(group);
-        Optional<Long> epoch = Claim.parse(vm.annotation(ApiGroups.CLAIM)).map(Claim::epoch);
+        Optional<Long> epoch =
+                FencingToken.parse(vm.annotation(ApiGroups.CLAIM)).map(FencingToken::epoch);
         return ownership
                 .filter(
                         o ->
-                                o.holder() instanceof Holder.Moving(var from, _)
+                                o.owner() instanceof Owner.Moving(var from, _)
                                         && from.name().equals(site)
                                         && epoch.filter(e -> e == o.epoch()).isPresent())
                 .flatMap(Ownership::lock)

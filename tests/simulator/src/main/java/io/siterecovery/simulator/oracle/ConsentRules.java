@@ -12,7 +12,8 @@ import io.siterecovery.simulator.world.World;
 import java.util.function.BiConsumer;
 
 /**
- * Consent: the control plane has an agent run only what a user's setting or confirmation covers.
+ * Consent: the control plane requests only agent actions that a user's setting or confirmation
+ * authorizes.
  */
 final class ConsentRules {
     private final World world;

@@ -34,8 +34,8 @@ final class DiskRules {
     }
 
     /**
-     * I12: the control plane deletes only its own copies: those of VMs that have left their groups,
-     * and claims and volumes of disks that no VM has any more.
+     * I12: the control plane deletes only its own copies: those of VMs that have left their groups
+     * or whose groups a user deleted, and the PVCs and PVs of disks that no VM uses any more.
      */
     void landed(Change change) {
         noteStart(change);
@@ -81,7 +81,7 @@ final class DiskRules {
                             if (m.claims().stream()
                                     .allMatch(
                                             c ->
-                                                    truth.toldDisk(m, c)
+                                                    truth.knownDisk(m, c)
                                                             .equals(world.firstDisk(m, c)))) {
                                 startedUninformed.add(m);
                             } else {
@@ -95,7 +95,7 @@ final class DiskRules {
                 .anyMatch(
                         group ->
                                 group.machines().stream()
-                                        .filter(m -> truth.hasLeft(group, m))
+                                        .filter(m -> truth.isReleased(group, m))
                                         .anyMatch(m -> isOf(m, key)));
     }
 
@@ -109,7 +109,7 @@ final class DiskRules {
         return disk || key.name().equals(machine.name());
     }
 
-    /** A claim without a volume does not use an old disk. */
+    /** An unbound PVC does not refer to an old disk. */
     private boolean isInUse(String volume) {
         return volume.isEmpty()
                 || world.layout().groups().stream()
@@ -126,10 +126,10 @@ final class DiskRules {
      * A running VM uses its last disks. If the control plane never saw the new ones, the VM
      * continues with the old ones, and those count from then on.
      */
-    void look(Machine machine) {
+    void checkStep(Machine machine) {
         Optional<Guest> guest =
                 world.guests(machine)
-                        .filter(g -> g.isRunning() && !g.startedByPeople())
+                        .filter(g -> g.isRunning() && !g.startedByUser())
                         .filter(g -> hasOldDisk(g, machine))
                         .findFirst();
         if (guest.isEmpty()) {
@@ -139,11 +139,12 @@ final class DiskRules {
                 || machine.claims().stream()
                         .allMatch(
                                 claim ->
-                                        truth.toldDisk(machine, claim)
+                                        truth.knownDisk(machine, claim)
                                                 .equals(guest.get().disk(claim)))) {
             world.keepsFirstDisks(machine);
         } else {
-            found.accept("Disk", guest.get() + " runs with a disk from before");
+            found.accept(
+                    "Disk", guest.get() + " is running on a disk that has since been replaced");
         }
     }
 
@@ -152,7 +153,7 @@ final class DiskRules {
                 .anyMatch(claim -> !guest.disk(claim).equals(world.disk(machine, claim)));
     }
 
-    /** Without the original of a PVC, there is nothing that its copy could follow. */
+    /** Once the original PVC is gone, its copy has nothing to be synced from. */
     private boolean isGoneAtActiveSite(Group group, Machine machine, String claim) {
         return Stream.of(World.EAST, World.WEST)
                 .anyMatch(
@@ -166,7 +167,7 @@ final class DiskRules {
                                                 .isEmpty());
     }
 
-    /** At the end, the definitions at the other site lead to these disks, too. */
+    /** At the end, the resources at the other site must refer to the same disks. */
     void check(Group group) {
         for (Machine machine : group.machines()) {
             for (String claim : machine.claims()) {
@@ -183,7 +184,7 @@ final class DiskRules {
                                 volume ->
                                         found.accept(
                                                 "Disk",
-                                                "claim %s leads to %s, and its VM has %s"
+                                                "PVC %s refers to %s, but its VM uses %s"
                                                         .formatted(claim, volume, disk)));
             }
         }

@@ -1,7 +1,7 @@
 package io.siterecovery.simulator.oracle;
 
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.ownership.Holder;
+import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
@@ -20,8 +20,8 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
- * Rules for the end of a schedule, when all faults have ended and the control plane had enough
- * time.
+ * Invariants that are checked at the end of a schedule, once faults have ended and the control
+ * plane has had time to converge.
  */
 public final class EndRules {
 
@@ -45,7 +45,7 @@ public final class EndRules {
                 .toList();
     }
 
-    /** Whether an operation still holds a group. */
+    /** Whether any group is still locked by an operation. */
     public boolean anyLocked() {
         return world.layout().groups().stream()
                 .anyMatch(
@@ -63,7 +63,7 @@ public final class EndRules {
                 if (world.agentsAct(group)
                         && truth.heldAt(group, site)
                         && !truth.isInvalid(group)
-                        && wishedRunning(group, site)) {
+                        && isDesiredRunning(group, site)) {
                     members(group).stream()
                             .flatMap(m -> m.claims().stream().map(pvc -> world.disk(m, pvc)))
                             .filter(disk -> !disk.hasDivergedWithin(site))
@@ -89,10 +89,10 @@ public final class EndRules {
     }
 
     private static boolean moving(Ownership ownership) {
-        return ownership.holder() instanceof Holder.Moving;
+        return ownership.owner() instanceof Owner.Moving;
     }
 
-    /** I3, I15: all operations have ended, and every group has a holder. */
+    /** I3, I15: all operations have finished, and every group has an active site. */
     public void check() {
         open().forEach(
                         f ->
@@ -114,35 +114,35 @@ public final class EndRules {
             world.at(site)
                     .list(ResourceKind.NODE, null)
                     .filter(n -> n.at("spec", "taints").toString().contains(ApiGroups.UNRELEASED))
-                    .filter(n -> !waitsForPeople(n))
+                    .filter(n -> !waitsForManualRelease(n))
                     .forEach(n -> found.accept("Dark", n.key() + " was never released"));
         }
     }
 
     /** An agent does not ask for the release of a disk that has met no peer since the start. */
-    private boolean isClosedForPeople(Stored node) {
-        return waitsForPeople(node)
+    private boolean isTaintedUntilManualRelease(Stored node) {
+        return waitsForManualRelease(node)
                 || (node.at("spec", "taints").toString().contains(ApiGroups.NODE_NOT_READY)
                         && node.annotation(ApiGroups.DRBD_UNRELEASED).isEmpty()
-                        && disksOfPeople().stream()
+                        && disksNeedingManualRelease().stream()
                                 .map(world.resources()::get)
                                 .filter(Objects::nonNull)
                                 .anyMatch(DrbdResource::isApart));
     }
 
     /** Whether the node waits only for disks that a user has to release. */
-    private boolean waitsForPeople(Stored node) {
+    private boolean waitsForManualRelease(Stored node) {
         List<String> awaited = new ArrayList<>(names(node, ApiGroups.DRBD_UNRELEASED));
         awaited.removeAll(names(node, ApiGroups.DRBD_RELEASE));
-        // A node for which all was released has to open.
-        return !awaited.isEmpty() && disksOfPeople().containsAll(awaited);
+        // A node whose disks have all been released must be untainted.
+        return !awaited.isEmpty() && disksNeedingManualRelease().containsAll(awaited);
     }
 
     /**
-     * The disks of VMs that are in no group, and of groups that no site holds and that run on both:
-     * a user has to decide whose data counts.
+     * The disks of unprotected VMs, and of groups that have no active site and run at both. A user
+     * must decide which data to keep.
      */
-    private List<String> disksOfPeople() {
+    private List<String> disksNeedingManualRelease() {
         List<String> names = new ArrayList<>();
         for (Group group : world.layout().groups()) {
             boolean split = truth.unclaimed(group) && isSplit(group);
@@ -157,7 +157,7 @@ public final class EndRules {
         return List.of(node.annotation(annotation).split(",", -1));
     }
 
-    /** A VM that is set to run counts, too: it may wait for a closed node. */
+    /** Includes VMs that are set to run, because they may be waiting for a tainted node. */
     private boolean isSplit(Group group) {
         return Stream.of(World.EAST, World.WEST)
                 .allMatch(site -> group.machines().stream().anyMatch(m -> isOn(site, m)));
@@ -171,14 +171,14 @@ public final class EndRules {
                         .isPresent();
     }
 
-    /** Without faults, safety is not enough: every order must have been carried out. */
+    /** Without faults, safety is not enough: every failover must have completed. */
     public void checkCalm() {
         for (Stored failover : failovers()) {
             if (!failover.text("status", "state").equals("Completed")) {
                 found.accept(
                         "Calm",
                         failover.key()
-                                + " did not complete, though nothing went wrong: "
+                                + " did not complete although no fault was injected: "
                                 + failover.text("status", "message"));
             }
         }
@@ -194,38 +194,38 @@ public final class EndRules {
             if (truth.isDefined(group) && !truth.isInvalid(group)) {
                 found.accept("I15", group + " has no GroupOwnership");
             }
-            saysSo(group);
+            checkReported(group);
             return;
         }
         Ownership is = ownership.get();
-        if (is.holder() instanceof Holder.Unclaimed) {
-            saysSo(group);
+        if (is.owner() instanceof Owner.Unclaimed) {
+            checkReported(group);
             if (hasOneSite(group)) {
-                found.accept("I15", group + " runs at one site, and has no active site");
+                found.accept("I15", group + " is running at one site but has no active site");
             }
         }
         if (is.lock().isPresent()) {
             found.accept("I15", group + " is still locked by " + is.lock());
         }
         if (moving(is)) {
-            found.accept("I15", group + " is still " + is.holder());
+            found.accept("I15", group + " is still " + is.owner());
         }
-        if (world.disksWereRemade() && is.holder() instanceof Holder.At) {
+        if (world.disksWereRemade() && is.owner() instanceof Owner.At) {
             disks.check(group);
         }
         for (String site : List.of(World.EAST, World.WEST)) {
-            if (is.holder() instanceof Holder.At && !is.holder().isAt(new ClusterId(site))) {
+            if (is.owner() instanceof Owner.At && !is.owner().isAt(new ClusterId(site))) {
                 stoppedAndFenced(group, site);
                 leaversStayOff(group, site);
-            } else if (is.holder().isAt(new ClusterId(site)) && wishedRunning(group, site)) {
+            } else if (is.owner().isAt(new ClusterId(site)) && isDesiredRunning(group, site)) {
                 running(group, site);
             }
         }
     }
 
     /**
-     * Whether the group is valid and all of its guests are at one site, so that nobody has to
-     * choose.
+     * Whether the group is valid and all its guests are at one site, so that the active site is
+     * unambiguous.
      */
     private boolean hasOneSite(Group group) {
         return truth.isDefined(group)
@@ -235,8 +235,8 @@ public final class EndRules {
                 && members(group).stream().flatMap(world::guests).anyMatch(Guest::isRunning);
     }
 
-    /** I15: the status of a group reports that no site holds it, or that its object is invalid. */
-    private void saysSo(Group group) {
+    /** I15: the group's status reports that it has no active site, or that it is invalid. */
+    private void checkReported(Group group) {
         boolean said =
                 world.servers()
                         .flatMap(s -> s.list(ResourceKind.PROTECTION_GROUP, null))
@@ -246,20 +246,21 @@ public final class EndRules {
                                         g.at("status").toString().contains("Unclaimed")
                                                 || truth.isReportedInvalid(group, g));
         if (!said) {
-            found.accept("I15", group + " is unclaimed and does not say so");
+            found.accept("I15", group + " has no active site, but its status does not report that");
         }
     }
 
-    /** I13: VMs that were started at a site that does not hold their group have been stopped. */
+    /** I13: VMs that were started at the standby site have been stopped. */
     private void stoppedAndFenced(Group group, String site) {
         for (Machine machine : members(group)) {
-            if (truth.standsOnlyAt(site, machine)) {
+            if (truth.existsOnlyAt(site, machine)) {
                 continue;
             }
             world.kubeVirt(site)
                     .guest(machine)
                     .filter(g -> !g.isOff() && !g.isStubborn())
-                    .ifPresent(g -> found.accept("I13", g + " still lives off the holder"));
+                    .ifPresent(
+                            g -> found.accept("I13", g + " is still running at the standby site"));
             if (truth.hasNoValidSpec(group)) {
                 continue;
             }
@@ -274,7 +275,7 @@ public final class EndRules {
     }
 
     /**
-     * I13: a VM that has left its group, and that the control plane has started at the holder, is
+     * I13: a VM that has left its group, and that the control plane started at the active site, is
      * not set to run at the other site.
      */
     private void leaversStayOff(Group group, String site) {
@@ -284,7 +285,7 @@ public final class EndRules {
                             .anyMatch(
                                     g ->
                                             g.isRunning()
-                                                    && !g.startedByPeople()
+                                                    && !g.startedByUser()
                                                     && !g.site().equals(site));
             boolean starts =
                     world.at(site)
@@ -292,10 +293,10 @@ public final class EndRules {
                             .filter(vm -> !isHalted(vm))
                             .isPresent();
             boolean byPeople =
-                    world.kubeVirt(site).guest(machine).filter(Guest::startedByPeople).isPresent();
+                    world.kubeVirt(site).guest(machine).filter(Guest::startedByUser).isPresent();
             if (truth.hasLeft(group, machine) && runsAtHolder && starts && !byPeople) {
                 found.accept(
-                        "I13", machine + " has left its group, and is to run on " + site + ", too");
+                        "I13", machine + " has left its group but is also set to run on " + site);
             }
         }
     }
@@ -305,7 +306,9 @@ public final class EndRules {
                 || vm.text("spec", "running").equals("false");
     }
 
-    /** A user created the VM again, halted. The group's status names it, and the user starts it. */
+    /**
+     * A user recreated the VM as halted. The group's status lists it, and the user must start it.
+     */
     private boolean neverRan(Machine machine, Stored vm) {
         return truth.users().hasUnmarked(machine)
                 && isHalted(vm)
@@ -338,7 +341,7 @@ public final class EndRules {
             boolean should =
                     defined
                             && able(machine, site)
-                            && !hostsOf(machine, site).allMatch(this::isClosedForPeople)
+                            && !hostsOf(machine, site).allMatch(this::isTaintedUntilManualRelease)
                             && isItsTurn(group, machine, site)
                             && !truth.isLeftBehind(group, machine);
             boolean mayBeAbsent =
@@ -347,7 +350,7 @@ public final class EndRules {
                     !mayBeAbsent
                             || vm.filter(v -> !v.deleting() && !neverRan(machine, v)).isPresent();
             if (stands && !lives && should) {
-                found.accept("Dark", machine + " does not run on " + site + ", which holds it");
+                found.accept("Dark", machine + " is not running on its active site " + site);
             }
         }
     }
@@ -397,11 +400,11 @@ public final class EndRules {
     /**
      * The control plane writes {@code desiredState}, too. It counts only if a user has changed it.
      */
-    private boolean wishedRunning(Group group, String site) {
+    private boolean isDesiredRunning(Group group, String site) {
         if (!truth.users().hasStopped(group) && !truth.users().hasReset(group)) {
             return true;
         }
-        Optional<Stored> hub =
+        Optional<Stored> quorum =
                 world.at(World.QUORUM)
                         .get(
                                 ResourceKind.PROTECTION_GROUP,
@@ -411,7 +414,7 @@ public final class EndRules {
                 world.at(site).get(ResourceKind.PROTECTION_GROUP, group.namespace(), group.name());
         return copy.isPresent()
                 && copy.filter(EndRules::runs).isPresent()
-                && hub.map(EndRules::runs).orElse(true);
+                && quorum.map(EndRules::runs).orElse(true);
     }
 
     private static boolean runs(Stored group) {

@@ -11,8 +11,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keep: the control plane deletes and reverts nothing that a user made. Who created an object, and
- * who wrote a value, is known from the authors of the writes, and never from annotations.
+ * Keep: the control plane never deletes or reverts what a user created. Authorship comes from the
+ * writes themselves, never from annotations.
  */
 final class KeepRules {
 
@@ -64,7 +64,7 @@ final class KeepRules {
             found.accept("Keep", what + ", which it did not create");
         } else if (key.kind().equals(ResourceKind.PROTECTION_GROUP)
                 && world.layout().groups().stream()
-                        .filter(group -> StoredState.isOf(group, key) && !group.atHub())
+                        .filter(group -> StoredState.isOf(group, key) && !group.onQuorumCluster())
                         .anyMatch(group -> truth.heldAt(group, site))) {
             found.accept("Keep", what + ", its active site");
         }
@@ -93,7 +93,9 @@ final class KeepRules {
         }
     }
 
-    /** An edit of the control plane's own copy at the standby site is there to be corrected. */
+    /**
+     * An edit of the control plane's own copy at the standby site is drift and may be corrected.
+     */
     private boolean isDrift(Change change, Stored vm) {
         return truth.users().isMadeByControlPlane(vm)
                 && truth.groupOf(change.key().namespace(), change.key().name())

@@ -17,9 +17,9 @@ import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/** Loss: a reported loss of data is never below the true one. */
+/** Loss: the reported data loss is never less than the true loss. */
 final class LossRules {
-    /** DRBD's timeout, the agent's next figures, and the write of the status. */
+    /** Covers DRBD's timeout, the agent's next statistics, and the status write. */
     private static final long TIME_TO_REPORT = 40 * EventQueue.SECOND;
 
     private final World world;
@@ -27,10 +27,10 @@ final class LossRules {
     private final LongSupplier now;
     private final BiConsumer<String, String> found;
 
-    /** What the target lacked at Grant, by the uid of the Failover. */
+    /** What the target was missing when ownership was transferred, by Failover UID. */
     private final Map<String, Missing> lost = new HashMap<>();
 
-    /** Since when the status of each group has claimed less than the truth. */
+    /** Since when each group's status has understated the data at risk. */
     private final Map<Group, Long> understatedSince = new HashMap<>();
 
     LossRules(World world, StoredState truth, LongSupplier now, BiConsumer<String, String> found) {
@@ -47,7 +47,7 @@ final class LossRules {
     private Missing missing(Group group, List<Machine> machines, String from, String to) {
         return machines.stream()
                 .filter(machine -> truth.isMember(group, machine))
-                .flatMap(m -> m.claims().stream().map(pvc -> truth.toldDisk(m, pvc)))
+                .flatMap(m -> m.claims().stream().map(pvc -> truth.knownDisk(m, pvc)))
                 .map(disk -> disk.missingAt(to, from))
                 .reduce(Missing.NOTHING, Missing::plus);
     }
@@ -90,8 +90,8 @@ final class LossRules {
                 && StoredState.micros(reported.get("since").asText()) > missing.since();
     }
 
-    /** Checks the data at risk of all groups. A status follows the truth with a delay. */
-    void look() {
+    /** Checks the data at risk of all groups, allowing for the delay of the status. */
+    void checkStep() {
         for (Group group : world.layout().groups()) {
             Optional<String> understated =
                     world.mayDelayFacts() ? Optional.empty() : understated(group);
@@ -106,8 +106,8 @@ final class LossRules {
     }
 
     private Optional<String> understated(Group group) {
-        String active = world.isHeldAt(group, World.EAST) ? World.EAST : World.WEST;
-        if (!world.isHeldAt(group, active)) {
+        String active = world.isActiveAt(group, World.EAST) ? World.EAST : World.WEST;
+        if (!world.isActiveAt(group, active)) {
             return Optional.empty();
         }
         List<Machine> running =

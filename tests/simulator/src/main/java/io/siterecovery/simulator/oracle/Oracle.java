@@ -20,15 +20,15 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the rules after every step, and at every write when it takes effect. */
+/** Checks the invariants after every step, and whenever a write takes effect. */
 public final class Oracle {
 
     /** Limit for the calls per second of one process. No correct process needs more. */
     private static final int CALLS_PER_SECOND = 400;
 
     private final World world;
-    private final EventQueue agenda;
-    private final RunTrace story;
+    private final EventQueue events;
+    private final RunTrace trace;
     private final StoredState truth;
     private final WriteRules writes;
     private final OwnershipRules ownerships;
@@ -50,27 +50,27 @@ public final class Oracle {
     private long nextSample;
     private @Nullable Violation first;
 
-    public Oracle(World world, EventQueue agenda, RunTrace story) {
+    public Oracle(World world, EventQueue events, RunTrace trace) {
         this.world = world;
-        this.agenda = agenda;
-        this.story = story;
-        this.truth = new StoredState(world, new UserActions(world, agenda::micros));
-        this.writes = new WriteRules(world, truth, agenda::micros, this::found);
-        this.loss = new LossRules(world, truth, agenda::micros, this::found);
+        this.events = events;
+        this.trace = trace;
+        this.truth = new StoredState(world, new UserActions(world, events::micros));
+        this.writes = new WriteRules(world, truth, events::micros, this::found);
+        this.loss = new LossRules(world, truth, events::micros, this::found);
         this.ownerships =
-                new OwnershipRules(world, truth, writes, loss, agenda::micros, this::found);
-        this.progress = new ProgressRules(world, truth, ownerships, agenda::micros, this::found);
-        this.boot = new BootRules(world, truth, agenda::micros, this::found);
-        this.taints = new TaintRules(world, truth, agenda::micros, this::found);
+                new OwnershipRules(world, truth, writes, loss, events::micros, this::found);
+        this.progress = new ProgressRules(world, truth, ownerships, events::micros, this::found);
+        this.boot = new BootRules(world, truth, events::micros, this::found);
+        this.taints = new TaintRules(world, truth, events::micros, this::found);
         this.disks = new DiskRules(world, truth, this::found);
         this.keep = new KeepRules(world, truth, this::found);
         this.end = new EndRules(world, truth, disks, this::found);
-        this.rescue = new RescueRules(world, truth, agenda::micros, story, this::found);
+        this.rescue = new RescueRules(world, truth, events::micros, trace, this::found);
         this.isolation = new Isolation(world, this::found);
         this.machines =
                 world.layout().groups().stream().flatMap(g -> g.machines().stream()).toList();
         world.servers().forEach(server -> server.listen(this::written));
-        ActionRules actions = new ActionRules(world, agenda, this::found);
+        ActionRules actions = new ActionRules(world, events, this::found);
         this.consent = new ConsentRules(world, truth, actions, this::found);
         world.agents()
                 .values()
@@ -92,12 +92,12 @@ public final class Oracle {
         return isolation;
     }
 
-    /** The rules for the end, when all faults have ended. */
+    /** The invariants for the end of a schedule. */
     public EndRules end() {
         return end;
     }
 
-    /** The rules for the time while a site is lost for good. */
+    /** The invariants that apply during a permanent site loss. */
     public RescueRules rescue() {
         return rescue;
     }
@@ -127,9 +127,9 @@ public final class Oracle {
     /** I10: counts a call of a process. */
     public void called(Author author, String what, @Nullable ObjectKey written) {
         if (written != null && !reportsDivergence(written)) {
-            lastWrite = agenda.micros();
+            lastWrite = events.micros();
         }
-        long now = agenda.micros() / EventQueue.SECOND;
+        long now = events.micros() / EventQueue.SECOND;
         if (now != second) {
             second = now;
             callsThisSecond.clear();
@@ -168,19 +168,19 @@ public final class Oracle {
                 .collect(Collectors.joining(", "));
     }
 
-    /** Checks the rules after a step. */
-    public void look() {
+    /** Checks the invariants after a step. */
+    public void checkStep() {
         for (Machine machine : machines) {
             if (writes(World.EAST, machine) && writes(World.WEST, machine)) {
                 found("I1", "two writers: " + world.guests(machine).map(Guest::toString).toList());
             }
         }
-        if (agenda.micros() >= nextSample) {
-            nextSample = agenda.micros() + 5 * EventQueue.SECOND;
-            loss.look();
+        if (events.micros() >= nextSample) {
+            nextSample = events.micros() + 5 * EventQueue.SECOND;
+            loss.checkStep();
         }
         if (world.disksWereRemade()) {
-            machines.forEach(disks::look);
+            machines.forEach(disks::checkStep);
         }
         for (DrbdResource resource : world.resources().values()) {
             if (!resource.olderStart().isEmpty()) {
@@ -199,7 +199,7 @@ public final class Oracle {
         }
     }
 
-    /** Whether a user is to blame that the guest lives: by a start, or by a wrong confirmation. */
+    /** Whether a user caused this guest to run, by starting it or by a false confirmation. */
     private boolean isExcused(Guest guest) {
         return writes.excused(guest) || ownerships.wasConfirmedOff(guest);
     }
@@ -221,9 +221,8 @@ public final class Oracle {
                                     disk.replicas()
                                             .forEach(
                                                     replica ->
-                                                            story.tell(
-                                                                    "state", replica::detailed)));
-            story.tell("ORACLE", () -> rule + ": " + what);
+                                                            trace.log("state", replica::detailed)));
+            trace.log("ORACLE", () -> rule + ": " + what);
         }
     }
 }

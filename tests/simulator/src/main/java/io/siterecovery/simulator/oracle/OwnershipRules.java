@@ -1,9 +1,9 @@
 package io.siterecovery.simulator.oracle;
 
-import io.siterecovery.failover.core.ownership.Holder;
+import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.failover.core.ownership.Ownership.HistoryEntry;
 import io.siterecovery.failover.core.ownership.Ownership.Lock;
-import io.siterecovery.failover.core.ownership.Ownership.Past;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.world.ApiServer.Change;
@@ -60,13 +60,14 @@ final class OwnershipRules {
     }
 
     /**
-     * Whether a user confirmed that the guest was off, and it was alive when its group was granted.
+     * Whether a user confirmed that the guest was off although it was running when ownership was
+     * transferred.
      */
     boolean wasConfirmedOff(Guest guest) {
         return confirmedOff.contains(guest);
     }
 
-    /** The time when the group last got a holder. */
+    /** When the group last got an active site. */
     long heldSince(Group group) {
         return heldSince.getOrDefault(group, 0L);
     }
@@ -81,7 +82,7 @@ final class OwnershipRules {
         }
         if (change.now() == null) {
             if (!change.author().human()) {
-                found.accept("Close", "the ownership of " + group.get() + " was deleted");
+                found.accept("Close", "the GroupOwnership of " + group.get() + " was deleted");
             }
             return;
         }
@@ -98,31 +99,36 @@ final class OwnershipRules {
     }
 
     private void holder(Group group, Ownership before, Ownership next) {
-        if (before.holder().equals(next.holder())) {
+        if (before.owner().equals(next.owner())) {
             followed(group, before, next);
             return;
         }
-        switch (next.holder()) {
-            case Holder.Unclaimed() -> {
+        switch (next.owner()) {
+            case Owner.Unclaimed() -> {
                 // The record of a group that a user has deleted keeps only its history.
                 if (!truth.users().hasReset(group) || truth.isDefined(group)) {
-                    found.accept("Close", group + " was " + before.holder() + " and is unclaimed");
+                    found.accept(
+                            "Close",
+                            group + " was " + before.owner() + " and now has no active site");
                 }
             }
-            case Holder.Moving(var from, _) -> {
+            case Owner.Moving(var from, _) -> {
                 boolean leftBetween =
-                        before.holder() instanceof Holder.Moving(var was, _)
+                        before.owner() instanceof Owner.Moving(var was, _)
                                 && was.equals(from)
                                 && isEmergency(next);
-                if (!before.holder().isAt(from) && !leftBetween) {
-                    found.accept("Close", "closed " + group + ", which was " + before.holder());
+                if (!before.owner().isAt(from) && !leftBetween) {
+                    found.accept(
+                            "Close", "started fencing " + group + ", which was " + before.owner());
                 }
             }
-            case Holder.At(var at) -> {
+            case Owner.At(var at) -> {
                 heldSince.put(group, now.getAsLong());
-                if (before.holder() instanceof Holder.At) {
-                    found.accept("Close", group + " moved without Close to " + at);
-                } else if (before.holder() instanceof Holder.Moving(var from, var to)
+                if (before.owner() instanceof Owner.At) {
+                    found.accept(
+                            "Close",
+                            group + " was transferred to " + at + " without fencing the source");
+                } else if (before.owner() instanceof Owner.Moving(var from, var to)
                         && to.equals(at)) {
                     granted(group, went(group, next), next, from.name(), to.name());
                 }
@@ -130,14 +136,14 @@ final class OwnershipRules {
         }
     }
 
-    /** VMs that were left behind are granted separately, under the same rules as the others. */
+    /** VMs that were not recovered are transferred separately, under the same rules. */
     private void followed(Group group, Ownership before, Ownership next) {
-        if (!(next.holder() instanceof Holder.At(var at)) || next.lock().isEmpty()) {
+        if (!(next.owner() instanceof Owner.At(var at)) || next.lock().isEmpty()) {
             return;
         }
         List<Machine> followers =
                 went(group, next).stream()
-                        .filter(m -> before.leftBehind().contains(m.name()))
+                        .filter(m -> before.notRecovered().contains(m.name()))
                         .filter(m -> truth.isMember(group, m))
                         .toList();
         Stream.of(World.EAST, World.WEST)
@@ -155,10 +161,14 @@ final class OwnershipRules {
     }
 
     private List<Machine> went(Group group, Ownership next) {
-        return members(group).stream().filter(m -> !next.leftBehind().contains(m.name())).toList();
+        return members(group).stream()
+                .filter(m -> !next.notRecovered().contains(m.name()))
+                .toList();
     }
 
-    /** At Grant, no VM at the source can write, and the target has all data. */
+    /**
+     * When ownership is transferred, no VM at the source can write, and the target has all data.
+     */
     private void granted(Group group, List<Machine> machines, String from, String to) {
         boolean excused = writes.disturbed(group, from);
         for (Machine machine : machines) {
@@ -168,10 +178,23 @@ final class OwnershipRules {
                     .map(Guest::toString)
                     .findFirst()
                     .ifPresent(
-                            g -> found.accept("I1", "granted to " + to + " while " + g + " lives"));
+                            g ->
+                                    found.accept(
+                                            "I1",
+                                            "ownership was transferred to "
+                                                    + to
+                                                    + " while "
+                                                    + g
+                                                    + " is running"));
             if (truth.isMember(group, machine)
                     && !truth.listed(from, group.namespace(), machine.name())) {
-                found.accept("Fence", "granted to " + to + " while " + machine + " is not fenced");
+                found.accept(
+                        "Fence",
+                        "ownership was transferred to "
+                                + to
+                                + " while "
+                                + machine
+                                + " is not fenced");
             }
             if (!excused) {
                 complete(machine, to);
@@ -202,8 +225,8 @@ final class OwnershipRules {
     }
 
     /**
-     * At Grant in an emergency, no VM at the source can write, unless a user has wrongly confirmed
-     * that and the Failover records the override. The target's disks are good.
+     * When ownership is transferred in an emergency, the target's disks are usable. No VM at the
+     * source can write, unless a user falsely confirmed that and the Failover records the override.
      */
     private void grantedInEmergency(
             Group group, List<Machine> machines, Ownership next, String from, String to) {
@@ -221,7 +244,13 @@ final class OwnershipRules {
             if (confirmed && recorded) {
                 alive.ifPresent(confirmedOff::add);
             } else if (alive.filter(Guest::canWrite).isPresent()) {
-                found.accept("I1", "granted to " + to + " while " + alive.get() + " can write");
+                found.accept(
+                        "I1",
+                        "ownership was transferred to "
+                                + to
+                                + " while "
+                                + alive.get()
+                                + " can write");
             }
             if (!writes.disturbed(group, from)) {
                 upToDate(machine, to);
@@ -232,23 +261,34 @@ final class OwnershipRules {
 
     private void upToDate(Machine machine, String to) {
         for (String claim : machine.claims()) {
-            if (truth.toldDisk(machine, claim).replicas().stream()
+            if (truth.knownDisk(machine, claim).replicas().stream()
                     .filter(r -> r.site().equals(to))
                     .noneMatch(r -> r.upToDateSince(now.getAsLong() - STILL_BELIEVED))) {
-                found.accept("I7", "granted to " + to + ", no disk of " + machine + " is good");
+                found.accept(
+                        "I7",
+                        "ownership was transferred to "
+                                + to
+                                + " without a usable disk for "
+                                + machine);
             }
         }
     }
 
     private void complete(Machine machine, String to) {
         for (String claim : machine.claims()) {
-            DrbdResource resource = truth.toldDisk(machine, claim);
+            DrbdResource resource = truth.knownDisk(machine, claim);
             if (resource.replicas().stream()
                     .filter(r -> r.site().equals(to))
                     .noneMatch(Replica::complete)) {
                 List<String> all = resource.replicas().stream().map(Replica::described).toList();
                 found.accept(
-                        "I7", "granted to " + to + " which lacks data of " + machine + ": " + all);
+                        "I7",
+                        "ownership was transferred to "
+                                + to
+                                + ", which is missing data of "
+                                + machine
+                                + ": "
+                                + all);
             }
         }
     }
@@ -271,7 +311,7 @@ final class OwnershipRules {
                                         group
                                                 + " was taken from "
                                                 + f.key()
-                                                + ", which still runs"));
+                                                + ", which is still in progress"));
         if (next.lock().isEmpty()) {
             return;
         }
@@ -279,7 +319,7 @@ final class OwnershipRules {
         failover(change, taken)
                 .filter(f -> f.at("spec", "dryRun").asBoolean())
                 .ifPresent(f -> found.accept("I11", f.key() + " is a dry run and locked " + group));
-        Optional<Past> own =
+        Optional<HistoryEntry> own =
                 next.history().stream().filter(p -> p.uid().equals(taken.uid())).findFirst();
         boolean twice =
                 own.isPresent()
@@ -289,7 +329,7 @@ final class OwnershipRules {
                                                 p.origin().equals(own.get().origin())
                                                         && p.name().equals(own.get().name()));
         if (twice) {
-            found.accept("Twice", own.get().shown() + " is carried out a second time");
+            found.accept("Twice", own.get().displayName() + " ran a second time");
         }
     }
 

@@ -22,8 +22,8 @@ final class ProgressRules {
     /** A write may take effect this long after it was decided. */
     private static final long LAST_LATE_WRITE = 65 * EventQueue.SECOND;
 
-    /** A failover that has ended releases the lock by then, also if a site is silent. */
-    private static final long LETS_GO = 30 * EventQueue.SECOND;
+    /** A finished failover releases the lock within this time, even if a site is unreachable. */
+    private static final long LOCK_RELEASE_DEADLINE = 30 * EventQueue.SECOND;
 
     private final World world;
     private final StoredState truth;
@@ -71,8 +71,8 @@ final class ProgressRules {
             begun.putIfAbsent(now.uid(), time.getAsLong());
         }
         boolean byItself = change.before() == null && change.key().name().startsWith("auto-");
-        if (byItself && world.deaf() > LAST_LATE_WRITE) {
-            found.accept("Brake", change.key() + " was ordered while neither site was heard of");
+        if (byItself && world.bothSitesUnreachableFor() > LAST_LATE_WRITE) {
+            found.accept("Brake", change.key() + " was started while both sites were unreachable");
         }
 
         String state = now.text("status", "state");
@@ -93,21 +93,21 @@ final class ProgressRules {
         }
     }
 
-    /** I14: work that remains at a silent site does not prevent an emergency. */
+    /** I14: unfinished work at an unreachable site does not block an emergency failover. */
     private void lockedOut(Stored failover) {
         String message = failover.text("status", "message");
         if (failover.text("spec", "failoverType").equals("emergency")
                 && message.startsWith("Failed to acquire failover lock")) {
             ended.entrySet().stream()
                     .filter(e -> message.contains("failover-controller-" + e.getKey() + " "))
-                    .filter(e -> time.getAsLong() - e.getValue() > LETS_GO)
+                    .filter(e -> time.getAsLong() - e.getValue() > LOCK_RELEASE_DEADLINE)
                     .findFirst()
                     .ifPresent(
                             _ ->
                                     found.accept(
                                             "I14",
                                             failover.key()
-                                                    + " met a lock left behind: "
+                                                    + " was blocked by a stale lock: "
                                                     + message));
         }
     }
@@ -119,7 +119,7 @@ final class ProgressRules {
                 .findFirst();
     }
 
-    /** Each VM has been started at the target since it was granted. */
+    /** Each VM has been started at the target since ownership was transferred. */
     private void completed(Change change, Stored failover) {
         String target = failover.text("status", "targetCluster");
         Optional<Group> group = group(change, failover);
@@ -127,7 +127,8 @@ final class ProgressRules {
             return;
         }
         if (!truth.heldAt(group.get(), target)) {
-            found.accept("Done", change.key() + " is Completed, but not held by " + target);
+            found.accept(
+                    "Done", change.key() + " is Completed, but the active site is not " + target);
         }
         for (Machine machine : group.get().machines()) {
             boolean ran =
@@ -145,7 +146,9 @@ final class ProgressRules {
         }
     }
 
-    /** A VM without a claim at the target may stay off, but only if the status says so. */
+    /**
+     * A VM without a fencing token at the target may stay off, but only if the status reports it.
+     */
     private boolean isNamedAsUnmarked(Stored failover, Machine machine, String site) {
         return truth.users().hasUnmarked(machine)
                 && failover.text("status", "message").contains(machine.name() + ": ")
@@ -156,8 +159,8 @@ final class ProgressRules {
     }
 
     /**
-     * Whether the VM was defined there when the failover began. If a user has deleted or created it
-     * since, the status names it as left behind, and the other VMs do not wait for it.
+     * Whether the VM existed there when the failover began. If a user has since deleted or
+     * recreated it, the status lists it as not recovered, and the other VMs do not wait for it.
      */
     private boolean wasDefined(Machine machine, String site, long begun) {
         return !truth.users().hasUnmarked(machine)

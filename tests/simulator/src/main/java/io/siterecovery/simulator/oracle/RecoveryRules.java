@@ -33,15 +33,15 @@ final class RecoveryRules {
      * @param began when the Failover that has the lock was created; the present if there is none
      */
     void check(Group group, Ownership before, Ownership next, long began) {
-        String site = next.holder().home().map(ClusterId::name).orElse("");
+        String site = next.owner().home().map(ClusterId::name).orElse("");
         for (Machine machine : group.machines()) {
             boolean added =
-                    next.leftBehind().contains(machine.name())
-                            && !before.leftBehind().contains(machine.name());
+                    next.notRecovered().contains(machine.name())
+                            && !before.notRecovered().contains(machine.name());
             if (added && !hasCause(machine, site, began - STALE)) {
                 found.accept(
                         "Left",
-                        "%s is listed as not recovered at %s, but nothing keeps it from running"
+                        "%s is listed as not recovered at %s, but nothing prevents it from running"
                                 .formatted(machine, site));
             }
         }

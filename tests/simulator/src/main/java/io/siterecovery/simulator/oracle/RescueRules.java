@@ -22,28 +22,30 @@ import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Rescue: if a site is off and a user orders its groups to the other site by force, each VM that
- * can run there starts soon, even if other members of its group have faults.
+ * Rescue: if a site is down and a user forces its groups to fail over, every recoverable VM starts
+ * promptly, even if other members of its group have faults.
  *
- * <p>This is checked only while no other fault is active, against the true state of the world and
- * not against the facts that the control plane has.
+ * <p>This is checked only while no other fault is active. It uses the simulation's true state, not
+ * the control plane's view.
  */
 public final class RescueRules {
 
-    /** Time for a refused order, the next order, the proof and the start. */
+    /** Time for a rejected request, a retry, verifying replication and starting the VM. */
     private static final long SOON = 90 * EventQueue.SECOND;
 
-    /** Time from Grant until a VM is started: a few calls to a site that answers. */
+    /**
+     * Time from the transfer of ownership until a VM is started: a few calls to a reachable site.
+     */
     private static final long AT_ONCE = 4 * EventQueue.SECOND;
 
     /** The interval of probes after a failure, and the deadline of one. */
     private static final long NEXT_PROBE = 3 * EventQueue.SECOND;
 
     /**
-     * An API server that answered is called again after ten seconds. Until then the control plane
-     * may assume that it still answers.
+     * A reachable API server is probed again after ten seconds. Until then the control plane may
+     * assume that it is still reachable.
      */
-    private static final long TO_FALL_SILENT = 15 * EventQueue.SECOND;
+    private static final long TIME_TO_DETECT_OUTAGE = 15 * EventQueue.SECOND;
 
     private static final String NOT_NOTICED = "DRBD has not noticed the loss yet";
     private static final String STARTING_UP = "a node with its data is starting up";
@@ -54,13 +56,13 @@ public final class RescueRules {
     private final World world;
     private final StoredState truth;
     private final LongSupplier time;
-    private final RunTrace story;
+    private final RunTrace trace;
     private final BiConsumer<String, String> found;
     private final Map<Machine, Long> able = new HashMap<>();
     private final Map<Machine, Long> granted = new HashMap<>();
     private final Map<Machine, String> told = new HashMap<>();
     private final Map<Group, List<String>> edits = new HashMap<>();
-    private final Map<Group, Boolean> rehearsed = new HashMap<>();
+    private final Map<Group, Boolean> dryRunPassed = new HashMap<>();
     private String target = "";
     private long began;
     private boolean wasCalm;
@@ -69,12 +71,12 @@ public final class RescueRules {
             World world,
             StoredState truth,
             LongSupplier time,
-            RunTrace story,
+            RunTrace trace,
             BiConsumer<String, String> found) {
         this.world = world;
         this.truth = truth;
         this.time = time;
-        this.story = story;
+        this.trace = trace;
         this.found = found;
     }
 
@@ -82,12 +84,12 @@ public final class RescueRules {
      * From now on, all VMs that can run at the remaining site must run there.
      *
      * @param lostAt when the other site was lost
-     * @param calm whether no other fault occurred before, so that each group was seen running
+     * @param calm whether no other fault occurred earlier, so that each group was observed running
      */
     public void begin(String site, long lostAt, boolean calm) {
         target = site;
         granted.clear();
-        began = Math.max(time.getAsLong(), lostAt + TO_FALL_SILENT);
+        began = Math.max(time.getAsLong(), lostAt + TIME_TO_DETECT_OUTAGE);
         wasCalm = calm;
     }
 
@@ -100,7 +102,7 @@ public final class RescueRules {
         edits.put(group, members);
     }
 
-    /** A user has deleted a claim that a VM of the group uses: a stop of the VM loses its disk. */
+    /** A user has deleted a PVC that is in use, so stopping the VM would destroy its disk. */
     public void deleted(Group group, Machine machine, String claim) {
         if (!truth.isMember(group, machine) || !machineRuns(machine)) {
             return;
@@ -113,7 +115,8 @@ public final class RescueRules {
                                         status.contains("PVC " + claim)
                                                 && status.contains("is being deleted"));
         if (!told) {
-            found.accept("Deletion", group + " does not tell that " + claim + " is being deleted");
+            found.accept(
+                    "Deletion", group + " does not report that PVC " + claim + " is being deleted");
         }
     }
 
@@ -122,8 +125,8 @@ public final class RescueRules {
     }
 
     /**
-     * At the end, each object of the group has the text that users wrote last. If the text is
-     * contested or invalid, it stays as the user typed it.
+     * At the end, each object of the group has the spec that users wrote last. A conflicting or
+     * invalid spec stays as the user wrote it.
      */
     public void check() {
         edits.forEach(
@@ -137,7 +140,7 @@ public final class RescueRules {
                                         d ->
                                                 found.accept(
                                                         "Edit",
-                                                        "%s on %s lists %s, and people wrote %s last"
+                                                        "%s on %s lists %s, but users last wrote %s"
                                                                 .formatted(
                                                                         d.key(),
                                                                         d.uid(),
@@ -150,7 +153,7 @@ public final class RescueRules {
                 && definition.at("status").toString().contains("Contested");
     }
 
-    /** A later text of a user takes precedence, at whichever site it was written. */
+    /** A user's later edit takes precedence, whichever site it was made at. */
     private void listed(Change change) {
         Stored now = change.now();
         if (now == null
@@ -166,7 +169,7 @@ public final class RescueRules {
                 .ifPresent(group -> edits.put(group, StoredState.names(now)));
     }
 
-    /** One order is enough: it may take its time, but must not give up on VMs that can run. */
+    /** One request must be enough: it may be slow, but must not give up on recoverable VMs. */
     void landed(Change change) {
         listed(change);
         Stored now = change.now();
@@ -194,24 +197,24 @@ public final class RescueRules {
     private void ended(Group group, Stored order) {
         boolean failed = order.text("status", "state").equals("Failed");
         if (order.at("spec", "dryRun").asBoolean()) {
-            rehearsed.put(group, !failed);
+            dryRunPassed.put(group, !failed);
             return;
         }
-        boolean promised = rehearsed.getOrDefault(group, false);
-        rehearsed.remove(group);
+        boolean promised = dryRunPassed.getOrDefault(group, false);
+        dryRunPassed.remove(group);
         if (failed && promised) {
             found.accept(
                     "DryRun",
-                    "nothing was found against it, but %s %s"
+                    "the dry run passed, but %s failed: %s"
                             .formatted(order.key().name(), order.text("status", "message")));
         }
-        // An earlier operation may still be ending. The operator orders again after it.
+        // An earlier operation may still be finishing. The operator retries afterwards.
         boolean busy =
                 truth.ownership(group)
                         .flatMap(Ownership::lock)
                         .filter(lock -> !lock.uid().equals(order.uid()))
                         .isPresent();
-        // An API server that answers again counts as silent until its next probe.
+        // An API server that has recovered counts as unreachable until its next probe.
         boolean unprobed =
                 order.text("status", "operation", "refusalReason").equals("ApiOnlyDown")
                         && world.hasOutageEndedWithin(NEXT_PROBE);
@@ -225,7 +228,7 @@ public final class RescueRules {
     private void refused(Machine machine, Stored order) {
         found.accept(
                 "Refused",
-                "%s could run on %s, but %s %s"
+                "%s could run on %s, but %s failed: %s"
                         .formatted(
                                 machine,
                                 target,
@@ -236,19 +239,19 @@ public final class RescueRules {
     /**
      * Checks all VMs from time to time.
      *
-     * @return whether all VMs run that can
+     * @return whether every recoverable VM is running
      */
-    public boolean look() {
+    public boolean checkStep() {
         boolean all = true;
         for (Group group : world.layout().groups()) {
             for (Machine machine : group.machines()) {
-                all &= look(group, machine);
+                all &= checkStep(group, machine);
             }
         }
         return all;
     }
 
-    private boolean look(Group group, Machine machine) {
+    private boolean checkStep(Group group, Machine machine) {
         if (runs(machine)) {
             able.remove(machine);
             return true;
@@ -257,7 +260,7 @@ public final class RescueRules {
         if (obstacle.isPresent()) {
             able.remove(machine);
             if (!obstacle.get().equals(told.put(machine, obstacle.get()))) {
-                story.tell("oracle", () -> machine + " stays behind: " + obstacle.get());
+                trace.log("oracle", () -> machine + " cannot be recovered: " + obstacle.get());
             }
             return !PASSING.contains(obstacle.get());
         }
@@ -265,8 +268,8 @@ public final class RescueRules {
         if (time.getAsLong() - since > SOON) {
             found.accept(
                     "Rescue",
-                    "%s could run on %s and does not: %s"
-                            .formatted(machine, target, lastWord(group)));
+                    "%s could run on %s but is not running: %s"
+                            .formatted(machine, target, lastStatusMessage(group)));
         }
         if (truth.heldAt(group, target)) {
             startsAtOnce(group, machine, since);
@@ -274,7 +277,7 @@ public final class RescueRules {
         return false;
     }
 
-    /** A silent site must not delay VMs whose group was granted to this site. */
+    /** An unreachable site must not delay VMs once this site owns their group. */
     private void startsAtOnce(Group group, Machine machine, long ableSince) {
         if (truth.isLeftBehind(group, machine)) {
             granted.remove(machine);
@@ -286,7 +289,7 @@ public final class RescueRules {
                 && world.kubeVirt(target).guest(machine).isEmpty()) {
             found.accept(
                     "Prompt",
-                    "%s was granted to %s %d s ago, and %s is not told to start"
+                    "%s was transferred to %s %d s ago, but %s has not been started"
                             .formatted(
                                     group,
                                     target,
@@ -316,25 +319,25 @@ public final class RescueRules {
             return Optional.of("its group was deleted");
         }
         if (truth.hasNoValidSpec(group)) {
-            return Optional.of("no valid text of its group was ever copied");
+            return Optional.of("no valid spec of its group was ever synced");
         }
         if (lockedBefore(group)) {
-            return Optional.of("an earlier operation has to end first");
+            return Optional.of("an earlier operation must finish first");
         }
         if (truth.unclaimed(group) && !wasCalm) {
-            return Optional.of("it was never known where its group runs");
+            return Optional.of("the active site of its group was never known");
         }
         Optional<String> alive = aliveElsewhere(group);
         if (alive.isPresent()) {
             return alive;
         }
         if (world.guests(machine).anyMatch(g -> g.isStubborn() && !g.isOff())) {
-            return Optional.of("a guest of it does not shut down");
+            return Optional.of("one of its guests is not shutting down");
         }
         // The VMI of this name remains until the host is back, or until Kubernetes is told that the
         // host is off.
         if (world.kubeVirt(target).guest(machine).filter(Guest::isOff).isPresent()) {
-            return Optional.of("it died there with its host");
+            return Optional.of("its host failed while it was running there");
         }
         return undefined(machine).or(() -> oldClaims(machine)).or(() -> disks(machine));
     }
@@ -356,14 +359,14 @@ public final class RescueRules {
                 .isPresent();
     }
 
-    /** VMs at a site that is cut off cannot be stopped, so their group must not move. */
+    /** VMs at an isolated site cannot be stopped, so their group must not fail over. */
     private Optional<String> aliveElsewhere(Group group) {
         return group.machines().stream()
                 .flatMap(world::guests)
                 .filter(g -> !g.site().equals(target) && !g.isOff())
                 .filter(g -> !world.hears(g.site()) || g.isStubborn())
                 .findFirst()
-                .map(g -> g + " lives");
+                .map(g -> g + " is still running");
     }
 
     private Optional<String> undefined(Machine machine) {
@@ -376,7 +379,7 @@ public final class RescueRules {
                                                         ResourceKind.PERSISTENT_VOLUME_CLAIM,
                                                         machine,
                                                         claim));
-        return defined ? Optional.empty() : Optional.of("not all of it is defined there");
+        return defined ? Optional.empty() : Optional.of("some of its resources are missing there");
     }
 
     private boolean isThere(ResourceKind kind, Machine machine, String name) {
@@ -386,7 +389,7 @@ public final class RescueRules {
                 .isPresent();
     }
 
-    /** VMs that were created again too late to be copied. */
+    /** VMs that were recreated too late to be synced. */
     private Optional<String> oldClaims(Machine machine) {
         return machine.claims().stream()
                 .filter(
@@ -395,7 +398,7 @@ public final class RescueRules {
                                         .filter(v -> v.equals(world.disk(machine, claim).name()))
                                         .isEmpty())
                 .findFirst()
-                .map(claim -> "claim " + claim + " does not lead to its disk there");
+                .map(claim -> "PVC " + claim + " does not refer to its disk there");
     }
 
     /** One node with good replicas of all its disks is enough. */
@@ -406,7 +409,7 @@ public final class RescueRules {
             return Optional.of(NOT_NOTICED);
         }
         if (disks.stream().anyMatch(DrbdResource::isApart)) {
-            return Optional.of("its disks have gone two ways");
+            return Optional.of("its disks have diverged");
         }
         List<String> nodes =
                 world.layout().nodes(target).stream()
@@ -450,16 +453,16 @@ public final class RescueRules {
                 .filter(m -> fault(group, m).isEmpty())
                 .filter(m -> world.kubeVirt(target).guest(m).filter(Guest::isReady).isEmpty())
                 .findFirst()
-                .map(m -> "it comes after " + m);
+                .map(m -> "it starts after " + m);
     }
 
-    private String lastWord(Group group) {
+    private String lastStatusMessage(Group group) {
         return world.at(World.QUORUM)
                 .list(ResourceKind.FAILOVER, "dr-" + group.deployment())
                 .filter(f -> f.text("spec", "protectionGroup").equals(group.name()))
                 .max((a, b) -> Long.compare(made(a), made(b)))
                 .map(f -> f.key().name() + " " + f.text("status", "message"))
-                .orElse("it was not ordered");
+                .orElse("no failover was requested");
     }
 
     private static long made(Stored failover) {

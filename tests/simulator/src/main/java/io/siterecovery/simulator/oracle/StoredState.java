@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.events.Topics;
 import io.siterecovery.events.cluster.PersistentVolumeClaimFact;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.ownership.Holder;
+import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.view.Ownerships;
 import io.siterecovery.model.ApiGroups;
@@ -53,22 +53,22 @@ final class StoredState {
     }
 
     boolean heldAt(Group group, String site) {
-        return ownership(group).filter(o -> o.holder().isAt(new ClusterId(site))).isPresent();
+        return ownership(group).filter(o -> o.owner().isAt(new ClusterId(site))).isPresent();
     }
 
     /**
-     * Whether the group moved without the VM, for a cause that {@link RecoveryRules} has checked.
-     * It may then start at neither site.
+     * Whether the group failed over without the VM, for a cause that {@link RecoveryRules} has
+     * checked. The VM may then start at neither site.
      */
     boolean isLeftBehind(Group group, String vm) {
-        return ownership(group).filter(o -> o.leftBehind().contains(vm)).isPresent();
+        return ownership(group).filter(o -> o.notRecovered().contains(vm)).isPresent();
     }
 
     boolean unclaimed(Group group) {
-        return ownership(group).map(o -> o.holder() instanceof Holder.Unclaimed).orElse(true);
+        return ownership(group).map(o -> o.owner() instanceof Owner.Unclaimed).orElse(true);
     }
 
-    /** Whether the VM did not move with its group, and has been held stopped since. */
+    /** Whether the VM was not recovered, and has stayed stopped since. */
     boolean isLeftBehind(Group group, Machine machine) {
         return isLeftBehind(group, machine.name());
     }
@@ -85,7 +85,7 @@ final class StoredState {
      * Whether a user listed a VM that the site of its group does not have, and that the control
      * plane never managed. If it were stopped here, it would run at neither site.
      */
-    boolean standsOnlyAt(String site, Machine machine) {
+    boolean existsOnlyAt(String site, Machine machine) {
         return (users.hasUnmarked(machine) || users.hasUnlisted(machine))
                 && world.at(site)
                         .get(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name())
@@ -104,10 +104,10 @@ final class StoredState {
     }
 
     /**
-     * The disk of a VM that its deployment knows. A disk that was created again while its site was
-     * silent does not count.
+     * The VM's disk as its deployment knows it. Ignores a disk that was recreated while its site
+     * was unreachable.
      */
-    DrbdResource toldDisk(Machine machine, String claim) {
+    DrbdResource knownDisk(Machine machine, String claim) {
         DrbdResource disk = world.disk(machine, claim);
         return !world.disksWereRemade() || world.wasVisible(disk) || isTold(machine, disk.name())
                 ? disk
@@ -145,6 +145,11 @@ final class StoredState {
         return definitions(group).stream()
                         .anyMatch(d -> !users.isMadeByControlPlane(d) && !d.deleting())
                 || !users.hasReset(group);
+    }
+
+    /** Whether a user has removed the VM from its group, or has deleted the whole group. */
+    boolean isReleased(Group group, Machine machine) {
+        return hasLeft(group, machine) || (users.hasReset(group) && definitions(group).isEmpty());
     }
 
     List<Stored> definitions(Group group) {

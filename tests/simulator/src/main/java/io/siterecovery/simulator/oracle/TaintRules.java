@@ -37,7 +37,7 @@ final class TaintRules {
     private final LongSupplier now;
     private final BiConsumer<String, String> found;
 
-    /** When each VM got its claim. Until then other deployments treat it as unprotected. */
+    /** When each VM got its fencing token. Until then other deployments treat it as unprotected. */
     private final Map<String, Long> claimedAt = new HashMap<>();
 
     TaintRules(World world, StoredState truth, LongSupplier now, BiConsumer<String, String> found) {
@@ -63,7 +63,7 @@ final class TaintRules {
             return;
         }
         if (before == null || now == null || !rest(before).equals(rest(now))) {
-            found.accept("I5", who + " changed more of " + node + " than DRBD's taint");
+            found.accept("I5", who + " changed more than the DRBD taint on " + node);
             return;
         }
         Set<String> refusals = new TreeSet<>();
@@ -72,15 +72,15 @@ final class TaintRules {
             if (harmed.isEmpty()) {
                 return;
             }
-            refusals.add(failover.key().name() + " has it on record, but " + harmed.get());
+            refusals.add(failover.key().name() + " recorded the removal, but " + harmed.get());
         }
         found.accept(
                 "I5",
                 who
-                        + " opened "
+                        + " untainted "
                         + node
                         + ": "
-                        + (refusals.isEmpty() ? "no Failover has that on record" : refusals));
+                        + (refusals.isEmpty() ? "no Failover recorded the removal" : refusals));
     }
 
     private void noteClaim(Change change) {
@@ -93,7 +93,7 @@ final class TaintRules {
     }
 
     /**
-     * Whether the change only permits the node's agent to open the node. Rule I1 checks the
+     * Whether the change only allows the node's agent to untaint the node. I1 checks the
      * consequences.
      */
     private static boolean released(Stored before, Stored now) {
@@ -149,7 +149,7 @@ final class TaintRules {
                 .toList();
     }
 
-    /** VMs on the node that must not be passed over; empty if there are none. */
+    /** VMs on the node that must not be overridden; empty if there are none. */
     private Optional<String> harmed(Stored failover, String deployment, Change change) {
         List<String> despite = texts(failover, "despite");
         boolean forced = failover.at("spec", "force").asBoolean();
@@ -166,7 +166,7 @@ final class TaintRules {
             boolean mine = ours(of, deployment) && named(of).equals(own);
             boolean passedOver = ours(of, deployment) && forced && despite.contains(named(of));
             if (!mine && !passedOver && isKnown(guest, of, deployment)) {
-                return Optional.of(guest + " is there");
+                return Optional.of(guest + " is on the node");
             }
         }
         return Optional.empty();
@@ -193,8 +193,8 @@ final class TaintRules {
     }
 
     /**
-     * Whether the last list showed that the VM belongs to a group. Its own deployment also knows
-     * that without a claim, for example if the VM was just created again.
+     * Whether the last list showed that the VM belongs to a group. Its own deployment knows that
+     * even without a fencing token, for example if the VM was just recreated.
      */
     private boolean isKnown(Guest guest, Group group, String deployment) {
         ObjectKey vm =

@@ -23,16 +23,15 @@ import java.util.function.BooleanSupplier;
  */
 public final class TestFailoverRules {
 
-    private static final long LONGEST_AFTER_RETURN = 5 * EventQueue.SECOND;
+    private static final long MAX_AFTER_RETURN = 5 * EventQueue.SECOND;
 
     /**
-     * Longest pause of writes for a snapshot that the control plane has ordered: guests report
-     * errors after 30 s.
+     * Maximum time that writes may be suspended for a snapshot. Guests report errors after 30 s.
      */
-    private static final long LONGEST = 26 * EventQueue.SECOND;
+    private static final long MAX = 26 * EventQueue.SECOND;
 
     private final World world;
-    private final EventQueue agenda;
+    private final EventQueue events;
     private final BooleanSupplier isAtWork;
     private final BiConsumer<String, String> found;
     private final Set<String> production;
@@ -46,11 +45,11 @@ public final class TestFailoverRules {
 
     public TestFailoverRules(
             World world,
-            EventQueue agenda,
+            EventQueue events,
             BooleanSupplier isAtWork,
             BiConsumer<String, String> found) {
         this.world = world;
-        this.agenda = agenda;
+        this.events = events;
         this.isAtWork = isAtWork;
         this.found = found;
         this.production = Set.copyOf(world.resources().keySet());
@@ -60,12 +59,12 @@ public final class TestFailoverRules {
     /** Notes a call of an instance. */
     public void called() {
         if (backSince < 0) {
-            backSince = agenda.micros();
+            backSince = events.micros();
         }
     }
 
     /** Checks the world after a step. */
-    public void look() {
+    public void checkStep() {
         if (!isAtWork.getAsBoolean()) {
             backSince = -1;
         }
@@ -75,10 +74,12 @@ public final class TestFailoverRules {
                 frozenSince.remove(name);
                 continue;
             }
-            long since = frozenSince.computeIfAbsent(name, _ -> agenda.micros());
-            long limit = since < backSince ? LONGEST_AFTER_RETURN : LONGEST;
-            if (backSince >= 0 && agenda.micros() - Math.max(since, backSince) > limit) {
-                found.accept("Frozen", name + " takes no writes, and an instance is at work");
+            long since = frozenSince.computeIfAbsent(name, _ -> events.micros());
+            long limit = since < backSince ? MAX_AFTER_RETURN : MAX;
+            if (backSince >= 0 && events.micros() - Math.max(since, backSince) > limit) {
+                found.accept(
+                        "Frozen",
+                        name + " is not accepting writes although an instance is running");
             }
         }
     }

@@ -48,7 +48,7 @@ final class UserActions {
         return madeByControlPlane.contains(object.uid());
     }
 
-    /** Whether a user has ever written a list of the group's VMs without this one. */
+    /** Whether a user has ever removed this VM from its group's list. */
     boolean hasUnlisted(Machine machine) {
         return unlisted.contains(machine);
     }

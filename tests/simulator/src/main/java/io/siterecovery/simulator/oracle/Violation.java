@@ -1,7 +1,7 @@
 package io.siterecovery.simulator.oracle;
 
 /**
- * A broken invariant.
+ * A violated invariant.
  *
  * @param rule the invariant's name
  */

@@ -1,9 +1,9 @@
 package io.siterecovery.simulator.oracle;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.siterecovery.failover.core.ownership.Claim;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.ownership.Holder;
+import io.siterecovery.failover.core.ownership.FencingToken;
+import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
@@ -34,8 +34,8 @@ final class WriteRules {
     private final StoredState truth;
     private final LongSupplier now;
     private final BiConsumer<String, String> found;
-    private final Map<Group, Map<Long, Holder>> holders = new HashMap<>();
-    private final Map<String, Claim> highest = new HashMap<>();
+    private final Map<Group, Map<Long, Owner>> holders = new HashMap<>();
+    private final Map<String, FencingToken> highest = new HashMap<>();
     private final Map<String, Long> wishedStopped = new HashMap<>();
     private final Set<String> everFenced = new HashSet<>();
     private final Map<Group, Set<String>> disturbed = new HashMap<>();
@@ -90,7 +90,7 @@ final class WriteRules {
         boolean ran = change.before() != null && !halted(change.before());
         boolean runs = !halted(change.now());
         if (change.author().human() && runs && !ran) {
-            startedByPeople(site, group.get(), change);
+            startedByUser(site, group.get(), change);
         }
         if (!change.author().ours()) {
             return;
@@ -115,19 +115,21 @@ final class WriteRules {
     }
 
     /**
-     * I4: a write with an older claim never reaches an object that has a newer one. If users
-     * deleted both the group's record and every mark of the newest claim, no object shows that
-     * claim any more. A copy that is off does no harm: the next instance removes it.
+     * I4: a write with an older fencing token never reaches an object that has a newer one. The
+     * exception is when users have deleted both the GroupOwnership and every copy of the newest
+     * token. A stopped copy of a VM is then harmless, and the next instance removes it.
      */
     private void claims(Group group, Change change) {
         Stored now = change.now();
-        Optional<Claim> written =
-                now == null ? Optional.empty() : Claim.parse(now.annotation(ApiGroups.CLAIM));
+        Optional<FencingToken> written =
+                now == null
+                        ? Optional.empty()
+                        : FencingToken.parse(now.annotation(ApiGroups.CLAIM));
         if (written.isEmpty()) {
             return;
         }
         String place = change.server().name() + "/" + change.key();
-        Claim before = highest.get(place);
+        FencingToken before = highest.get(place);
         if (before != null
                 && !(change.before() == null && now != null && halted(now))
                 && before.isHigherThan(written.get())
@@ -148,11 +150,8 @@ final class WriteRules {
         }
     }
 
-    /**
-     * Whether no other VM of the group has a mark of this claim, because this VM was the last with
-     * one.
-     */
-    private boolean isForgotten(Group group, Change change, Claim claim) {
+    /** Whether this VM was the last one in the group to carry this fencing token. */
+    private boolean isForgotten(Group group, Change change, FencingToken claim) {
         Stream<Stored> marked =
                 group.machines().stream()
                         .flatMap(
@@ -167,28 +166,25 @@ final class WriteRules {
                                                                                 m.name())
                                                                         .stream()));
         return Stream.concat(marked, Stream.ofNullable(change.before()))
-                .flatMap(vm -> Claim.parse(vm.annotation(ApiGroups.CLAIM)).stream())
+                .flatMap(vm -> FencingToken.parse(vm.annotation(ApiGroups.CLAIM)).stream())
                 .allMatch(claim::isHigherThan);
     }
 
-    /**
-     * VMs are started only at the site that holds the group, or at one that the group's Close has
-     * not reached yet.
-     */
+    /** VMs are started only at the active site, or at a source that fencing has not reached yet. */
     private void started(String site, Group group, Optional<Ownership> ownership, Change change) {
         boolean may =
                 ownership
                         .map(
                                 o ->
-                                        switch (o.holder()) {
-                                            case Holder.At(var at) ->
+                                        switch (o.owner()) {
+                                            case Owner.At(var at) ->
                                                     at.name().equals(site)
-                                                            && !o.leftBehind()
+                                                            && !o.notRecovered()
                                                                     .contains(change.key().name());
-                                            case Holder.Moving(var from, _) ->
+                                            case Owner.Moving(var from, _) ->
                                                     from.name().equals(site)
                                                             && claimed(change).epoch() < o.epoch();
-                                            case Holder.Unclaimed() -> false;
+                                            case Owner.Unclaimed() -> false;
                                         })
                         .orElse(false);
         if (!may) {
@@ -202,32 +198,31 @@ final class WriteRules {
                             + " while "
                             + group
                             + " is "
-                            + ownership.map(Ownership::holder));
+                            + ownership.map(Ownership::owner));
         }
     }
 
-    private static Claim claimed(Change change) {
+    private static FencingToken claimed(Change change) {
         Stored now = change.now();
         return (now == null
-                        ? Optional.<Claim>empty()
-                        : Claim.parse(now.annotation(ApiGroups.CLAIM)))
-                .orElse(new Claim("", "", Long.MAX_VALUE, 0));
+                        ? Optional.<FencingToken>empty()
+                        : FencingToken.parse(now.annotation(ApiGroups.CLAIM)))
+                .orElse(new FencingToken("", "", Long.MAX_VALUE, 0));
     }
 
     /**
-     * The control plane stops no VM at the site that holds the group, unless the group's desired
-     * state requires it.
+     * The control plane stops VMs at the active site only if the group's desired state requires it.
      */
     private void stopped(String site, Group group, Optional<Ownership> ownership, Change change) {
         Long wished = wishedStopped.get(group.name());
         boolean wish = wished != null && now.getAsLong() - wished < STALE;
-        // The group has a new holder since the claim was stamped, and its claim has not arrived
-        // there yet.
+        // The active site has changed since the token was written, and the new token has not
+        // arrived there yet.
         boolean heldHere =
-                ownership.filter(o -> o.holder().isAt(new ClusterId(site))).isPresent()
+                ownership.filter(o -> o.owner().isAt(new ClusterId(site))).isPresent()
                         && !truth.isLeftBehind(group, change.key().name())
                         && heldUnder(group, claimed(change), site);
-        boolean unclaimed = ownership.map(o -> o.holder() instanceof Holder.Unclaimed).orElse(true);
+        boolean unclaimed = ownership.map(o -> o.owner() instanceof Owner.Unclaimed).orElse(true);
         if (unclaimed || (heldHere && !wish)) {
             found.accept(
                     "Close",
@@ -239,20 +234,20 @@ final class WriteRules {
                             + " while "
                             + group
                             + " is "
-                            + ownership.map(Ownership::holder));
+                            + ownership.map(Ownership::owner));
         }
     }
 
-    private boolean heldUnder(Group group, Claim claim, String site) {
-        Map<Long, Holder> known = holders.getOrDefault(group, Map.of());
-        Holder then = known.get(claim.epoch());
+    private boolean heldUnder(Group group, FencingToken claim, String site) {
+        Map<Long, Owner> known = holders.getOrDefault(group, Map.of());
+        Owner then = known.get(claim.epoch());
         return then == null || then.isAt(new ClusterId(site));
     }
 
-    /** Users may start VMs that are not fenced. The fence must refuse the start of all others. */
-    private void startedByPeople(String site, Group group, Change change) {
+    /** Users may start VMs that are not fenced. The fence must reject all other starts. */
+    private void startedByUser(String site, Group group, Change change) {
         Optional<Ownership> ownership = truth.ownership(group);
-        if (ownership.filter(o -> o.holder().isAt(new ClusterId(site))).isPresent()) {
+        if (ownership.filter(o -> o.owner().isAt(new ClusterId(site))).isPresent()) {
             return;
         }
         String place = site + "/" + change.key();
@@ -264,7 +259,7 @@ final class WriteRules {
         } else {
             found.accept(
                     "Fence",
-                    change.author().who() + " could start " + change.key() + " on " + site);
+                    change.author().who() + " was able to start " + change.key() + " on " + site);
         }
     }
 
@@ -297,14 +292,16 @@ final class WriteRules {
                                             site,
                                             change,
                                             e.getKey(),
-                                            Claim.parse(e.getValue().asText()));
+                                            FencingToken.parse(e.getValue().asText()));
                                 }
                             });
         }
     }
 
-    /** Only where the group is held, or where its Close has not arrived yet. */
-    private void unlisted(String site, Change change, String vm, Optional<Claim> under) {
+    /**
+     * A VM is unfenced only at the active site, or at a source that fencing has not reached yet.
+     */
+    private void unlisted(String site, Change change, String vm, Optional<FencingToken> under) {
         Optional<Group> group = truth.groupOf(change.key().namespace(), vm);
         if (group.isEmpty()) {
             return;
@@ -317,14 +314,14 @@ final class WriteRules {
             found.accept(
                     "I1",
                     change.author().who()
-                            + " opened the fence of "
+                            + " unfenced "
                             + vm
                             + " on "
                             + site
                             + " while "
                             + group.get()
                             + " is "
-                            + truth.ownership(group.get()).map(Ownership::holder));
+                            + truth.ownership(group.get()).map(Ownership::owner));
         }
         everFenced.remove(place(site, change.key().namespace(), vm));
     }
@@ -333,7 +330,7 @@ final class WriteRules {
     private boolean leftAndGone(String site, Group group, String namespace, String vm) {
         return group.machines().stream()
                         .filter(machine -> machine.name().equals(vm))
-                        .anyMatch(machine -> truth.hasLeft(group, machine))
+                        .anyMatch(machine -> truth.isReleased(group, machine))
                 && world.at(site).get(ResourceKind.VIRTUAL_MACHINE, namespace, vm).isEmpty();
     }
 
@@ -345,12 +342,12 @@ final class WriteRules {
         return truth.ownership(group)
                 .filter(
                         o ->
-                                o.holder() instanceof Holder.Moving(var from, _)
+                                o.owner() instanceof Owner.Moving(var from, _)
                                         && from.name().equals(site))
                 .isPresent();
     }
 
-    /** Close ends the effect of what users did before it. */
+    /** Fencing the source cancels the effect of earlier user actions. */
     private void closed(Change change) {
         Stored now = change.now();
         if (now == null && change.author().human()) {
@@ -363,21 +360,20 @@ final class WriteRules {
                     .ifPresent(
                             group ->
                                     holders.computeIfAbsent(group, g -> new HashMap<>())
-                                            .put(is.epoch(), is.holder()));
+                                            .put(is.epoch(), is.owner()));
         }
         if (change.now() != null
-                && StoredState.read(change.now()).holder() instanceof Holder.Moving
+                && StoredState.read(change.now()).owner() instanceof Owner.Moving
                 && (change.before() == null
-                        || !(StoredState.read(change.before()).holder()
-                                instanceof Holder.Moving))) {
+                        || !(StoredState.read(change.before()).owner() instanceof Owner.Moving))) {
             truth.groupOwned(change.key().namespace(), change.key().name())
                     .ifPresent(disturbed::remove);
         }
     }
 
     /**
-     * Whether users have started VMs of the group there since Close, without a fence that could
-     * refuse it.
+     * Whether users have started the group's VMs there since fencing began, with no fence to reject
+     * it.
      */
     boolean disturbed(Group group, String site) {
         return disturbed.getOrDefault(group, Set.of()).contains(site);
@@ -385,7 +381,7 @@ final class WriteRules {
 
     /** Whether a user started the VM at a site without a fence. */
     boolean excused(Guest guest) {
-        return guest.startedByPeople()
+        return guest.startedByUser()
                 && unpreventable.contains(
                         place(guest.site(), guest.machine().namespace(), guest.machine().name()));
     }

@@ -1,4 +1,4 @@
-/** The invariants, checked against the true state of the model world. */
+/** The invariants, checked against the simulation's true state. */
 @NullMarked
 package io.siterecovery.simulator.oracle;
 

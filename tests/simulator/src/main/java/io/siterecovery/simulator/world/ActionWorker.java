@@ -50,9 +50,9 @@ public final class ActionWorker {
 
     private final World world;
     private final Agent agent;
-    private final EventQueue agenda;
-    private final RandomSource dice;
-    private final RunTrace story;
+    private final EventQueue events;
+    private final RandomSource random;
+    private final RunTrace trace;
     private final Map<String, ActionHistory> histories = new HashMap<>();
     private final Map<String, DrbdActionResult> results = new HashMap<>();
     private final Set<String> busy = new HashSet<>();
@@ -60,12 +60,12 @@ public final class ActionWorker {
     private Consumer<Accepted> accepted = _ -> {};
     private int faultsLeft;
 
-    ActionWorker(World world, Agent agent, EventQueue agenda, RandomSource dice, RunTrace story) {
+    ActionWorker(World world, Agent agent, EventQueue events, RandomSource random, RunTrace trace) {
         this.world = world;
         this.agent = agent;
-        this.agenda = agenda;
-        this.dice = dice;
-        this.story = story;
+        this.events = events;
+        this.random = random;
+        this.trace = trace;
     }
 
     public void whenAccepted(Consumer<Accepted> listener) {
@@ -86,7 +86,7 @@ public final class ActionWorker {
     }
 
     private boolean faultStrikes(double chance) {
-        boolean strikes = faultsLeft > 0 && dice.chance(chance);
+        boolean strikes = faultsLeft > 0 && random.chance(chance);
         faultsLeft -= strikes ? 1 : 0;
         return strikes;
     }
@@ -97,7 +97,7 @@ public final class ActionWorker {
                 () -> {
                     if (topic.at(topic.end() - 1).data() instanceof DrbdActionRequest request
                             && request.node().equals(agent.node())) {
-                        delays().forEach(delay -> agenda.after(delay, () -> receive(request)));
+                        delays().forEach(delay -> events.after(delay, () -> receive(request)));
                     }
                 });
     }
@@ -106,12 +106,12 @@ public final class ActionWorker {
      * When each copy of a request arrives. The latest ones arrive after a lost site has returned.
      */
     private List<Long> delays() {
-        long soon = dice.around(5 * EventQueue.MILLI);
+        long soon = random.around(5 * EventQueue.MILLI);
         if (!faultStrikes(0.5)) {
             return List.of(soon);
         }
-        long late = dice.between(1, dice.of(List.of(5, 20, 120))) * EventQueue.SECOND;
-        return dice.of(List.of(List.of(), List.of(late), List.of(soon, late)));
+        long late = random.between(1, random.of(List.of(5, 20, 120))) * EventQueue.SECOND;
+        return random.of(List.of(List.of(), List.of(late), List.of(soon, late)));
     }
 
     /**
@@ -135,7 +135,7 @@ public final class ActionWorker {
     /** The state of a resource as the agent reads it before an action. */
     public Optional<DrbdResourceState> state(String resource) {
         return replica(resource)
-                .map(r -> ReplicaReport.of(r, agent.incarnation(), agenda.now(), null));
+                .map(r -> ReplicaReport.of(r, agent.incarnation(), events.now(), null));
     }
 
     private Optional<Replica> replica(String resource) {
@@ -152,7 +152,7 @@ public final class ActionWorker {
             return;
         }
         ActionHistory history = histories.getOrDefault(resource, ActionHistory.EMPTY);
-        histories.put(resource, history.with(request, agenda.now()));
+        histories.put(resource, history.with(request, events.now()));
         Optional<ActionGuard.Refusal> refusal = refusal(request, history);
         if (refusal.isPresent()) {
             if (!history.contains(request.id())) {
@@ -162,7 +162,7 @@ public final class ActionWorker {
         }
         Optional<Replica> replica = replica(resource);
         Optional<Replica> peer = replica.flatMap(r -> peer(r, request.peer()));
-        story.tell(
+        trace.log(
                 "agent",
                 () ->
                         agent.node()
@@ -182,7 +182,7 @@ public final class ActionWorker {
                 new ActionGuard.Local(
                         agent.node(),
                         agent.incarnation(),
-                        agenda.now(),
+                        events.now(),
                         state(request.resource()),
                         world.groupOf(request.resource())
                                 .map(g -> new ActionGuard.Owner(g.deployment(), g.namespace())),
@@ -248,7 +248,7 @@ public final class ActionWorker {
                             retry(
                                     request,
                                     () -> drbd.secondary(replica),
-                                    agenda.micros() + DEMOTION_TIMEOUT,
+                                    events.micros() + DEMOTION_TIMEOUT,
                                     () -> {}));
         } else {
             finish(request, false);
@@ -265,7 +265,7 @@ public final class ActionWorker {
                             retry(
                                     request,
                                     replica.to(peer)::connected,
-                                    agenda.micros() + CONNECTION_TIMEOUT,
+                                    events.micros() + CONNECTION_TIMEOUT,
                                     () -> drbd.disconnect(replica, peer)));
         } else {
             finish(request, false);
@@ -274,11 +274,11 @@ public final class ActionWorker {
 
     private void secondHalf(Runnable commands) {
         if (faultStrikes(0.3)) {
-            story.tell("agent", () -> agent.node() + " dies in the middle of an action");
+            trace.log("agent", () -> agent.node() + " crashes in the middle of an action");
             agent.stop();
-            agenda.after(dice.between(1, 5) * EventQueue.SECOND, this::restart);
+            events.after(random.between(1, 5) * EventQueue.SECOND, this::restart);
         } else {
-            later(dice.between(10, MAX_PAUSE_MILLIS) * EventQueue.MILLI, commands);
+            later(random.between(10, MAX_PAUSE_MILLIS) * EventQueue.MILLI, commands);
         }
     }
 
@@ -294,7 +294,7 @@ public final class ActionWorker {
             DrbdActionRequest request, BooleanSupplier done, long deadline, Runnable giveUp) {
         if (done.getAsBoolean()) {
             finish(request, true);
-        } else if (agenda.micros() > deadline) {
+        } else if (events.micros() > deadline) {
             giveUp.run();
             finish(request, false);
         } else {
@@ -306,7 +306,7 @@ public final class ActionWorker {
     /** Continues only if the agent has not ended meanwhile. */
     private void later(long micros, Runnable step) {
         String incarnation = agent.incarnation();
-        agenda.after(
+        events.after(
                 micros,
                 () -> {
                     if (agent.alive() && agent.incarnation().equals(incarnation)) {
@@ -328,7 +328,7 @@ public final class ActionWorker {
         if (last != null && last.id().equals(request.id()) && last.outcome().is(outcome)) {
             return;
         }
-        story.tell(
+        trace.log(
                 "agent",
                 () ->
                         "%s: %s on %s is %s: %s"
@@ -341,7 +341,7 @@ public final class ActionWorker {
         results.put(
                 request.resource(),
                 new DrbdActionResult(
-                        request.id(), request.action(), Word.of(outcome), message, agenda.now()));
+                        request.id(), request.action(), Word.of(outcome), message, events.now()));
         replica(request.resource()).ifPresent(r -> agent.changed(r.resource));
     }
 }

@@ -12,10 +12,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes that a cluster refuses: those that Site Recovery's admission policies forbid one
- * second after their installation, and those that the schema of a GroupOwnership forbids. This
- * class models the effect of the policies. Their text is tested on the sandbox and on a real API
- * server.
+ * Rejects the writes that a real cluster would: those that Site Recovery's admission policies
+ * forbid, from one second after their installation, and those that violate the GroupOwnership
+ * schema. Only the effect of the policies is modeled. The policies themselves are tested on the
+ * sandbox and on a real API server.
  */
 public final class Admission {
 
@@ -24,12 +24,12 @@ public final class Admission {
     private static final String GUARD = "site-recovery-fence-guard-";
 
     private final ApiServer server;
-    private final EventQueue agenda;
+    private final EventQueue events;
     private final boolean served;
 
-    Admission(ApiServer server, EventQueue agenda, boolean served) {
+    Admission(ApiServer server, EventQueue events, boolean served) {
         this.server = server;
-        this.agenda = agenda;
+        this.events = events;
         this.served = served;
     }
 
@@ -105,7 +105,7 @@ public final class Admission {
 
     private boolean bound(Stored policy) {
         return server.get(ResourceKind.ADMISSION_POLICY_BINDING, "", policy.key().name())
-                .filter(b -> madeAt(b) + TAKES_EFFECT <= agenda.micros())
+                .filter(b -> madeAt(b) + TAKES_EFFECT <= events.micros())
                 .isPresent();
     }
 
@@ -138,7 +138,7 @@ public final class Admission {
                 now.path("instance").path("term").asLong()
                         < before.path("instance").path("term").asLong();
         if (is < was || (moved && is == was) || termBack) {
-            throw new KubernetesFailure(Reason.INVALID, 422, "epoch or term goes back");
+            throw new KubernetesFailure(Reason.INVALID, 422, "epoch and term must not decrease");
         }
     }
 

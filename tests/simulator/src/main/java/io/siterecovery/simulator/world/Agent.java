@@ -18,8 +18,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of one node's agent: full states after changes, polled figures, a heartbeat each
- * second, and a new incarnation after each start.
+ * Simulates one node's agent. It publishes the full state after each change, polled statistics, and
+ * a heartbeat every second. Each start begins a new incarnation.
  */
 public final class Agent {
 
@@ -36,12 +36,12 @@ public final class Agent {
     private final String topic;
     private final Collection<DrbdResource> resources;
     private final Broker broker;
-    private final EventQueue agenda;
-    private final RandomSource dice;
+    private final EventQueue events;
+    private final RandomSource random;
     private final Map<String, DrbdResourceState> told = new TreeMap<>();
     private final Set<String> changed = new TreeSet<>();
     private final Set<String> majoritySeen = new TreeSet<>();
-    private final SyncNotes synced = new SyncNotes();
+    private final SyncTimestamps synced = new SyncTimestamps();
     private final ActionWorker actions;
     private boolean alive;
     private boolean lost;
@@ -69,16 +69,16 @@ public final class Agent {
             World world,
             String node,
             String siteId,
-            EventQueue agenda,
-            RandomSource dice,
-            RunTrace story) {
+            EventQueue events,
+            RandomSource random,
+            RunTrace trace) {
         this.node = node;
         this.topic = Topics.siteDrbd(siteId);
         this.resources = world.resources().values();
         this.broker = world.broker();
-        this.agenda = agenda;
-        this.dice = dice;
-        this.actions = new ActionWorker(world, this, agenda, dice.fork(), story);
+        this.events = events;
+        this.random = random;
+        this.actions = new ActionWorker(world, this, events, random.fork(), trace);
         actions.follow(broker.topic(Topics.siteActions(siteId)));
     }
 
@@ -132,9 +132,9 @@ public final class Agent {
         actions.restarted();
         resources.stream().filter(r -> r.isOn(node)).forEach(r -> changed.add(r.name()));
         int mine = incarnation;
-        agenda.after(dice.between(1, 50) * EventQueue.MILLI, () -> dump(mine));
-        agenda.after(dice.between(0, BEAT), () -> beat(mine));
-        agenda.after(dice.between(0, POLL), () -> poll(mine));
+        events.after(random.between(1, 50) * EventQueue.MILLI, () -> dump(mine));
+        events.after(random.between(0, BEAT), () -> beat(mine));
+        events.after(random.between(0, POLL), () -> poll(mine));
     }
 
     public void stop() {
@@ -150,8 +150,8 @@ public final class Agent {
         if (complete && !publishing) {
             publishing = true;
             int mine = incarnation;
-            agenda.after(
-                    dice.around(3 * EventQueue.MILLI),
+            events.after(
+                    random.around(3 * EventQueue.MILLI),
                     () -> {
                         publishing = false;
                         if (is(mine)) {
@@ -184,9 +184,9 @@ public final class Agent {
 
     private void tell(DrbdResource resource) {
         Replica replica = resource.on(node);
-        synced.look(replica, agenda.now());
+        synced.observe(replica, events.now());
         DrbdResourceState state =
-                ReplicaReport.of(replica, incarnation(), agenda.now(), quorumWithoutPeer(replica))
+                ReplicaReport.of(replica, incarnation(), events.now(), quorumWithoutPeer(replica))
                         .withLastAction(actions.lastAction(resource.name()));
         DrbdResourceState before = told.put(resource.name(), state);
         if (before != null && ReplicaReport.same(before, state)) {
@@ -195,7 +195,7 @@ public final class Agent {
         sequence++;
         int mine = incarnation;
         long number = sequence;
-        unsettled.add(agenda.micros());
+        unsettled.add(events.micros());
         send(
                 mine,
                 node + "/" + resource.name(),
@@ -203,22 +203,22 @@ public final class Agent {
                 () -> {
                     unsettled.poll();
                     acknowledged = number;
-                    beatForChanges(mine);
+                    heartbeatForChanges(mine);
                 });
         if (before != null && before.role().is(Role.PRIMARY) && !state.role().is(Role.PRIMARY)) {
-            pollUntilQuiet(mine, resource, agenda.micros() + 10 * EventQueue.SECOND);
+            pollUntilQuiet(mine, resource, events.micros() + 10 * EventQueue.SECOND);
         }
     }
 
     private void pollUntilQuiet(int mine, DrbdResource resource, long until) {
-        agenda.after(
+        events.after(
                 POLL_AFTER_DEMOTION,
                 () -> {
                     if (is(mine)) {
                         tell(resource);
                         boolean busy =
                                 resource.on(node).links.stream().anyMatch(l -> l.inFlight > 0);
-                        if (busy && agenda.micros() < until) {
+                        if (busy && events.micros() < until) {
                             pollUntilQuiet(mine, resource, until);
                         }
                     }
@@ -230,36 +230,36 @@ public final class Agent {
             if (complete) {
                 resources.stream().filter(r -> r.isOn(node)).forEach(this::tell);
             }
-            agenda.after(POLL, () -> poll(mine));
+            events.after(POLL, () -> poll(mine));
         }
     }
 
     private void beat(int mine) {
         if (is(mine)) {
             beat();
-            agenda.after(BEAT, () -> beat(mine));
+            events.after(BEAT, () -> beat(mine));
         }
     }
 
     private void beat() {
         Long oldest = unsettled.peek();
-        if (beatOnTheWay || (oldest != null && oldest < agenda.micros() - BEHIND)) {
+        if (beatOnTheWay || (oldest != null && oldest < events.micros() - BEHIND)) {
             return;
         }
         if (oldest == null) {
             settledOffset = acknowledgedOffset;
         }
         beatOnTheWay = true;
-        lastBeat = agenda.micros();
+        lastBeat = events.micros();
         beaten = acknowledged;
         int mine = incarnation;
-        AgentBeat beat =
+        AgentBeat heartbeat =
                 new AgentBeat(
                         node,
                         incarnation(),
                         acknowledged,
                         complete && acknowledged >= dumped,
-                        agenda.now(),
+                        events.now(),
                         Map.of(),
                         settledOffset,
                         module ? "Following" : "NoKernelModule",
@@ -269,21 +269,21 @@ public final class Agent {
         send(
                 mine,
                 node,
-                beat,
+                heartbeat,
                 () -> {
                     beatOnTheWay = false;
-                    beatForChanges(mine);
+                    heartbeatForChanges(mine);
                 });
     }
 
     /** Sends a heartbeat that acknowledges all changes, unless one did so already. */
-    private void beatForChanges(int mine) {
+    private void heartbeatForChanges(int mine) {
         if (beaten == acknowledged || beatOnTheWay || beatPlanned || !unsettled.isEmpty()) {
             return;
         }
         beatPlanned = true;
-        agenda.after(
-                lastBeat + BEATS_APART - agenda.micros(),
+        events.after(
+                lastBeat + BEATS_APART - events.micros(),
                 () -> {
                     if (is(mine)) {
                         beatPlanned = false;
@@ -299,10 +299,10 @@ public final class Agent {
      * given to Kafka's client.
      */
     private void send(int mine, String key, Record data, Runnable acknowledgement) {
-        long arrival = agenda.micros() + broker.lag(dice);
+        long arrival = events.micros() + broker.lag(random);
         lastArrival = Math.max(lastArrival, arrival);
-        agenda.after(
-                lastArrival - agenda.micros(),
+        events.after(
+                lastArrival - events.micros(),
                 () -> broker.whenThere(() -> append(mine, key, data, acknowledgement)));
     }
 
@@ -311,9 +311,9 @@ public final class Agent {
             return;
         }
         long offset = broker.append(topic, key, data, Map.of());
-        lastAnswer = Math.max(lastAnswer, agenda.micros() + dice.around(EventQueue.MILLI));
-        agenda.after(
-                lastAnswer - agenda.micros(),
+        lastAnswer = Math.max(lastAnswer, events.micros() + random.around(EventQueue.MILLI));
+        events.after(
+                lastAnswer - events.micros(),
                 () -> {
                     if (is(mine)) {
                         long before = acknowledgedOffset == null ? -1 : acknowledgedOffset;

@@ -45,7 +45,7 @@ public final class ApiServer {
 
     private final String name;
     private final String siteId;
-    private final EventQueue agenda;
+    private final EventQueue events;
     private final Admission admission;
     private final TreeMap<ObjectKey, Stored> objects = new TreeMap<>();
     private final List<Consumer<Change>> listeners = new ArrayList<>();
@@ -56,11 +56,11 @@ public final class ApiServer {
     /**
      * @param siteId first characters of the UID of kube-system
      */
-    ApiServer(String name, String siteId, EventQueue agenda, boolean servesAdmissionPolicies) {
+    ApiServer(String name, String siteId, EventQueue events, boolean servesAdmissionPolicies) {
         this.name = name;
         this.siteId = siteId;
-        this.agenda = agenda;
-        this.admission = new Admission(this, agenda, servesAdmissionPolicies);
+        this.events = events;
+        this.admission = new Admission(this, events, servesAdmissionPolicies);
     }
 
     public String name() {
@@ -118,7 +118,8 @@ public final class ApiServer {
         String namespace = meta.path("namespace").asText("");
         ObjectKey key = new ObjectKey(kind, namespace, meta.path("name").asText());
         if (kind.equals(ResourceKind.ADMISSION_POLICY) && !admission.served()) {
-            throw new KubernetesFailure(Reason.NOT_FOUND, 404, "the server does not serve that");
+            throw new KubernetesFailure(
+                    Reason.NOT_FOUND, 404, "the server does not serve this kind");
         }
         if (objects.containsKey(key)) {
             throw new KubernetesFailure(Reason.ALREADY_EXISTS, 409, key + " already exists");
@@ -128,7 +129,7 @@ public final class ApiServer {
         }
         admission.check(author, key, null, tree);
         meta.put("uid", name + "-" + ++uids);
-        meta.put("creationTimestamp", agenda.now().truncatedTo(ChronoUnit.SECONDS).toString());
+        meta.put("creationTimestamp", events.now().truncatedTo(ChronoUnit.SECONDS).toString());
         meta.put("generation", 1);
         return store(author, key, null, tree);
     }
@@ -175,7 +176,8 @@ public final class ApiServer {
      */
     public void deleteUnchanged(Author author, ObjectKey key, String resourceVersion) {
         if (!existing(key).at("metadata", "resourceVersion").asText().equals(resourceVersion)) {
-            throw new KubernetesFailure(Reason.CONFLICT, 409, "another resourceVersion");
+            throw new KubernetesFailure(
+                    Reason.CONFLICT, 409, "resourceVersion precondition failed");
         }
         delete(author, key, null);
     }
@@ -184,7 +186,7 @@ public final class ApiServer {
         answer(author);
         Stored before = existing(key);
         if (uid != null && !uid.equals(before.uid())) {
-            throw new KubernetesFailure(Reason.CONFLICT, 409, "another uid");
+            throw new KubernetesFailure(Reason.CONFLICT, 409, "UID precondition failed");
         }
         admission.check(author, key, before.tree(), null);
         if (before.at("metadata", "finalizers").isEmpty()) {
@@ -194,7 +196,7 @@ public final class ApiServer {
             ((ObjectNode) tree.get("metadata"))
                     .put(
                             "deletionTimestamp",
-                            agenda.now().truncatedTo(ChronoUnit.SECONDS).toString());
+                            events.now().truncatedTo(ChronoUnit.SECONDS).toString());
             store(author, key, before, tree);
         }
     }

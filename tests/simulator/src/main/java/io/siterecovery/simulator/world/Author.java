@@ -7,7 +7,7 @@ package io.siterecovery.simulator.world;
  * @param who name in the trace: {@code cp1}, {@code git}, {@code kubevirt}
  * @param deployment owner of the credential; empty for other users
  * @param ours whether the control plane writes
- * @param human whether people or their tools write
+ * @param human whether a user or a user's tool writes
  */
 public record Author(String user, String who, String deployment, boolean ours, boolean human) {
 

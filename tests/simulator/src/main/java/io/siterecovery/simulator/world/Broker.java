@@ -52,14 +52,14 @@ public final class Broker {
         }
     }
 
-    private final EventQueue agenda;
+    private final EventQueue events;
     private final Map<String, Topic> topics = new TreeMap<>();
     private final List<Runnable> whenBack = new ArrayList<>();
     private boolean away;
     private double slow;
 
-    Broker(EventQueue agenda) {
-        this.agenda = agenda;
+    Broker(EventQueue events) {
+        this.events = events;
     }
 
     public Topic topic(String name) {
@@ -84,10 +84,10 @@ public final class Broker {
         slow = share;
     }
 
-    long lag(RandomSource dice) {
-        return dice.chance(slow)
-                ? dice.between(100, 4000) * EventQueue.MILLI
-                : dice.around(EventQueue.MILLI);
+    long lag(RandomSource random) {
+        return random.chance(slow)
+                ? random.between(100, 4000) * EventQueue.MILLI
+                : random.around(EventQueue.MILLI);
     }
 
     /** Runs the task at once, or as soon as the broker is back. */
@@ -102,7 +102,7 @@ public final class Broker {
     public long append(
             String topic, String key, @Nullable Record data, Map<String, String> headers) {
         Topic to = topic(topic);
-        ReceivedEvent event = new ReceivedEvent(topic, key, to.end(), agenda.now(), data, headers);
+        ReceivedEvent event = new ReceivedEvent(topic, key, to.end(), events.now(), data, headers);
         to.records.add(event);
         to.latest.put(key, event);
         List.copyOf(to.waiting).forEach(Runnable::run);

@@ -8,19 +8,19 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
- * The commands of {@code drbdsetup} for one resource, with their traps. Those that can fail return
- * whether they succeeded.
+ * The {@code drbdsetup} commands for one resource, including their pitfalls. Those that can fail
+ * return whether they succeeded.
  */
 public final class DrbdCommands {
 
     private final DrbdResource resource;
     private final DrbdConnections connections;
-    private final EventQueue agenda;
+    private final EventQueue events;
 
-    DrbdCommands(DrbdResource resource, DrbdConnections connections, EventQueue agenda) {
+    DrbdCommands(DrbdResource resource, DrbdConnections connections, EventQueue events) {
         this.connections = connections;
         this.resource = resource;
-        this.agenda = agenda;
+        this.events = events;
     }
 
     /** {@code primary --force}. It accepts any disk, even an Inconsistent one. */
@@ -96,7 +96,9 @@ public final class DrbdCommands {
         return true;
     }
 
-    /** What an administrator does who knows the true state, and keeps the data of this site. */
+    /**
+     * Repairs the resource as an administrator who knows the true state, keeping this site's data.
+     */
     public void repair(String activeSite) {
         resource.primaries().toList().forEach(this::secondary);
         for (Link link : resource.links().filter(Link::isStale).toList()) {
@@ -128,7 +130,7 @@ public final class DrbdCommands {
         Link back = link.peer.to(link.owner);
         replicating(link, ReplicationState.VERIFY_S, back, ReplicationState.VERIFY_T);
         int epoch = link.epoch;
-        agenda.after(
+        events.after(
                 micros,
                 () -> {
                     if (link.epoch == epoch && link.verifies()) {

@@ -18,19 +18,19 @@ final class DrbdConnections {
     static final int MAX_TIMEOUT_MILLIS = 20_000;
 
     private final DrbdResource resource;
-    private final EventQueue agenda;
-    private final RandomSource dice;
+    private final EventQueue events;
+    private final RandomSource random;
     private final BiPredicate<String, String> sitesReachOneAnother;
     private String unapprovedDiscard = "";
 
     DrbdConnections(
             DrbdResource resource,
-            EventQueue agenda,
-            RandomSource dice,
+            EventQueue events,
+            RandomSource random,
             BiPredicate<String, String> sitesReachOneAnother) {
         this.resource = resource;
-        this.agenda = agenda;
-        this.dice = dice;
+        this.events = events;
+        this.random = random;
         this.sitesReachOneAnother = sitesReachOneAnother;
     }
 
@@ -72,8 +72,8 @@ final class DrbdConnections {
             return;
         }
         long deadline =
-                agenda.micros()
-                        + dice.between(MIN_TIMEOUT_MILLIS, MAX_TIMEOUT_MILLIS) * EventQueue.MILLI;
+                events.micros()
+                        + random.between(MIN_TIMEOUT_MILLIS, MAX_TIMEOUT_MILLIS) * EventQueue.MILLI;
         for (Link link : links) {
             if (link.peer.up) {
                 link.remember();
@@ -81,8 +81,8 @@ final class DrbdConnections {
             link.dead = true;
             link.deadline = deadline;
         }
-        agenda.after(
-                deadline - agenda.micros(),
+        events.after(
+                deadline - events.micros(),
                 () ->
                         breakOff(
                                 links.stream()
@@ -94,7 +94,7 @@ final class DrbdConnections {
     private void revive(Link link) {
         link.dead = false;
         if (link.unsent > 0 && link.established()) {
-            link.peer.content = Math.max(link.peer.content, link.owner.content);
+            link.peer.catchUpWith(link.owner);
         }
         link.unsent = 0;
         resource.touched(link.owner);
@@ -139,7 +139,7 @@ final class DrbdConnections {
         }
         replica.connected()
                 .filter(link -> link.live() && link.established() && !link.peer.diskless)
-                .forEach(link -> replica.content = Math.max(replica.content, link.peer.content));
+                .forEach(link -> replica.catchUpWith(link.peer));
     }
 
     /** Sets the disk state after the loss of a peer. */
@@ -156,12 +156,12 @@ final class DrbdConnections {
                                         replica.connected()
                                                 .anyMatch(c -> c.live() && c.peer.sees(l.peer)));
         if (writerSeenByAPeer) {
-            replica.worsens(DiskState.OUTDATED, agenda.micros());
+            replica.worsens(DiskState.OUTDATED, events.micros());
         } else if (!replica.quorum
                 && replica.upToDate()
                 && resource.has(Quirk.HESITATES)
                 && replica.primariesAround().findAny().isEmpty()) {
-            replica.worsens(DiskState.CONSISTENT, agenda.micros());
+            replica.worsens(DiskState.CONSISTENT, events.micros());
         }
     }
 
@@ -221,7 +221,7 @@ final class DrbdConnections {
             unapprovedDiscard = loser.described() + ", approved up to " + approved.getAsLong();
         }
         loser.generations = new ArrayList<>(link.peer.generations);
-        loser.worsens(DiskState.INCONSISTENT, agenda.micros());
+        loser.worsens(DiskState.INCONSISTENT, events.micros());
         leaveDivergedPeers(loser);
     }
 
@@ -270,13 +270,13 @@ final class DrbdConnections {
         if (source.owner.quorum && source.owner.disk != DiskState.INCONSISTENT) {
             source.owner.disk = DiskState.UP_TO_DATE;
         }
-        target.owner.worsens(DiskState.INCONSISTENT, agenda.micros());
+        target.owner.worsens(DiskState.INCONSISTENT, events.micros());
         finishLater(source, target, source.epoch);
     }
 
     private void finishLater(Link source, Link target, int epoch) {
-        agenda.after(
-                dice.around(3 * EventQueue.SECOND),
+        events.after(
+                random.around(3 * EventQueue.SECOND),
                 () -> {
                     if (source.epoch != epoch
                             || source.replication != ReplicationState.SYNC_SOURCE) {
@@ -315,6 +315,22 @@ final class DrbdConnections {
                     .forEach(l -> l.outOfSync = 1);
         }
         resource.touched(target.owner);
+        resyncInconsistentPeers(target.owner);
+    }
+
+    /**
+     * A disk whose resync was interrupted is resynced once a connected peer becomes UpToDate, as
+     * DRBD's {@code drbd_try_to_get_resynced} does.
+     */
+    private void resyncInconsistentPeers(Replica source) {
+        for (Link link : source.connected().filter(l -> l.live() && l.carriesData()).toList()) {
+            Replica peer = link.peer;
+            if (peer.disk == DiskState.INCONSISTENT
+                    && peer.connected().allMatch(Link::established)) {
+                resync(link, link.back());
+                resource.touched(peer);
+            }
+        }
     }
 
     /** Writes that were made during the sync arrived over every connection. */
@@ -322,7 +338,7 @@ final class DrbdConnections {
         Link source = target.peer.to(target.owner);
         source.outOfSync = 0;
         target.outOfSync = 0;
-        target.owner.content = Math.max(target.owner.content, source.owner.content);
+        target.owner.catchUpWith(source.owner);
         establish(source, target);
         resource.touched(source.owner);
     }

@@ -26,13 +26,13 @@ public final class DrbdResource {
     /** The replication protocol, and whether writes need a majority. */
     public record Options(boolean asynchronous, boolean majority) {}
 
-    /** In milliseconds. Users may have ordered a failover by then, and a move waits for 30 s. */
-    private static final int LONGEST_DOUBT = 25_000;
+    /** In milliseconds. A user may have requested a failover by then, and a failover waits 30 s. */
+    private static final int MAX_DOUBT = 25_000;
 
     private final String name;
     private final Options options;
-    private final EventQueue agenda;
-    private final RandomSource dice;
+    private final EventQueue events;
+    private final RandomSource random;
     private final DrbdConnections connections;
     private final WriteLog writes = new WriteLog();
     private final Set<Quirk> quirks = EnumSet.noneOf(Quirk.class);
@@ -45,14 +45,14 @@ public final class DrbdResource {
     DrbdResource(
             String name,
             Options options,
-            EventQueue agenda,
-            RandomSource dice,
+            EventQueue events,
+            RandomSource random,
             BiPredicate<String, String> sitesReachOneAnother) {
         this.name = name;
         this.options = options;
-        this.agenda = agenda;
-        this.dice = dice;
-        this.connections = new DrbdConnections(this, agenda, dice, sitesReachOneAnother);
+        this.events = events;
+        this.random = random;
+        this.connections = new DrbdConnections(this, events, random, sitesReachOneAnother);
     }
 
     void place(String site, String node) {
@@ -90,7 +90,7 @@ public final class DrbdResource {
 
     /** The commands that users and node agents run on its nodes. */
     public DrbdCommands commands() {
-        return new DrbdCommands(this, connections, agenda);
+        return new DrbdCommands(this, connections, events);
     }
 
     Options options() {
@@ -258,7 +258,7 @@ public final class DrbdResource {
                                 .mapToLong(l -> l.peer.content)
                                 .max()
                                 .orElse(replica.content);
-        long number = writes.add(base, agenda.micros());
+        long number = writes.add(base, events.micros());
         replica.content = number;
         replica.written++;
         boolean somebodyMissesIt = false;
@@ -288,8 +288,8 @@ public final class DrbdResource {
     private void send(Link link, long number) {
         link.inFlight++;
         int epoch = link.epoch;
-        long delay = dice.around(50 * EventQueue.MILLI);
-        agenda.after(
+        long delay = random.around(50 * EventQueue.MILLI);
+        events.after(
                 delay,
                 () -> {
                     if (link.epoch == epoch) {
@@ -367,7 +367,7 @@ public final class DrbdResource {
         replica.links.forEach(link -> link.back().remember());
         replica.up = on;
         if (!on) {
-            replica.worsens(replica.disk, agenda.micros());
+            replica.worsens(replica.disk, events.micros());
             replica.open = false;
             replica.primary = false;
             replica.promoted = false;
@@ -395,10 +395,10 @@ public final class DrbdResource {
     }
 
     private void holdBack(Replica survivor) {
-        survivor.worsens(DiskState.CONSISTENT, agenda.micros());
+        survivor.worsens(DiskState.CONSISTENT, events.micros());
         touched(survivor);
-        agenda.after(
-                dice.between(100, LONGEST_DOUBT) * EventQueue.MILLI,
+        events.after(
+                random.between(100, MAX_DOUBT) * EventQueue.MILLI,
                 () -> {
                     if (survivor.isConsistent() && (survivor.quorum || survivor.hasCurrentPeer())) {
                         survivor.disk = DiskState.UP_TO_DATE;
@@ -408,7 +408,7 @@ public final class DrbdResource {
     }
 
     void touched(Replica replica) {
-        replicas.forEach(each -> each.changed(agenda.micros()));
+        replicas.forEach(each -> each.changed(events.micros()));
         changed.accept(replica);
         replica.connected().forEach(l -> changed.accept(l.peer));
     }

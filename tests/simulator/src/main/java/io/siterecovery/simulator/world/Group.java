@@ -3,12 +3,17 @@ package io.siterecovery.simulator.world;
 import java.util.List;
 
 /**
- * A group of VMs that is moved as one.
+ * A group of VMs that fail over together.
  *
- * @param atHub whether the user defines it in {@code dr-<d>} and not on a workload cluster
+ * @param onQuorumCluster whether the user defines it in {@code dr-<d>} and not on a workload
+ *     cluster
  */
 public record Group(
-        String deployment, String namespace, String name, List<Machine> machines, boolean atHub) {
+        String deployment,
+        String namespace,
+        String name,
+        List<Machine> machines,
+        boolean onQuorumCluster) {
 
     public List<String> members() {
         return machines.stream().map(Machine::name).toList();

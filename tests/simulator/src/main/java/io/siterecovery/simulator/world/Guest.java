@@ -14,9 +14,9 @@ public final class Guest {
     final String pod;
 
     /** Whether a user or a tool started it, and not the control plane. */
-    final boolean startedByPeople;
+    final boolean startedByUser;
 
-    /** The disks by claim. */
+    /** The disks by PVC name. */
     final Map<String, DrbdResource> disks;
 
     final List<Replica> devices = new ArrayList<>();
@@ -39,14 +39,14 @@ public final class Guest {
             String node,
             String vmiUid,
             String pod,
-            boolean startedByPeople,
+            boolean startedByUser,
             Map<String, DrbdResource> disks) {
         this.machine = machine;
         this.site = site;
         this.node = node;
         this.vmiUid = vmiUid;
         this.pod = pod;
-        this.startedByPeople = startedByPeople;
+        this.startedByUser = startedByUser;
         this.disks = Map.copyOf(disks);
     }
 
@@ -62,8 +62,8 @@ public final class Guest {
         return node;
     }
 
-    public boolean startedByPeople() {
-        return startedByPeople;
+    public boolean startedByUser() {
+        return startedByUser;
     }
 
     /** Whether it has ever run. */

@@ -10,14 +10,14 @@ final class GuestObjects {
 
     private final ApiServer server;
     private final Volumes volumes;
-    private final EventQueue agenda;
-    private final RandomSource dice;
+    private final EventQueue events;
+    private final RandomSource random;
 
-    GuestObjects(ApiServer server, Volumes volumes, EventQueue agenda, RandomSource dice) {
+    GuestObjects(ApiServer server, Volumes volumes, EventQueue events, RandomSource random) {
         this.server = server;
         this.volumes = volumes;
-        this.agenda = agenda;
-        this.dice = dice;
+        this.events = events;
+        this.random = random;
     }
 
     void createPod(Guest guest) {
@@ -105,8 +105,8 @@ final class GuestObjects {
 
     /** Shows the VM's {@code printableStatus} a moment later. */
     void showStatus(Guest guest, String status) {
-        agenda.after(
-                dice.around(5 * EventQueue.MILLI),
+        events.after(
+                random.around(5 * EventQueue.MILLI),
                 () ->
                         server.update(
                                 Author.KUBEVIRT,

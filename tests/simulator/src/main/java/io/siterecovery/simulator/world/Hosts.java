@@ -14,8 +14,8 @@ import java.util.TreeSet;
 public final class Hosts {
 
     private final World world;
-    private final EventQueue agenda;
-    private final RunTrace story;
+    private final EventQueue events;
+    private final RunTrace trace;
     private final Map<String, StartupTaint> startupTaints = new TreeMap<>();
     private final Set<String> withoutModule = new TreeSet<>();
     private final Set<String> lost = new TreeSet<>();
@@ -23,22 +23,22 @@ public final class Hosts {
     private final Map<String, Map<String, String>> formerPrimaries = new TreeMap<>();
     private Optional<Duration> longestWait = Optional.empty();
 
-    Hosts(World world, EventQueue agenda, RunTrace story) {
+    Hosts(World world, EventQueue events, RunTrace trace) {
         this.world = world;
-        this.agenda = agenda;
-        this.story = story;
+        this.events = events;
+        this.trace = trace;
     }
 
-    /** Plants a bug: nodes that start open after this time, without a release. */
+    /** Plants a bug: starting nodes are untainted after this time, without a release. */
     public void openAfter(Optional<Duration> wait) {
         longestWait = wait;
     }
 
-    /** Loses a host with all its content. Only {@link #restore} brings it back. */
+    /** Takes down a host and everything on it until {@link #restore} is called. */
     public void lose(String node) {
         power(node, false);
         lost.add(node);
-        world.kubeVirt(world.layout().siteOf(node)).scheduler().shun(node, true);
+        world.kubeVirt(world.layout().siteOf(node)).scheduler().exclude(node, true);
         agent(node).lost(true);
     }
 
@@ -66,7 +66,7 @@ public final class Hosts {
      * rest of it works.
      */
     public void cable(String node, boolean far, boolean near) {
-        story.tell(
+        trace.log(
                 "network",
                 () ->
                         node
@@ -86,7 +86,7 @@ public final class Hosts {
 
     /** Clears permanent faults of the host. */
     public void restore(String node) {
-        world.kubeVirt(world.layout().siteOf(node)).scheduler().shun(node, false);
+        world.kubeVirt(world.layout().siteOf(node)).scheduler().exclude(node, false);
         if (world.resources().values().stream().anyMatch(r -> r.isOn(node) && r.on(node).farCut)) {
             cable(node, false, false);
         }
@@ -108,7 +108,7 @@ public final class Hosts {
         if (replicas.stream().anyMatch(Replica::isPrimary)) {
             return;
         }
-        story.tell("power", () -> node + (loaded ? " has" : " is without") + " DRBD's module");
+        trace.log("power", () -> node + (loaded ? " loads" : " unloads") + " the DRBD module");
         if (loaded) {
             withoutModule.remove(node);
         } else {
@@ -116,10 +116,10 @@ public final class Hosts {
         }
         replicas.forEach(r -> r.resource.power(r, loaded));
         agent(node).module(loaded);
-        world.kubeVirt(world.layout().siteOf(node)).scheduler().shun(node, !loaded);
+        world.kubeVirt(world.layout().siteOf(node)).scheduler().exclude(node, !loaded);
     }
 
-    /** Whether the node has just started, and takes no VM yet. */
+    /** Whether the node has just started and does not accept VMs yet. */
     public boolean isStartingUp(String node) {
         return Optional.ofNullable(startupTaints.get(node))
                 .filter(StartupTaint::isWaiting)
@@ -149,7 +149,7 @@ public final class Hosts {
         if (lost.contains(node)) {
             return;
         }
-        story.tell("power", () -> node + (on ? " is back" : " is off"));
+        trace.log("power", () -> node + (on ? " is back" : " is off"));
         KubeVirt kubeVirt = world.kubeVirt(world.layout().siteOf(node));
         Agent agent = world.agents().get(node);
         off.remove(node);
@@ -164,9 +164,9 @@ public final class Hosts {
                 .forEach(r -> r.power(r.on(node), up));
         Optional.ofNullable(startupTaints.remove(node)).ifPresent(StartupTaint::stop);
         if (agent != null && on) {
-            StartupTaint taint = new StartupTaint(world, node, agenda, longestWait);
+            StartupTaint taint = new StartupTaint(world, node, events, longestWait);
             startupTaints.put(node, taint);
-            taint.look();
+            taint.reconcile();
             agent.start();
             kubeVirt.back(node);
         } else if (agent != null) {

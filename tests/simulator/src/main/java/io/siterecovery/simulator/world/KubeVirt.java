@@ -26,9 +26,9 @@ public final class KubeVirt {
     private final Map<String, Guest> guests = new TreeMap<>();
     private final Map<String, Boolean> powerWishedByPeople = new TreeMap<>();
     private final GuestObjects objects;
-    private final EventQueue agenda;
-    private final RandomSource dice;
-    private final RunTrace story;
+    private final EventQueue events;
+    private final RandomSource random;
+    private final RunTrace trace;
     private final Map<String, Long> lastRun = new TreeMap<>();
     private final Map<String, Long> lastReady = new TreeMap<>();
     private int pods;
@@ -39,18 +39,18 @@ public final class KubeVirt {
             List<String> nodes,
             List<Machine> machines,
             Map<String, DrbdResource> resources,
-            EventQueue agenda,
-            RandomSource dice,
-            RunTrace story) {
+            EventQueue events,
+            RandomSource random,
+            RunTrace trace) {
         this.server = server;
         this.scheduler = new Scheduler(server, nodes);
-        this.volumes = new Volumes(server, agenda);
+        this.volumes = new Volumes(server, events);
         machines.forEach(m -> this.machines.put(m.toString(), m));
         this.resources = resources;
-        this.agenda = agenda;
-        this.dice = dice;
-        this.story = story;
-        this.objects = new GuestObjects(server, volumes, agenda, dice);
+        this.events = events;
+        this.random = random;
+        this.trace = trace;
+        this.objects = new GuestObjects(server, volumes, events, random);
         server.listen(this::seen);
     }
 
@@ -136,7 +136,7 @@ public final class KubeVirt {
     }
 
     private void soon(String vm) {
-        agenda.after(dice.around(15 * EventQueue.MILLI), () -> reconcile(vm));
+        events.after(random.around(15 * EventQueue.MILLI), () -> reconcile(vm));
     }
 
     private void reconcile(String vm) {
@@ -180,7 +180,7 @@ public final class KubeVirt {
         try {
             created = server.create(Author.KUBEVIRT, ResourceKind.VIRTUAL_MACHINE_INSTANCE, vmi);
         } catch (KubernetesFailure refused) {
-            agenda.after(dice.around(3 * EventQueue.SECOND), () -> reconcile(machine.toString()));
+            events.after(random.around(3 * EventQueue.SECOND), () -> reconcile(machine.toString()));
             return;
         }
         place(machine, created);
@@ -198,12 +198,12 @@ public final class KubeVirt {
         List<String> able =
                 disks.size() < machine.claims().size()
                         ? List.of()
-                        : scheduler.able(disks.values(), tolerated(machine));
+                        : scheduler.eligibleNodes(disks.values(), tolerated(machine));
         if (able.isEmpty()) {
-            agenda.after(EventQueue.SECOND, () -> reconcile(machine.toString()));
+            events.after(EventQueue.SECOND, () -> reconcile(machine.toString()));
             return;
         }
-        String node = dice.of(able);
+        String node = random.of(able);
         String pod = "virt-launcher-" + machine.name() + "-" + ++pods;
         Guest guest =
                 new Guest(
@@ -215,14 +215,14 @@ public final class KubeVirt {
                         powerWishedByPeople.getOrDefault(machine.toString(), false),
                         disks);
         guests.put(machine.toString(), guest);
-        story.tell("kubevirt", () -> server.name() + ": creates VMI " + guest);
+        trace.log("kubevirt", () -> server.name() + ": creates VMI " + guest);
         objects.createPod(guest);
-        agenda.after(
-                dice.around(20 * EventQueue.MILLI),
+        events.after(
+                random.around(20 * EventQueue.MILLI),
                 () -> {
                     if (starting(guest)) {
                         objects.attach(guest);
-                        agenda.after(dice.around(30 * EventQueue.MILLI), () -> open(guest));
+                        events.after(random.around(30 * EventQueue.MILLI), () -> open(guest));
                     }
                 });
     }
@@ -253,19 +253,19 @@ public final class KubeVirt {
                     guest.devices.add(device);
                 }
             } else {
-                story.tell("kubevirt", () -> guest + " cannot open " + device);
-                agenda.after(dice.around(2 * EventQueue.SECOND), () -> open(guest));
+                trace.log("kubevirt", () -> guest + " cannot open " + device);
+                events.after(random.around(2 * EventQueue.SECOND), () -> open(guest));
                 return;
             }
         }
         guest.running = true;
         guest.hasRun = true;
-        lastRun.put(guest.machine.toString(), agenda.micros());
-        story.tell("kubevirt", () -> guest + " runs");
+        lastRun.put(guest.machine.toString(), events.micros());
+        trace.log("kubevirt", () -> guest + " runs");
         guest.ready = guest.machine.boot() == null;
         objects.showPhase(guest, "Running");
         if (!guest.ready) {
-            agenda.after(timeToReady(), () -> ready(guest));
+            events.after(timeToReady(), () -> ready(guest));
         }
         objects.podRuns(guest);
         objects.showStatus(guest, "Running");
@@ -274,15 +274,15 @@ public final class KubeVirt {
 
     /** Some guests need half a minute until their readiness probe succeeds. */
     private long timeToReady() {
-        return dice.chance(0.1)
-                ? dice.between(5, 40) * EventQueue.SECOND
-                : dice.around(300 * EventQueue.MILLI);
+        return random.chance(0.1)
+                ? random.between(5, 40) * EventQueue.SECOND
+                : random.around(300 * EventQueue.MILLI);
     }
 
     private void ready(Guest guest) {
         if (guest.isRunning()) {
             guest.ready = true;
-            story.tell("kubevirt", () -> guest + " is ready");
+            trace.log("kubevirt", () -> guest + " is ready");
             objects.showPhase(guest, "Running");
         }
     }
@@ -290,7 +290,7 @@ public final class KubeVirt {
     private void writes(Guest guest) {
         if (!guest.off) {
             guest.devices.forEach(d -> d.resource.write(d));
-            agenda.after(WRITES, () -> writes(guest));
+            events.after(WRITES, () -> writes(guest));
         }
     }
 
@@ -311,16 +311,17 @@ public final class KubeVirt {
         }
         noteReady(guest);
         guest.stopping = true;
-        guest.stubborn = dice.chance(stubborn);
+        // A guest that has never booted cannot ignore a shutdown request.
+        guest.stubborn = random.chance(stubborn) && guest.hasRun;
         long shutdown =
                 guest.stubborn
-                        ? dice.between(100, 500) * EventQueue.SECOND
-                        : dice.around(200 * EventQueue.MILLI);
-        story.tell(
+                        ? random.between(100, 500) * EventQueue.SECOND
+                        : random.around(200 * EventQueue.MILLI);
+        trace.log(
                 "kubevirt",
                 () -> guest + " is told to shut down and takes " + shutdown / 1000 + " ms");
         objects.showStatus(guest, "Stopping");
-        agenda.after(shutdown, () -> off(guest));
+        events.after(shutdown, () -> off(guest));
     }
 
     private void off(Guest guest) {
@@ -328,33 +329,33 @@ public final class KubeVirt {
             return;
         }
         if (guest.isBlocked()) {
-            agenda.after(WRITES, () -> off(guest));
+            events.after(WRITES, () -> off(guest));
             return;
         }
         noteReady(guest);
         guest.off = true;
         guest.running = false;
         guest.devices.forEach(d -> d.resource.close(d));
-        story.tell("kubevirt", () -> guest + " is off");
-        agenda.after(
-                dice.around(10 * EventQueue.MILLI),
+        trace.log("kubevirt", () -> guest + " is off");
+        events.after(
+                random.around(10 * EventQueue.MILLI),
                 () -> {
                     objects.showPhase(guest, "Succeeded");
-                    agenda.after(dice.around(20 * EventQueue.MILLI), () -> podGone(guest));
-                    agenda.after(dice.around(40 * EventQueue.MILLI), () -> detached(guest));
+                    events.after(random.around(20 * EventQueue.MILLI), () -> podGone(guest));
+                    events.after(random.around(40 * EventQueue.MILLI), () -> detached(guest));
                 });
     }
 
     private void noteReady(Guest guest) {
         if (guest.isReady()) {
-            lastReady.put(guest.machine.toString(), agenda.micros());
+            lastReady.put(guest.machine.toString(), events.micros());
         }
     }
 
     private void podGone(Guest guest) {
         objects.removePod(guest);
         guest.podGone = true;
-        agenda.after(dice.around(10 * EventQueue.MILLI), () -> instanceGone(guest));
+        events.after(random.around(10 * EventQueue.MILLI), () -> instanceGone(guest));
     }
 
     private void instanceGone(Guest guest) {
@@ -383,7 +384,7 @@ public final class KubeVirt {
                 guest.diedReady = guest.isReady();
                 guest.off = true;
                 guest.running = false;
-                story.tell("kubevirt", () -> guest + " died with its node");
+                trace.log("kubevirt", () -> guest + " died with its node");
             }
         }
     }
@@ -392,11 +393,11 @@ public final class KubeVirt {
     void back(String node) {
         for (Guest guest : List.copyOf(guests.values())) {
             if (guest.node.equals(node) && guest.off && !guest.podGone) {
-                agenda.after(
-                        dice.around(2 * EventQueue.SECOND),
+                events.after(
+                        random.around(2 * EventQueue.SECOND),
                         () -> {
                             if (guest.diedReady) {
-                                lastReady.put(guest.machine.toString(), agenda.micros());
+                                lastReady.put(guest.machine.toString(), events.micros());
                                 guest.diedReady = false;
                             }
                             objects.showPhase(guest, "Failed");

@@ -5,13 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The layout of the model world: sites, nodes, groups, and the replication of disks.
+ * The simulated topology: sites, nodes, groups, and how disks are replicated.
  *
- * @param eastPolicies whether that cluster has admission policies
- * @param unclear whether VMs of the first group are meant to run on both sites at the beginning
- * @param automatic whether groups leave a lost site by themselves
- * @param tieBreaker where LINSTOR has placed one without a disk; empty if nowhere
- * @param bare whether nothing is defined at the second site at the beginning
+ * @param eastPolicies whether the east cluster has admission policies
+ * @param unclear whether VMs of the first group are initially set to run at both sites
+ * @param automatic whether groups fail over automatically after a site loss
+ * @param tieBreaker where LINSTOR has placed a diskless tie-breaker; empty if there is none
+ * @param bare whether the second site initially has no Kubernetes resources
  */
 public record Layout(
         List<String> deployments,
@@ -28,7 +28,7 @@ public record Layout(
         String tieBreaker,
         boolean bare) {
 
-    /** The place of a tie-breaker that never connects. */
+    /** The location of a tie-breaker that never connects. */
     public static final String NOWHERE = "nowhere";
 
     /** One group of two VMs; the first cluster has admission policies, the second has none. */
@@ -49,7 +49,7 @@ public record Layout(
                 false);
     }
 
-    /** So many groups of one VM each. */
+    /** The given number of groups, with one VM each. */
     public static Layout of(int groups) {
         List<Group> all = new ArrayList<>();
         for (int i = 1; i <= groups; i++) {
@@ -58,7 +58,7 @@ public record Layout(
         return plain().with(List.of("prod"), all);
     }
 
-    /** So many groups that have nothing but replicas at the second site. */
+    /** The given number of groups, with only DRBD replicas at the second site. */
     public static Layout unprotected(int groups, int vms) {
         List<Group> all = new ArrayList<>();
         for (int i = 1; i <= groups; i++) {
@@ -67,63 +67,66 @@ public record Layout(
         return plain().with(List.of("prod"), all).emptied();
     }
 
-    /** Some estate. */
-    public static Layout any(RandomSource dice) {
-        boolean two = dice.chance(0.15);
+    /** A random layout. */
+    public static Layout any(RandomSource random) {
+        boolean two = random.chance(0.15);
         List<Group> groups = new ArrayList<>();
-        boolean atHub = dice.chance(0.25);
+        boolean atHub = random.chance(0.25);
         groups.add(
                 group(
                         "prod",
                         "shop",
                         "web",
-                        dice.between(1, 3),
-                        dice.between(1, 2),
-                        dice.chance(0.3),
+                        random.between(1, 3),
+                        random.between(1, 2),
+                        random.chance(0.3),
                         atHub));
-        if (dice.chance(0.3)) {
-            groups.add(group("prod", "shop", "db", 1, 1, dice.chance(0.5), false));
+        if (random.chance(0.3)) {
+            groups.add(group("prod", "shop", "db", 1, 1, random.chance(0.5), false));
         }
         if (two) {
-            groups.add(group("test", "lab", "web", dice.between(1, 2), 1, true, dice.chance(0.3)));
+            groups.add(
+                    group("test", "lab", "web", random.between(1, 2), 1, true, random.chance(0.3)));
         }
-        int eastReplicas = dice.between(1, 2);
-        int westReplicas = dice.chance(0.25) ? 2 : 1;
-        boolean majority = eastReplicas + westReplicas > 2 && dice.chance(0.6);
+        int eastReplicas = random.between(1, 2);
+        int westReplicas = random.chance(0.25) ? 2 : 1;
+        boolean majority = eastReplicas + westReplicas > 2 && random.chance(0.6);
         Layout flat =
                 new Layout(
                         two ? List.of("prod", "test") : List.of("prod"),
                         groups,
-                        dice.between(eastReplicas, 2),
-                        dice.between(westReplicas, 2),
+                        random.between(eastReplicas, 2),
+                        random.between(westReplicas, 2),
                         eastReplicas,
                         westReplicas,
-                        new DrbdResource.Options(dice.chance(0.4), majority),
-                        dice.chance(0.75),
-                        dice.chance(0.75),
-                        dice.chance(0.05),
-                        dice.chance(0.3),
+                        new DrbdResource.Options(random.chance(0.4), majority),
+                        random.chance(0.75),
+                        random.chance(0.75),
+                        random.chance(0.05),
+                        random.chance(0.3),
                         "",
                         false);
-        // Drawn last: seeds without an order tell the story they always told.
-        return dice.between(1, 10) > 7 ? flat.ordered(dice) : flat;
+        // Drawn last, so that seeds without a boot order keep their schedules.
+        return random.between(1, 10) > 7 ? flat.ordered(random) : flat;
     }
 
-    /** The same, with machines that start one after the other. */
-    private Layout ordered(RandomSource dice) {
+    /** This layout with a boot order. */
+    private Layout ordered(RandomSource random) {
         return with(
                 deployments,
-                groups.stream().map(g -> g.machines().size() > 1 ? ordered(g, dice) : g).toList());
+                groups.stream()
+                        .map(g -> g.machines().size() > 1 ? ordered(g, random) : g)
+                        .toList());
     }
 
-    private static Group ordered(Group group, RandomSource dice) {
+    private static Group ordered(Group group, RandomSource random) {
         List<Machine> machines = new ArrayList<>();
         for (Machine m : group.machines()) {
-            int bootGroup = dice.between(2, 3);
+            int bootGroup = random.between(2, 3);
             List<String> dependsOn =
                     machines.stream()
                             .filter(o -> o.boot() != null && o.boot().bootGroup() <= bootGroup)
-                            .filter(_ -> dice.chance(0.6))
+                            .filter(_ -> random.chance(0.6))
                             .map(Machine::name)
                             .toList();
             machines.add(
@@ -139,10 +142,10 @@ public record Layout(
                 group.namespace(),
                 group.name(),
                 List.copyOf(machines),
-                group.atHub());
+                group.onQuorumCluster());
     }
 
-    /** The same with neighbours: two groups of one deployment, and one of another. */
+    /** This layout with two groups in one deployment and one group in another. */
     public Layout crowded() {
         List<Group> all = new ArrayList<>(groups);
         List<String> names = new ArrayList<>(deployments);
@@ -173,7 +176,7 @@ public record Layout(
                 bare);
     }
 
-    /** The same, with a replica of each disk on so many nodes of a site at least. */
+    /** This layout with each disk replicated on at least this many nodes of a site. */
     public Layout wide(String site, int replicas) {
         boolean east = site.equals(World.EAST);
         int eastWanted = east ? Math.max(eastReplicas, replicas) : eastReplicas;
@@ -182,8 +185,8 @@ public record Layout(
     }
 
     /**
-     * The same, as LINSTOR makes it by default: an even number of replicas gets a tie-breaker on a
-     * node without one, and from then on, or with three replicas, a majority is asked for.
+     * This layout with LINSTOR's defaults: an even number of replicas gets a tie-breaker on a node
+     * that has no replica. With a tie-breaker or three replicas, quorum requires a majority.
      */
     public Layout withTieBreaker(String site) {
         boolean even = (eastReplicas + westReplicas) % 2 == 0;
@@ -194,7 +197,7 @@ public record Layout(
                 even ? site : "");
     }
 
-    /** The same, as LINSTOR sets it for three replicas and more. */
+    /** This layout with majority quorum, which LINSTOR sets for three or more replicas. */
     public Layout withMajority() {
         return placed(
                 eastReplicas,
@@ -220,7 +223,7 @@ public record Layout(
                 bare);
     }
 
-    /** The same, with nothing at the second site but replicas. */
+    /** This layout with only DRBD replicas at the second site. */
     public Layout emptied() {
         return new Layout(
                 deployments,

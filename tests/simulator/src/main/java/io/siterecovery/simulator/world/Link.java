@@ -28,7 +28,7 @@ final class Link {
     /** When DRBD notices that the link is dead. */
     long deadline;
 
-    /** Protocol A: acknowledged writes in the send buffer of a dead link. No figure shows them. */
+    /** Protocol A: acknowledged writes in the send buffer of a dead link. No counter shows them. */
     long unsent;
 
     /** Whether the owner was promoted by force, and has regarded the peer as Outdated since. */

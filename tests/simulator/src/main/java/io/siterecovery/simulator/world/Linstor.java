@@ -25,9 +25,9 @@ public final class Linstor {
     public enum Fault {
         NONE,
         REFUSED,
-        /** The controller ends after it has suspended all writes. */
+        /** The controller crashes after suspending all writes. */
         DIES,
-        /** The same, and the caller gets no answer for a minute. */
+        /** As {@link #DIES}, and the caller gets no response for a minute. */
         HANGS
     }
 
@@ -40,8 +40,8 @@ public final class Linstor {
     private record Snapshot(String name, String resource, JsonNode nodes, boolean successful) {}
 
     private final World world;
-    private final EventQueue agenda;
-    private final RunTrace story;
+    private final EventQueue events;
+    private final RunTrace trace;
     private final Map<String, Snapshot> snapshots = new TreeMap<>();
 
     /** Definitions of copies; true once they have a volume. */
@@ -51,10 +51,10 @@ public final class Linstor {
     private Fault fault = Fault.NONE;
     private int underWay;
 
-    Linstor(World world, EventQueue agenda, RunTrace story) {
+    Linstor(World world, EventQueue events, RunTrace trace) {
         this.world = world;
-        this.agenda = agenda;
-        this.story = story;
+        this.events = events;
+        this.trace = trace;
     }
 
     public void fail(Fault next) {
@@ -73,7 +73,7 @@ public final class Linstor {
         return all;
     }
 
-    /** Carries out a request and answers at its end, even if the caller has gone. */
+    /** Executes a request and responds when it is done, even if the caller is gone. */
     public void ask(ServiceRequest request, Consumer<ServiceAnswer> then) {
         String[] parts = request.path().split("\\?", 2);
         List<String> path = List.of(parts[0].substring("/v1/".length()).split("/", -1));
@@ -154,9 +154,9 @@ public final class Linstor {
         if (underWay++ > 0) {
             overlaps.add(resources.toString());
         }
-        story.tell("linstor", () -> "suspends " + resources + ", " + now);
+        trace.log("linstor", () -> "suspends " + resources + ", " + now);
         resources.forEach(resource -> suspend(resource, true));
-        agenda.after(PAUSE, () -> finish(orders, resources, now, then));
+        events.after(PAUSE, () -> finish(orders, resources, now, then));
     }
 
     private void finish(
@@ -164,7 +164,7 @@ public final class Linstor {
         underWay--;
         switch (now) {
             case DIES -> then.accept(lost());
-            case HANGS -> agenda.after(A_MINUTE, () -> then.accept(lost()));
+            case HANGS -> events.after(A_MINUTE, () -> then.accept(lost()));
             case NONE, REFUSED -> {
                 boolean fails = now == Fault.REFUSED;
                 for (JsonNode order : orders) {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * A VM and its disks.
  *
  * @param runStrategy whether its definition says {@code runStrategy} instead of {@code running}
- * @param boot its place in the boot order of its group; absent if the group has no order
+ * @param boot its position in the group's boot order; absent if the group has none
  */
 public record Machine(
         String namespace,

@@ -119,7 +119,7 @@ public final class Objects {
         }
     }
 
-    /** An order to move a group. */
+    /** A Failover object for a group. */
     public static ObjectNode failover(
             String namespace, String name, Group group, String target, boolean dryRun) {
         ObjectNode object = object(ResourceKind.FAILOVER, namespace, name);
@@ -134,7 +134,7 @@ public final class Objects {
         return object;
     }
 
-    /** An order of an emergency failover. */
+    /** A Failover object for an emergency failover. */
     public static ObjectNode emergency(
             String namespace, String name, Group group, String target, boolean force) {
         ObjectNode object = failover(namespace, name, group, target, false);

@@ -23,15 +23,15 @@ public final class QuorumTaints {
     private static final long EVERY = 5 * EventQueue.SECOND;
 
     private final World world;
-    private final EventQueue agenda;
-    private final RunTrace story;
+    private final EventQueue events;
+    private final RunTrace trace;
     private final Set<String> lost = new TreeSet<>();
 
     /** Starts the agents. */
-    public QuorumTaints(World world, EventQueue agenda, RunTrace story) {
+    public QuorumTaints(World world, EventQueue events, RunTrace trace) {
         this.world = world;
-        this.agenda = agenda;
-        this.story = story;
+        this.events = events;
+        this.trace = trace;
         for (String site : List.of(World.EAST, World.WEST)) {
             world.layout().nodes(site).forEach(node -> taint(node, FOREIGN, "PreferNoSchedule"));
         }
@@ -39,14 +39,13 @@ public final class QuorumTaints {
     }
 
     public void lose(String node) {
-        story.tell(
-                "drbd", () -> node + ": a resource that belongs to no group has lost its quorum");
+        trace.log("drbd", () -> node + ": a resource that belongs to no group has lost its quorum");
         lost.add(node);
         taint(node, LOST, "NoSchedule");
     }
 
     public void regain(String node) {
-        story.tell("drbd", () -> node + ": it has its quorum again");
+        trace.log("drbd", () -> node + ": quorum is restored");
         lost.remove(node);
     }
 
@@ -69,7 +68,7 @@ public final class QuorumTaints {
                 }
             }
         }
-        agenda.after(EVERY, this::look);
+        events.after(EVERY, this::look);
     }
 
     private void taint(String node, String key, String effect) {

@@ -106,6 +106,14 @@ public final class Replica {
         return content;
     }
 
+    /** Takes the newer blocks of a peer. DRBD counts these as written, too. */
+    void catchUpWith(Replica peer) {
+        if (peer.content > content) {
+            content = peer.content;
+            written++;
+        }
+    }
+
     /** The peers that it really reaches. */
     public Stream<Replica> livePeers() {
         return links.stream().filter(Link::live).map(link -> link.peer);
@@ -207,7 +215,7 @@ public final class Replica {
         return this + " " + disk.word() + " up to " + content + " of " + resource.acknowledged();
     }
 
-    /** The state with role and connections, for the log of a schedule that broke a rule. */
+    /** The state, role and connections, for the trace of a schedule with a violation. */
     public String detailed() {
         return !up
                 ? this + " is down"

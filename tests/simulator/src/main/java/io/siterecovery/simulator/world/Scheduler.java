@@ -13,20 +13,20 @@ final class Scheduler {
     private final ApiServer server;
     private final List<String> nodes;
     private final Set<String> shunned = new TreeSet<>();
-    private boolean picky;
+    private boolean enableTaints;
 
     Scheduler(ApiServer server, List<String> nodes) {
         this.server = server;
         this.nodes = nodes;
     }
 
-    /** From now on, DRBD's agents keep VMs from nodes that could not open their disks. */
-    void picky() {
-        picky = true;
+    /** From now on, DRBD's agents keep VMs off nodes that could not open their disks. */
+    void enableTaints() {
+        enableTaints = true;
     }
 
     /** Excludes a node that is lost or has no disks. */
-    void shun(String node, boolean now) {
+    void exclude(String node, boolean now) {
         if (now) {
             shunned.add(node);
         } else {
@@ -37,7 +37,7 @@ final class Scheduler {
     /**
      * @param tolerated keys of taints that the VM tolerates
      */
-    List<String> able(Collection<DrbdResource> disks, Collection<String> tolerated) {
+    List<String> eligibleNodes(Collection<DrbdResource> disks, Collection<String> tolerated) {
         List<String> able =
                 nodes.stream()
                         .filter(node -> isOpen(node, tolerated))
@@ -46,7 +46,7 @@ final class Scheduler {
                         .toList();
         List<String> best =
                 able.stream()
-                        .filter(_ -> picky)
+                        .filter(_ -> enableTaints)
                         .filter(
                                 node ->
                                         disks.stream()

@@ -3,8 +3,8 @@ package io.siterecovery.simulator.world;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.agent.core.NodeReadiness;
+import io.siterecovery.agent.core.NodeReadiness.DesiredState;
 import io.siterecovery.agent.core.NodeReadiness.Memory;
-import io.siterecovery.agent.core.NodeReadiness.Wish;
 import io.siterecovery.agent.core.SiteSurvey;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
@@ -19,14 +19,14 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Keeps a returned node closed to new pods, with the decisions of the real node agent. */
+/** Keeps a returning node tainted, using the real node agent's decisions. */
 final class StartupTaint {
 
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     private final World world;
     private final String node;
-    private final EventQueue agenda;
+    private final EventQueue events;
     private final Optional<Duration> longestWait;
     private final Instant started;
     private final NodeReadiness readiness;
@@ -34,14 +34,14 @@ final class StartupTaint {
     private boolean closed = true;
 
     /**
-     * @param longestWait after which a planted bug opens the node without a release
+     * @param longestWait when a planted bug untaints the node without a release
      */
-    StartupTaint(World world, String node, EventQueue agenda, Optional<Duration> longestWait) {
+    StartupTaint(World world, String node, EventQueue events, Optional<Duration> longestWait) {
         this.world = world;
         this.node = node;
-        this.agenda = agenda;
+        this.events = events;
         this.longestWait = longestWait;
-        this.started = agenda.now();
+        this.started = events.now();
         this.readiness = new NodeReadiness(node, started, LIMIT);
         Map<Boolean, Set<String>> here =
                 replicas()
@@ -75,9 +75,9 @@ final class StartupTaint {
         readiness.expect(replicas().map(r -> r.resource.name()).collect(Collectors.toSet()));
     }
 
-    /** Whether the node is closed, and its agent may still be waiting for DRBD. */
+    /** Whether the node is tainted and its agent may still be waiting for DRBD. */
     boolean isWaiting() {
-        return closed && agenda.now().isBefore(started.plus(LIMIT));
+        return closed && events.now().isBefore(started.plus(LIMIT));
     }
 
     /** The node has lost power. */
@@ -85,16 +85,16 @@ final class StartupTaint {
         stopped = true;
     }
 
-    /** Decides once a second until the node is open. */
-    void look() {
+    /** Reconciles once a second until the taint is removed. */
+    void reconcile() {
         if (stopped) {
             return;
         }
         List<Replica> up = replicas().filter(replica -> replica.up).toList();
-        readiness.look(
+        readiness.observe(
                 !up.isEmpty(),
-                up.stream().map(r -> ReplicaReport.of(r, "startup", agenda.now(), null)).toList(),
-                agenda.now());
+                up.stream().map(r -> ReplicaReport.of(r, "startup", events.now(), null)).toList(),
+                events.now());
         readiness.located(
                 readiness.unknownPeers().stream()
                         .collect(
@@ -105,22 +105,22 @@ final class StartupTaint {
                                                         world.layout()
                                                                 .nodes(site(node))
                                                                 .contains(peer)))));
-        if (readiness.needsSurvey(agenda.now())) {
-            readiness.surveyed(survey(), agenda.now());
+        if (readiness.needsSurvey(events.now())) {
+            readiness.surveyed(survey(), events.now());
         }
         readiness.nodeRead(new Memory(Set.of(), Set.of(), Set.of(), Set.of()), released());
-        Wish wish = readiness.decide(agenda.now());
+        DesiredState wish = readiness.decide(events.now());
         world.at(site(node))
                 .update(
                         Author.SYSTEM,
                         new ObjectKey(ResourceKind.NODE, "", node),
                         tree -> write(tree, wish));
         wish.warning()
-                .filter(warning -> warning.matter() == NodeReadiness.Matter.PEERS_UNSEEN)
+                .filter(warning -> warning.kind() == NodeReadiness.WarningReason.PEERS_UNSEEN)
                 .ifPresent(warning -> releaseByHand(warning.reasons().keySet()));
-        closed = wish.closed();
+        closed = wish.tainted();
         if (closed) {
-            agenda.after(EventQueue.SECOND, this::look);
+            events.after(EventQueue.SECOND, this::reconcile);
         }
     }
 
@@ -225,7 +225,7 @@ final class StartupTaint {
     }
 
     private Set<String> released() {
-        if (longestWait.filter(wait -> !agenda.now().isBefore(started.plus(wait))).isPresent()) {
+        if (longestWait.filter(wait -> !events.now().isBefore(started.plus(wait))).isPresent()) {
             return Set.of("*");
         }
         return world.at(site(node))
@@ -235,7 +235,7 @@ final class StartupTaint {
                 .orElse(Set.of());
     }
 
-    private static void write(ObjectNode node, Wish wish) {
+    private static void write(ObjectNode node, DesiredState wish) {
         ArrayNode taints = ((ObjectNode) node.get("spec")).withArray("taints");
         for (int i = taints.size() - 1; i >= 0; i--) {
             if (taints.get(i).path("key").asText().equals(ApiGroups.NODE_NOT_READY)) {
@@ -243,7 +243,7 @@ final class StartupTaint {
             }
         }
         Set<String> unreleased = wish.unreleased().orElse(Set.of());
-        if (wish.closed()) {
+        if (wish.tainted()) {
             taints.addObject()
                     .put("key", ApiGroups.NODE_NOT_READY)
                     .put("value", unreleased.isEmpty() ? "" : ApiGroups.UNRELEASED)
@@ -255,7 +255,7 @@ final class StartupTaint {
         } else {
             annotations.put(ApiGroups.DRBD_UNRELEASED, String.join(",", unreleased));
         }
-        if (!wish.closed()) {
+        if (!wish.tainted()) {
             annotations.remove(ApiGroups.DRBD_RELEASE);
         }
     }

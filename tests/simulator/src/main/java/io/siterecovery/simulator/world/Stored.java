@@ -7,7 +7,7 @@ import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.platform.KubernetesJson;
 import io.siterecovery.watchers.core.Projections;
 import io.siterecovery.watchers.core.WatchedKind;
-import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +17,7 @@ public final class Stored {
     private final ObjectKey key;
     private final ObjectNode tree;
     private final long version;
-    private final Map<WatchedKind, ClusterFact> facts = new EnumMap<>(WatchedKind.class);
+    private final Map<WatchedKind, ClusterFact> facts = new LinkedHashMap<>();
     private @Nullable GenericKubernetesResource object;
 
     Stored(ObjectKey key, ObjectNode tree, long version) {

@@ -8,22 +8,22 @@ import io.siterecovery.simulator.engine.EventQueue;
 import java.util.Optional;
 
 /**
- * Finds the DRBD resource behind a claim on one cluster. Usually it has the claim's name. If disks
- * are created again, this class plays Kubernetes' volume controller: it binds claims and volumes
- * that are reserved for one another, whether or not a VM uses them.
+ * Finds the DRBD resource behind a PVC on one cluster. It usually has the PVC's name. When disks
+ * are recreated, this class acts as the Kubernetes volume controller: it binds PVCs and PVs that
+ * are reserved for each other, whether or not a VM uses them.
  */
 final class Volumes {
 
     private static final long SOON = 20 * EventQueue.MILLI;
 
     private final ApiServer server;
-    private final EventQueue agenda;
+    private final EventQueue events;
     private boolean played;
     private boolean waking;
 
-    Volumes(ApiServer server, EventQueue agenda) {
+    Volumes(ApiServer server, EventQueue events) {
         this.server = server;
-        this.agenda = agenda;
+        this.events = events;
     }
 
     void play() {
@@ -39,7 +39,7 @@ final class Volumes {
         wake();
     }
 
-    /** The DRBD resource behind a claim; empty while the claim is not bound. */
+    /** The DRBD resource behind a PVC; empty while the PVC is unbound. */
     Optional<String> behind(Machine machine, String claim) {
         Optional<Stored> copy = copied(machine, claim);
         if (copy.isPresent()) {
@@ -55,7 +55,7 @@ final class Volumes {
                 .map(pv -> pv.text("spec", "csi", "volumeHandle"));
     }
 
-    /** Binds a claim for a VM that starts, unless it is bound already. */
+    /** Binds the PVC of a starting VM, unless it is already bound. */
     void bind(Machine machine, String claim) {
         if (!played && copied(machine, claim).isEmpty()) {
             bound(
@@ -64,7 +64,7 @@ final class Volumes {
         }
     }
 
-    /** The claim of a test failover, which names its volume. */
+    /** The PVC of a test failover, which names its volume. */
     private Optional<Stored> copied(Machine machine, String claim) {
         return server.get(ResourceKind.PERSISTENT_VOLUME_CLAIM, machine.namespace(), claim)
                 .filter(pvc -> !pvc.text("metadata", "labels", ApiGroups.TEST_LABEL).isEmpty());
@@ -83,7 +83,7 @@ final class Volumes {
     private void wake() {
         if (!waking) {
             waking = true;
-            agenda.after(
+            events.after(
                     SOON,
                     () -> {
                         waking = false;
@@ -100,8 +100,8 @@ final class Volumes {
     }
 
     /**
-     * Sets the phase of a volume: Available until its claim is bound to it, and Released after the
-     * claim is deleted.
+     * Sets the phase of a PV: Available until its PVC is bound, and Released after the PVC is
+     * deleted.
      */
     private void settle(Stored volume) {
         JsonNode ref = volume.at("spec", "claimRef");

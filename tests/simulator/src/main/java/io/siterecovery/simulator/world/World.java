@@ -28,8 +28,8 @@ public final class World {
     /** Without faults, the control plane knows of a new object by then. */
     private static final long TIME_TO_REPORT = 2 * EventQueue.SECOND;
 
-    private final EventQueue agenda;
-    private final RunTrace story;
+    private final EventQueue events;
+    private final RunTrace trace;
     private final Layout layout;
     private final Broker broker;
     private final Map<String, ApiServer> servers = new LinkedHashMap<>();
@@ -47,18 +47,18 @@ public final class World {
     private boolean replicationCut;
     private boolean factsMayBeLate;
 
-    public World(Layout layout, EventQueue agenda, RandomSource dice, RunTrace story) {
+    public World(Layout layout, EventQueue events, RandomSource random, RunTrace trace) {
         this.layout = layout;
-        this.agenda = agenda;
-        this.story = story;
-        this.hosts = new Hosts(this, agenda, story);
-        this.broker = new Broker(agenda);
+        this.events = events;
+        this.trace = trace;
+        this.hosts = new Hosts(this, events, trace);
+        this.broker = new Broker(events);
         server(EAST, layout.eastPolicies());
         server(WEST, layout.westPolicies());
         server(QUORUM, false);
-        layout.groups().forEach(g -> g.machines().forEach(m -> disks(m, dice.fork())));
+        layout.groups().forEach(g -> g.machines().forEach(m -> disks(m, random.fork())));
         for (String site : List.of(EAST, WEST)) {
-            site(site, dice);
+            site(site, random);
         }
         resources.values().forEach(r -> r.bringUp(replica -> changed(replica)));
         if (layout.bare()) {
@@ -71,20 +71,20 @@ public final class World {
 
     private void server(String name, boolean policies) {
         servers.put(
-                name, new ApiServer(name, name + "-cluster-uid".substring(0, 8), agenda, policies));
+                name, new ApiServer(name, name + "-cluster-uid".substring(0, 8), events, policies));
     }
 
-    private void disks(Machine machine, RandomSource dice) {
-        machine.claims().forEach(claim -> disk(machine.resource(claim), dice.fork()));
+    private void disks(Machine machine, RandomSource random) {
+        machine.claims().forEach(claim -> disk(machine.resource(claim), random.fork()));
     }
 
-    private DrbdResource disk(String name, RandomSource dice) {
+    private DrbdResource disk(String name, RandomSource random) {
         DrbdResource resource =
                 new DrbdResource(
                         name,
                         layout.drbd(),
-                        agenda,
-                        dice,
+                        events,
+                        random,
                         (a, b) -> a.equals(b) || !replicationCut);
         for (String site : List.of(EAST, WEST)) {
             List<String> nodes = layout.nodes(site);
@@ -108,8 +108,8 @@ public final class World {
         resources.values().forEach(resource -> resource.add(quirk));
     }
 
-    /** Whether the site holds the group and no operation moves it. */
-    public boolean isHeldAt(Group group, String site) {
+    /** Whether this is the group's active site and no failover is in progress. */
+    public boolean isActiveAt(Group group, String site) {
         return at(QUORUM)
                 .get(
                         ResourceKind.GROUP_OWNERSHIP,
@@ -120,7 +120,7 @@ public final class World {
                 .isPresent();
     }
 
-    /** The present disk of a VM. It differs from the first one if the disk was created again. */
+    /** The VM's current disk, which differs from the first if the disk was recreated. */
     public DrbdResource disk(Machine machine, String claim) {
         String first = machine.resource(claim);
         return resource(remade.getOrDefault(first, first));
@@ -136,7 +136,7 @@ public final class World {
 
     /** Starts LINSTOR's controller, for test failovers. */
     public Linstor playLinstor() {
-        Linstor played = new Linstor(this, agenda, story);
+        Linstor played = new Linstor(this, events, trace);
         linstor = Optional.of(played);
         servers().forEach(server -> server.listen(World::emptyNamespace));
         return played;
@@ -167,7 +167,7 @@ public final class World {
                 new DrbdResource(
                         name,
                         layout.drbd(),
-                        agenda,
+                        events,
                         new RandomSource(name.hashCode()),
                         (_, _) -> true);
         copy.place(layout.siteOf(node), node);
@@ -185,9 +185,7 @@ public final class World {
         machine.claims().forEach(claim -> remade.remove(machine.resource(claim)));
     }
 
-    /**
-     * The volume behind the claim of this name at a site; empty while the claim is not bound there.
-     */
+    /** The volume behind this PVC at a site; empty while the PVC is unbound there. */
     public Optional<String> volume(String site, Machine machine, String claim) {
         return kubeVirt(site).volumes().behind(machine, claim);
     }
@@ -210,18 +208,18 @@ public final class World {
         return !remade.isEmpty();
     }
 
-    /** Creates a claim of the same name with an empty disk. */
-    public void remake(Machine machine, String claim, RandomSource dice) {
+    /** Recreates a PVC with an empty disk. */
+    public void recreateDisk(Machine machine, String claim, RandomSource random) {
         String first = machine.resource(claim);
         String volume = first + "-" + resources.size();
-        DrbdResource disk = disk(volume, dice);
+        DrbdResource disk = disk(volume, random);
         disk.bringUp(this::changed);
         disk.replicas().stream()
                 .filter(r -> isWithoutDrbd(r.node()))
                 .forEach(r -> disk.power(r, false));
         disk.replicas().forEach(this::changed);
         remade.put(first, volume);
-        agenda.after(
+        events.after(
                 TIME_TO_REPORT,
                 () -> {
                     if (!factsMayBeLate && hears(EAST)) {
@@ -244,7 +242,7 @@ public final class World {
         return resources.values().stream().anyMatch(r -> r.isOn(node) && !r.on(node).up);
     }
 
-    private void site(String site, RandomSource dice) {
+    private void site(String site, RandomSource random) {
         ApiServer server = at(site);
         List<Machine> machines =
                 layout.groups().stream().flatMap(g -> g.machines().stream()).toList();
@@ -255,13 +253,13 @@ public final class World {
                         layout.nodes(site),
                         machines,
                         resources,
-                        agenda,
-                        dice.fork(),
-                        story));
+                        events,
+                        random.fork(),
+                        trace));
         server.create(Author.SYSTEM, ResourceKind.STORAGE_CLASS, Objects.storageClass());
         for (String node : layout.nodes(site)) {
             server.create(Author.SYSTEM, ResourceKind.NODE, Objects.node(node));
-            agents.put(node, new Agent(this, node, server.siteId(), agenda, dice.fork(), story));
+            agents.put(node, new Agent(this, node, server.siteId(), events, random.fork(), trace));
         }
     }
 
@@ -353,8 +351,8 @@ public final class World {
 
     /** Writes the group's object where the user keeps it. */
     public void writeGroup(Group group, List<String> members) {
-        String namespace = group.atHub() ? "dr-" + group.deployment() : null;
-        at(group.atHub() ? QUORUM : EAST)
+        String namespace = group.onQuorumCluster() ? "dr-" + group.deployment() : null;
+        at(group.onQuorumCluster() ? QUORUM : EAST)
                 .create(
                         Author.person("owner"),
                         ResourceKind.PROTECTION_GROUP,
@@ -429,7 +427,7 @@ public final class World {
         if (reached) {
             unreachedSince.remove(site);
         } else {
-            unreachedSince.put(site, agenda.micros());
+            unreachedSince.put(site, events.micros());
         }
     }
 
@@ -437,31 +435,31 @@ public final class World {
         return !unreachedSince.containsKey(site);
     }
 
-    /** An API server that did not answer may answer from now on. */
+    /** Marks the end of an API server outage. */
     public void outageEnds() {
-        outageEnded = agenda.micros();
+        outageEnded = events.micros();
     }
 
     public boolean hasOutageEndedWithin(long micros) {
-        return outageEnded > agenda.micros() - micros;
+        return outageEnded > events.micros() - micros;
     }
 
-    /** For how long neither site has been reachable, in microseconds; 0 while one is. */
-    public long deaf() {
+    /** How long both sites have been unreachable, in microseconds; 0 if either is reachable. */
+    public long bothSitesUnreachableFor() {
         return unreachedSince.size() < 2
                 ? 0
-                : agenda.micros() - Collections.max(unreachedSince.values());
+                : events.micros() - Collections.max(unreachedSince.values());
     }
 
     /** Interrupts or restores the replication network between the sites. */
     public void replicationCut(boolean cut) {
         replicationCut = cut;
-        story.tell("network", () -> cut ? "replication is cut" : "replication is back");
+        trace.log("network", () -> cut ? "replication is cut" : "replication is back");
         resources.values().forEach(DrbdResource::reconsiderLinks);
     }
 
-    /** Starts DRBD's agents, which keep VMs from nodes that could not open their disks. */
+    /** Starts DRBD's agents, which keep VMs off nodes that could not open their disks. */
     public void nodesAreTainted() {
-        kubeVirts.values().forEach(k -> k.scheduler().picky());
+        kubeVirts.values().forEach(k -> k.scheduler().enableTaints());
     }
 }

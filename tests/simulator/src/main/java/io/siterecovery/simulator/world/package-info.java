@@ -1,4 +1,4 @@
-/** The true state of the model world: API servers, KubeVirt, DRBD, agents, a broker and users. */
+/** The simulation's true state: API servers, KubeVirt, DRBD, agents, a broker and users. */
 @NullMarked
 package io.siterecovery.simulator.world;
 

@@ -1,0 +1,61 @@
+package io.siterecovery.failover.core.diagnosis;
+
+import io.siterecovery.failover.core.ownership.ClusterId;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The latest results of a site's three health checks: its API server, its node agents, and the DRBD
+ * connections from the other site.
+ *
+ * @param api whether the API server is reachable, and since when
+ * @param agents when a node agent of the site last reported
+ * @param links the state of the other site's DRBD connections to this site
+ * @param withoutDrbd nodes whose agent reports that DRBD's module is not loaded
+ * @param outage what keeps the control plane from reaching the API server or the agents
+ */
+public record HealthChecks(
+        ClusterId site,
+        Api api,
+        Optional<Instant> agents,
+        Links links,
+        Set<String> withoutDrbd,
+        Optional<Outage> outage) {
+    public HealthChecks {
+        withoutDrbd = Set.copyOf(withoutDrbd);
+    }
+
+    public HealthChecks(ClusterId site, Api api, Optional<Instant> agents, Links links) {
+        this(site, api, agents, links, Set.of(), Optional.empty());
+    }
+
+    /**
+     * @param readError why some objects of a reachable site cannot be read; empty if all can
+     */
+    public record Api(boolean reachable, Instant since, String readError) {
+        public Api(boolean reachable, Instant since) {
+            this(reachable, since, "");
+        }
+    }
+
+    /** DRBD's connections to the site, as node agents of the other site report them. */
+    public sealed interface Links {
+        /**
+         * The node agents of the other site are not reporting, or there is no DRBD connection
+         * between the sites.
+         *
+         * @param lastReported when an agent that has such a connection last reported
+         */
+        record Unknown(Optional<Instant> lastReported) implements Links {}
+
+        /**
+         * At least one connection is Connected.
+         *
+         * @param primary whether a peer at the site is Primary, which means that its VMs write
+         */
+        record Connected(boolean primary) implements Links {}
+
+        record Cut(Instant since) implements Links {}
+    }
+}

@@ -1,0 +1,202 @@
+package io.siterecovery.failover.core.failover;
+
+import io.siterecovery.failover.core.failover.Effect.RemoveTaints;
+import io.siterecovery.failover.core.failover.Effect.SetDesiredState;
+import io.siterecovery.failover.core.failover.FailoverState.Completed;
+import io.siterecovery.failover.core.failover.FailoverState.Failed;
+import io.siterecovery.failover.core.failover.FailoverState.RemovingTaints;
+import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
+import io.siterecovery.failover.core.failover.Observation.Power;
+import io.siterecovery.failover.core.messages.VmMessages;
+import io.siterecovery.failover.core.proof.ClosedHosts;
+import io.siterecovery.failover.core.proof.MismatchedVolumes;
+import io.siterecovery.failover.core.proof.ProofGap;
+import io.siterecovery.failover.core.refusal.Cause;
+import io.siterecovery.failover.core.refusal.FailureCause;
+import io.siterecovery.failover.core.refusal.StartObstacles;
+import io.siterecovery.failover.core.taint.NodeTaint;
+import io.siterecovery.failover.core.taint.TaintRemovalPlan;
+import io.siterecovery.failover.core.taint.TaintSafety;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decides the steps after ownership is transferred: remove DRBD's taints from the target's nodes,
+ * then start the VMs in boot order. The transfer cannot be rolled back, so these steps wait for
+ * obstacles to clear.
+ */
+final class AfterTransfer {
+
+    private final FailoverPlan plan;
+    private final Observation observed;
+
+    AfterTransfer(FailoverPlan plan, Observation observed) {
+        this.plan = plan;
+        this.observed = observed;
+    }
+
+    /**
+     * If removing a taint would affect other groups, this step waits instead of failing. When the
+     * window ends, the VMs are started anyway, and stay pending until KubeVirt can schedule them.
+     */
+    Decision removeTaints(RemovingTaints s) {
+        if (observed.taints().isEmpty() || observed.isPast(s.deadline())) {
+            return Decision.of(starting(Optional.of(s.work())));
+        }
+        TaintRemovalPlan next = next(s.work());
+        return next.equals(s.work())
+                ? new Decision(s, removal(s.work()))
+                : Decision.of(new RemovingTaints(plan, next));
+    }
+
+    RemovingTaints removing() {
+        return new RemovingTaints(plan, next(TaintRemovalPlan.until(windowEnd())));
+    }
+
+    StartingVms starting(Optional<TaintRemovalPlan> work) {
+        return new StartingVms(plan, work, observed.stepEnds(observed.target(), plan.limits()));
+    }
+
+    /** The same plan with a new window, for an instance that has taken over. */
+    TaintRemovalPlan withNewWindow(TaintRemovalPlan work) {
+        return new TaintRemovalPlan(windowEnd(), work.removed(), work.despite(), work.waitsFor());
+    }
+
+    private Instant windowEnd() {
+        return observed.now().plus(plan.limits().taints());
+    }
+
+    private TaintRemovalPlan next(TaintRemovalPlan work) {
+        return TaintSafety.next(
+                work,
+                observed.taints(),
+                observed.replication(),
+                plan.target(),
+                plan.group().namespace(),
+                plan.forced(),
+                observed.now());
+    }
+
+    private List<Effect> removal(TaintRemovalPlan work) {
+        List<NodeTaint> ready =
+                TaintSafety.ready(
+                                observed.taints(),
+                                observed.replication(),
+                                plan.target(),
+                                observed.now())
+                        .stream()
+                        .filter(work::covers)
+                        .toList();
+        return ready.isEmpty() || !TaintSafety.shouldCheck(observed.taints(), work, observed.now())
+                ? List.of()
+                : List.of(new RemoveTaints(plan.target(), ready, work));
+    }
+
+    Decision start(StartingVms s) {
+        if (observed.target().allRunning()) {
+            return Decision.of(completed());
+        }
+        if (observed.target().reachable()
+                && observed.target().vms().isEmpty()
+                && !unproven().isEmpty()) {
+            return failed(
+                    new FailureCause.NoVmStarted(plan.target(), NotRecovered.describe(unproven())));
+        }
+        if (observed.target().beginsNextBootStep(s.waiting())) {
+            return Decision.of(
+                    new StartingVms(
+                            plan,
+                            s.work(),
+                            Optional.of(observed.target().waiting()),
+                            observed.stepEnds(observed.target(), plan.limits())));
+        }
+        if (observed.isPast(s.deadline()) || observed.target().lost()) {
+            return failed(
+                    new FailureCause.TargetDidNotStart(
+                            plan.target(),
+                            observed.target().notUp(plan.group()),
+                            remainingTaints(s),
+                            obstacles(plan, observed)));
+        }
+        List<Effect> effects = new ArrayList<>(PendingCommands.toStart(s, observed).effects());
+        if (!observed.taints().isEmpty()) {
+            if (s.work().isEmpty()) {
+                return Decision.of(removing());
+            }
+            TaintRemovalPlan work = s.work().get();
+            if (!observed.isPast(work.until())) {
+                TaintRemovalPlan next = next(work);
+                if (!next.equals(work)) {
+                    return Decision.of(
+                            new StartingVms(plan, Optional.of(next), s.waiting(), s.deadline()));
+                }
+                effects.addAll(removal(work));
+            }
+        }
+        if (!observed.desiredStateWritten() && !observed.target().allAre(Power.DOWN)) {
+            effects.add(new SetDesiredState(plan.target(), true));
+        }
+        return new Decision(s, effects);
+    }
+
+    /**
+     * A retry does not check volumes: the group stays at its site, and its VMs keep their disks.
+     */
+    private FailoverState completed() {
+        List<ProofGap> mismatches =
+                plan.isRetry() ? List.of() : MismatchedVolumes.of(observed.replication());
+        return mismatches.isEmpty()
+                ? new Completed(plan.withMoreNotRecovered(unproven()))
+                : new Failed(
+                        new FailureCause.OtherDisk(plan.target(), ProofGap.issues(mismatches)));
+    }
+
+    private List<NotRecovered> unproven() {
+        String why = VmMessages.notFenced(plan.target());
+        return observed.target().unverified().stream()
+                .map(vm -> new NotRecovered(vm, why))
+                .toList();
+    }
+
+    /**
+     * The taints that may have blocked VMs. DRBD's agent restores a taint while its cause lasts.
+     */
+    private Optional<FailureCause.BlockingTaints> remainingTaints(StartingVms s) {
+        String waitsFor = s.work().map(TaintRemovalPlan::waitsFor).orElse("");
+        return observed.taints().isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        new FailureCause.BlockingTaints(observed.taints().described(), waitsFor));
+    }
+
+    /** Finds VMs that are scheduled where DRBD cannot open their disks, and closed nodes. */
+    static StartObstacles obstacles(FailoverPlan plan, Observation observed) {
+        Map<String, Set<String>> misplaced = new LinkedHashMap<>();
+        for (Observation.Vm vm : observed.target().vms()) {
+            if (vm.power() == Power.BETWEEN) {
+                misplaced.put(
+                        vm.name(),
+                        ClosedHosts.among(
+                                vm.remains().hosts(),
+                                plan.target(),
+                                observed.replication().of(Set.of(vm.name())),
+                                observed.now()));
+            }
+        }
+        misplaced.values().removeIf(Set::isEmpty);
+        return new StartObstacles(
+                plan.target(),
+                plan.group().namespace(),
+                misplaced,
+                observed.target().closedNodes());
+    }
+
+    private static Decision failed(Cause cause) {
+        return Decision.of(new Failed(cause));
+    }
+}

@@ -1,0 +1,93 @@
+package io.siterecovery.failover.core.failover;
+
+import io.siterecovery.model.FailoverSpec;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A failover request: a Failover as the user wrote it.
+ *
+ * @param origin {@code <cluster>/<namespace>} where the user created it
+ * @param originName its name there
+ * @param requestedAt creation time, by the clock of the API server that stored it
+ * @param restored the object is a copy of a request that was already accepted
+ */
+public record FailoverRequest(
+        String uid,
+        String name,
+        String origin,
+        String originName,
+        Instant requestedAt,
+        FailoverSpec spec,
+        boolean restored) {
+
+    public FailoverRequest(
+            String uid,
+            String name,
+            String origin,
+            String originName,
+            Instant requestedAt,
+            FailoverSpec spec) {
+        this(uid, name, origin, originName, requestedAt, spec, false);
+    }
+
+    public boolean isEmergency() {
+        return "emergency".equals(spec.failoverType());
+    }
+
+    public boolean isForced() {
+        return Boolean.TRUE.equals(spec.force());
+    }
+
+    /** Whether the failover may proceed without VMs that cannot be recovered. */
+    public boolean allowsPartial() {
+        return isEmergency() || "Allow".equals(spec.partial());
+    }
+
+    /** Whether it repairs the replication instead of failing the group over. */
+    public boolean isReprotect() {
+        return spec.reprotect() != null;
+    }
+
+    /** The ids of the diverged data that the user has approved for discarding. */
+    List<String> discards() {
+        return Optional.ofNullable(spec.reprotect())
+                .map(FailoverSpec.Reprotect::discard)
+                .orElse(List.of());
+    }
+
+    public boolean isDryRun() {
+        return Boolean.TRUE.equals(spec.dryRun());
+    }
+
+    public FailoverPlan.Kind kind() {
+        return FailoverPlan.Kind.of(this);
+    }
+
+    /** The same request, cancelled. */
+    public FailoverRequest asCancelled() {
+        return new FailoverRequest(
+                uid,
+                name,
+                origin,
+                originName,
+                requestedAt,
+                new FailoverSpec(
+                        spec.protectionGroup(),
+                        spec.protectionGroupNamespace(),
+                        spec.targetCluster(),
+                        spec.failoverType(),
+                        spec.force(),
+                        spec.reason(),
+                        spec.dryRun(),
+                        true,
+                        spec.partial(),
+                        spec.reprotect()),
+                restored);
+    }
+
+    public boolean isCancelled() {
+        return Boolean.TRUE.equals(spec.cancel());
+    }
+}

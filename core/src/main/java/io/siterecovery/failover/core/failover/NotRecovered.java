@@ -1,0 +1,49 @@
+package io.siterecovery.failover.core.failover;
+
+import io.siterecovery.failover.core.messages.Message;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A VM that is not recovered with the rest of its group. It stays stopped at both sites until a
+ * later failover recovers it.
+ *
+ * @param why what was observed, and what to do about it
+ */
+public record NotRecovered(String vm, String why) {
+
+    /** The schema's limit per VM. The API server would reject a longer status. */
+    private static final int MAX = 1024;
+
+    private static final int MAX_STEPS = 3;
+
+    public NotRecovered {
+        why = why.length() <= MAX ? why : why.substring(0, MAX - 1) + "…";
+    }
+
+    public static Set<String> names(Collection<NotRecovered> all) {
+        return all.stream().map(NotRecovered::vm).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /**
+     * Lists the VMs and their reasons in one line, followed by the next steps, which they often
+     * share. Long lists are truncated.
+     */
+    public static String describe(List<NotRecovered> all) {
+        String reasons =
+                Message.list(
+                        all.stream().map(l -> l.vm() + ": " + l.why().split("\n", 2)[0]).toList());
+        return Stream.concat(
+                        Stream.of(reasons),
+                        all.stream()
+                                .flatMap(l -> l.why().lines().skip(1))
+                                .filter(line -> !line.startsWith("Seen: "))
+                                .distinct()
+                                .limit(MAX_STEPS))
+                .collect(Collectors.joining("\n"));
+    }
+}

@@ -1,0 +1,52 @@
+package io.siterecovery.failover.core.failover;
+
+import io.siterecovery.failover.core.failover.Observation.Side;
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.failover.core.proof.Replication;
+import io.siterecovery.failover.core.proof.Resync;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The facts about a group that preflight evaluates.
+ *
+ * @param failure why the group itself is {@code Failed}; empty if it is not
+ * @param missingAtTarget resources and nodes that the target needs and does not have
+ * @param replication what DRBD reports about the group's disks
+ * @param syncing the missing resources are being synced to the target
+ * @param refused why planned failovers are refused, whatever the state of the VMs
+ * @param frozen evidence that the GroupOwnership is outdated; empty if there is none
+ * @param remarks additional messages for a dry run
+ * @param stuck what prevents VMs from stopping at the source
+ */
+public record ObservedGroup(
+        Optional<Ownership> ownership,
+        Optional<String> failure,
+        Health health,
+        List<MissingPrerequisite> missingAtTarget,
+        Map<ClusterId, Side> sides,
+        Replication replication,
+        boolean syncing,
+        Optional<Refusal> refused,
+        Optional<String> frozen,
+        List<String> remarks,
+        StopObstacles stuck) {
+
+    /**
+     * @param reason what is wrong or unknown; empty if healthy
+     * @param resync the remaining part of a running resync
+     */
+    public record Health(State state, String reason, Optional<Resync> resync) {
+        public Health(State state, String reason) {
+            this(state, reason, Optional.empty());
+        }
+
+        public enum State {
+            HEALTHY,
+            DEGRADED,
+            UNKNOWN
+        }
+    }
+}

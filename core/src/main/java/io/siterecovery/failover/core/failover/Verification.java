@@ -1,0 +1,181 @@
+package io.siterecovery.failover.core.failover;
+
+import io.siterecovery.failover.core.ownership.FencingToken;
+import io.siterecovery.failover.core.proof.DrbdCommand;
+import io.siterecovery.failover.core.proof.EmergencyProof;
+import io.siterecovery.failover.core.proof.EmergencyProof.Situation;
+import io.siterecovery.failover.core.proof.Evidence;
+import io.siterecovery.failover.core.proof.Evidence.Rule;
+import io.siterecovery.failover.core.proof.MismatchedVolumes;
+import io.siterecovery.failover.core.proof.PlannedProof;
+import io.siterecovery.failover.core.proof.ProofGap;
+import io.siterecovery.failover.core.proof.StuckReplicas;
+import io.siterecovery.failover.core.refusal.ReplicaIssue;
+import io.siterecovery.failover.core.refusal.ReplicaIssue.SiteProblem;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Verifies that the VMs of a failover may start at the target now, all together or each separately.
+ * The result names the rule that applies and what is still missing.
+ *
+ * @param token the fencing token that the source's VMs have had since Close
+ * @param from as in {@link FailoverState.Proving}
+ * @param waited {@code DRBD_WAIT_TIME} has elapsed: a Consistent disk will not become UpToDate
+ *     automatically
+ */
+record Verification(
+        FailoverPlan plan,
+        Observation observed,
+        FencingToken token,
+        Map<String, Long> from,
+        boolean waited) {
+
+    Evidence together() {
+        return of(observed);
+    }
+
+    /**
+     * Evaluates each VM by its own disks, so that one VM's gap does not count against the others. A
+     * group that must fail over as a whole is evaluated as a whole.
+     */
+    VerificationByVm each() {
+        VerificationByVm results = new VerificationByVm();
+        if (!plan.allowsPartial()) {
+            results.count("", together());
+            return results;
+        }
+        boolean noDisks = observed.replication().volumes().isEmpty();
+        observed.members().stream()
+                .filter(vm -> noDisks || hasDisks(vm))
+                .forEach(vm -> results.count(vm, of(observed.of(Set.of(vm)))));
+        if (results.anyVerified() && !noDisks) {
+            // A VM without disks has no data to verify, so it fails over with the others.
+            observed.members().stream()
+                    .filter(vm -> !hasDisks(vm))
+                    .forEach(
+                            vm -> {
+                                List<ProofGap> running = running(observed.of(Set.of(vm)));
+                                results.count(vm, new Evidence(Rule.P, running, List.of()));
+                            });
+        }
+        return results;
+    }
+
+    private boolean hasDisks(String vm) {
+        return observed.replication().volumes().stream().anyMatch(v -> v.vm().equals(vm));
+    }
+
+    /**
+     * The VMs that are still running according to the source's API server. In an emergency, an
+     * unreachable source adds no gap.
+     */
+    private List<ProofGap> running(Observation observed) {
+        if (!observed.source().reachable()) {
+            return plan.isEmergency()
+                    ? List.of()
+                    : List.of(
+                            ProofGap.transientForGroup(
+                                    new ReplicaIssue.AtSite(
+                                            plan.source(), SiteProblem.UNREACHABLE)));
+        }
+        if (!observed.source().allStopped()) {
+            return List.of(
+                    ProofGap.transientForGroup(
+                            new ReplicaIssue.VmsStillRunning(
+                                    plan.source(), observed.source().stillUp(plan.group()))));
+        }
+        // A VM that was recreated or joined the group after Close has no fencing token yet.
+        return observed.source().isFencedWith(token)
+                ? List.of()
+                : List.of(
+                        ProofGap.transientForGroup(
+                                new ReplicaIssue.AtSite(plan.source(), SiteProblem.NOT_FENCED)));
+    }
+
+    /**
+     * A leftover Primary causes several gaps that only its demotion closes. The other gaps are
+     * evaluated again afterwards.
+     */
+    private Evidence of(Observation observed) {
+        Evidence evidence = byRule(observed);
+        if (evidence.gaps().isEmpty()
+                || !observed.source().reachable()
+                || !running(observed).isEmpty()) {
+            return evidence;
+        }
+        List<DrbdCommand> demotions =
+                new StuckReplicas(observed.replication(), observed.now()).leftoverPrimaries();
+        return demotions.isEmpty() ? evidence : new Evidence(evidence.rule(), List.of(), demotions);
+    }
+
+    private Evidence byRule(Observation observed) {
+        List<ProofGap> gaps = new ArrayList<>(running(observed));
+        gaps.addAll(MismatchedVolumes.of(observed.replication()));
+        if (plan.isEmergency()) {
+            Evidence evidence = EmergencyProof.evaluate(situation(observed));
+            gaps.addAll(evidence.gaps());
+            gaps.addAll(missingPvcs(observed));
+            return new Evidence(
+                    evidence.rule(),
+                    gaps,
+                    commandsToStart(observed, evidence),
+                    evidence.overridden());
+        }
+        if (gaps.isEmpty()) {
+            gaps.addAll(
+                    PlannedProof.gaps(
+                            observed.replication(),
+                            plan.source(),
+                            plan.target(),
+                            from,
+                            observed.inspection(),
+                            observed.now()));
+        }
+        return new Evidence(Rule.P, gaps, List.of());
+    }
+
+    /**
+     * Preflight has not checked a VM that joined the group after Close. Resources are synced only
+     * from the active site, so a PVC that is missing at the transfer would never arrive.
+     */
+    private List<ProofGap> missingPvcs(Observation observed) {
+        return observed.target().vms().stream()
+                .filter(_ -> observed.target().reachable())
+                .flatMap(vm -> vm.missingPvcs().stream())
+                .map(
+                        pvc ->
+                                ProofGap.transientForGroup(
+                                        new ReplicaIssue.MissingPvc(plan.target(), pvc)))
+                .toList();
+    }
+
+    /**
+     * No administrator is asked to run a command for a VM that stays off. DRBD refuses its writes
+     * until the command is run, so nothing starts from old data.
+     */
+    private List<DrbdCommand> commandsToStart(Observation observed, Evidence evidence) {
+        Set<String> resting = observed.keptOff();
+        boolean automatic =
+                new PendingCommands(plan, evidence.commands(), false).manual().isEmpty();
+        return automatic || resting.isEmpty()
+                ? evidence.commands()
+                : EmergencyProof.evaluate(situation(observed.without(resting))).commands();
+    }
+
+    private Situation situation(Observation observed) {
+        return new Situation(
+                observed.replication(),
+                plan.source(),
+                plan.target(),
+                Optional.of(from),
+                observed.source().reachable(),
+                observed.inspection(),
+                plan.isConfirmed(),
+                waited,
+                observed.now());
+    }
+}

@@ -1,0 +1,255 @@
+package io.siterecovery.failover.core.failover;
+
+import io.siterecovery.failover.core.failover.Effect.InspectSource;
+import io.siterecovery.failover.core.failover.Effect.WriteOwnership;
+import io.siterecovery.failover.core.failover.FailoverState.Active;
+import io.siterecovery.failover.core.failover.FailoverState.AwaitingOperator;
+import io.siterecovery.failover.core.failover.FailoverState.Granting;
+import io.siterecovery.failover.core.failover.FailoverState.Proving;
+import io.siterecovery.failover.core.ownership.FencingToken;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
+import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.failover.core.proof.DrbdCommands;
+import io.siterecovery.failover.core.proof.Evidence;
+import io.siterecovery.failover.core.proof.ProofGap;
+import io.siterecovery.failover.core.refusal.FailureCause;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decides the steps from verifying replication to transferring ownership: the target must have all
+ * data, and no VM may write at the source. Where DRBD and the clusters cannot prove this, users can
+ * confirm it or run repair commands.
+ */
+final class VerificationSteps {
+
+    /** VMs that stop just before the failover's deadline still leave time to inspect the source. */
+    private static final Duration MIN_PROOF_TIME = Duration.ofSeconds(5);
+
+    private final FailoverPlan plan;
+    private final Observation observed;
+    private final String deployment;
+    private final Rollback rollback;
+    private final AfterTransfer afterTransfer;
+
+    VerificationSteps(
+            FailoverPlan plan,
+            Observation observed,
+            String deployment,
+            Rollback rollback,
+            AfterTransfer afterTransfer) {
+        this.plan = plan;
+        this.observed = observed;
+        this.deployment = deployment;
+        this.rollback = rollback;
+        this.afterTransfer = afterTransfer;
+    }
+
+    /**
+     * @param proofFrom ends of the agents' topics after Close; only later reports count
+     */
+    Decision begin(Map<String, Long> proofFrom) {
+        Instant deadline = observed.now().plus(plan.limits().data());
+        Instant soonest = observed.now().plus(MIN_PROOF_TIME);
+        Instant latest = plan.deadline().isAfter(soonest) ? plan.deadline() : soonest;
+        return Decision.of(new Proving(plan, proofFrom, Limits.earlier(deadline, latest)));
+    }
+
+    Decision verify(Proving s, Ownership ownership) {
+        boolean over = observed.isPast(s.deadline());
+        Verification proofs = proofs(s.proofFrom(), ownership, over);
+        Evidence evidence = proofs.together();
+        if (evidence.holds()) {
+            return Decision.of(granting(s.proofFrom(), evidence, s.deadline()));
+        }
+        VerificationByVm results = proofs.each();
+        // Otherwise a refusal would name the missing inspection as one of its causes.
+        boolean uninspected = observed.inspection().isEmpty() && observed.source().allStopped();
+        if ((results.anyTransient() || uninspected) && !over) {
+            return inspectSource(s);
+        }
+        // VMs that are ready wait for node agents, which take seconds, but not for a user.
+        Instant deadline = observed.now().plus(operatorTimeout());
+        if (results.commands().isEmpty()
+                || (results.anyVerified() && !pending(results, deadline).awaitsAgents())) {
+            return transferVerifiedOrRollBack(results, s.proofFrom(), evidence);
+        }
+        return Decision.of(awaitingOperator(results, s.proofFrom(), deadline));
+    }
+
+    /** The VMs of a planned failover are down meanwhile, and can start again at the source. */
+    private Duration operatorTimeout() {
+        Limits limits = plan.limits();
+        return plan.isEmergency() || limits.operator().compareTo(limits.failover()) < 0
+                ? limits.operator()
+                : limits.failover();
+    }
+
+    private PendingCommands pending(VerificationByVm results, Instant deadline) {
+        return PendingCommands.since(
+                deadline.minus(operatorTimeout()), plan, results.commands(), observed.now());
+    }
+
+    /** The commands that this step waits for now. */
+    PendingCommands pending(AwaitingOperator s, Ownership ownership) {
+        return pending(proofs(s.proofFrom(), ownership, true).each(), s.deadline());
+    }
+
+    private AwaitingOperator awaitingOperator(
+            VerificationByVm results, Map<String, Long> from, Instant deadline) {
+        return new AwaitingOperator(
+                plan.allowsPartial()
+                        ? plan.withMoreNotRecovered(results.lacking(plan.target()))
+                        : plan,
+                from,
+                pending(results, deadline).printed(),
+                deadline);
+    }
+
+    /**
+     * Transfers ownership for the verified VMs only, so that one faulty VM does not block the
+     * others. If no VM is verified, the failover is rolled back.
+     */
+    private Decision transferVerifiedOrRollBack(
+            VerificationByVm results, Map<String, Long> from, Evidence evidence) {
+        return results.anyVerified()
+                ? Decision.of(
+                        new Granting(
+                                plan.withMoreNotRecovered(results.unverified(plan.target())),
+                                from,
+                                results.rule(),
+                                results.overridden(),
+                                observed.now().plus(plan.limits().data())))
+                : rollback.begin(
+                        new FailureCause.DataNotVerified(
+                                plan.group(),
+                                plan.target(),
+                                ProofGap.issues(evidence.gaps()),
+                                DrbdCommands.texts(evidence.commands())));
+    }
+
+    private Granting granting(Map<String, Long> from, Evidence evidence, Instant deadline) {
+        return new Granting(plan, from, evidence.rule(), evidence.overridden(), deadline);
+    }
+
+    /** An emergency failover does not inspect an unreachable source. */
+    private Decision inspectSource(Active s) {
+        boolean known = observed.inspection().map(i -> i.leftovers().isEmpty()).orElse(false);
+        return known || (plan.isEmergency() && !observed.source().reachable())
+                ? Decision.of(s)
+                : Decision.of(s, new InspectSource(plan.source()));
+    }
+
+    Decision awaitOperator(AwaitingOperator s, Ownership ownership) {
+        Verification proofs = proofs(s.proofFrom(), ownership, true);
+        Evidence evidence = proofs.together();
+        if (evidence.holds()) {
+            Instant deadline = observed.now().plus(plan.limits().data());
+            return Decision.of(granting(s.proofFrom(), evidence, deadline));
+        }
+        VerificationByVm results = proofs.each();
+        if (observed.isPast(s.deadline())) {
+            return transferVerifiedOrRollBack(results, s.proofFrom(), evidence);
+        }
+        PendingCommands pending = pending(results, s.deadline());
+        boolean same = pending.printed().equals(s.commands());
+        boolean agentsGaveUp = s.commands().isEmpty() && !same;
+        if (agentsGaveUp && results.anyVerified() && !results.anyTransient()) {
+            return transferVerifiedOrRollBack(results, s.proofFrom(), evidence);
+        }
+        // While a user runs the commands, VMs may join the group, and nodes may fail or return.
+        // Verification is repeated if no command is needed any more, or if a VM has a gap that may
+        // clear automatically, since it would otherwise not be recovered. If no user was asked to
+        // act, a permanent gap must not wait for the operator timeout.
+        boolean stranded = s.commands().isEmpty() && pending.overdue() && !results.anyTransient();
+        if (results.commands().isEmpty()
+                ? results.anyVerified() || !plan.isEmergency() || stranded
+                : !same && results.anyTransient()) {
+            Instant deadline = observed.now().plus(plan.limits().data());
+            return Decision.of(new Proving(plan, s.proofFrom(), deadline));
+        }
+        if (!results.commands().isEmpty() && !same) {
+            return Decision.of(awaitingOperator(results, s.proofFrom(), s.deadline()));
+        }
+        List<Effect> effects = new ArrayList<>(inspectSource(s).effects());
+        effects.addAll(pending.effects());
+        return new Decision(s, effects);
+    }
+
+    Decision grant(Granting s, ObservedOwnership current) {
+        if (isGranted(current.ownership())) {
+            return Decision.of(
+                    observed.taints().isEmpty()
+                            ? afterTransfer.starting(Optional.empty())
+                            : afterTransfer.removing());
+        }
+        if (observed.cancelled()) {
+            return rollback.begin(new FailureCause.Cancelled());
+        }
+        if (plan.hasLost(observed.source())) {
+            return rollback.begin(
+                    new FailureCause.SourceLost(plan.group(), plan.source(), plan.target()));
+        }
+        // Verify again: an instance that was interrupted may have stored this state long ago.
+        Verification proofs = proofs(s.proofFrom(), current.ownership(), false);
+        Evidence evidence = proofs.together();
+        if (!evidence.holds()) {
+            return observed.isPast(s.deadline())
+                    ? transferVerifiedOrRollBack(proofs.each(), s.proofFrom(), evidence)
+                    : inspectSource(s);
+        }
+        // Before the transfer, the status must record everything that is accepted only on a user's
+        // confirmation.
+        Granting recorded = s.recording(evidence);
+        if (!recorded.equals(s)) {
+            return Decision.of(recorded);
+        }
+        return Decision.of(s, new WriteOwnership(current, granted(current.ownership())));
+    }
+
+    /**
+     * Whether Grant is written although its step is not stored. Earlier releases wrote both at the
+     * same time in a plain planned failover, and may have been stopped in between.
+     */
+    boolean isGrantedEarly(Ownership ownership) {
+        boolean plain =
+                !plan.allowsPartial()
+                        && !plan.isRetry()
+                        && !plan.forced()
+                        && plan.notRecovered().isEmpty();
+        return plain && isGranted(ownership);
+    }
+
+    private Ownership granted(Ownership closed) {
+        return plan.isRecall()
+                ? closed.recalled(recoveredVms())
+                : closed.grant(plan.target(), NotRecovered.names(plan.notRecovered()));
+    }
+
+    private boolean isGranted(Ownership ownership) {
+        return ownership.owner().isAt(plan.target())
+                && recoveredVms().stream().noneMatch(ownership.notRecovered()::contains);
+    }
+
+    /** The VMs from {@code recalled} that are recovered this time. */
+    private Set<String> recoveredVms() {
+        Set<String> followers = new HashSet<>(plan.recalled());
+        followers.removeAll(NotRecovered.names(plan.notRecovered()));
+        return followers;
+    }
+
+    /**
+     * @param waited {@code DRBD_WAIT_TIME} has elapsed: a Consistent disk will not become UpToDate
+     *     automatically
+     */
+    private Verification proofs(Map<String, Long> from, Ownership ownership, boolean waited) {
+        FencingToken claim = ownership.fencingToken(deployment, plan.group());
+        return new Verification(plan, observed, claim, from, waited);
+    }
+}

@@ -1,0 +1,100 @@
+package io.siterecovery.failover.core.group.power;
+
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
+import io.siterecovery.failover.core.group.model.GroupObservation.Operation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
+import io.siterecovery.failover.core.ownership.Owner;
+import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.failover.core.proof.DrbdCommand;
+import io.siterecovery.failover.core.proof.StuckReplicas;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Selects the DRBD repairs that need no confirmation, because they lose no acknowledged write and
+ * grant no node write access.
+ */
+public final class DrbdRepairs {
+
+    private final GroupObservation observed;
+    private final StuckReplicas stuck;
+
+    public DrbdRepairs(GroupObservation observed) {
+        this.observed = observed;
+        this.stuck = new StuckReplicas(observed.replication(), observed.now());
+    }
+
+    /** All repairs that are due, whether or not a node agent can run them. */
+    public List<DrbdCommand> due() {
+        Optional<Ownership> ownership = observed.ownership().map(ObservedOwnership::ownership);
+        if (ownership.isEmpty()) {
+            return List.of();
+        }
+        List<DrbdCommand> due =
+                Stream.of(frozenSources(ownership.get()), leftoverPrimaries(), staleLinks())
+                        .flatMap(List::stream)
+                        .toList();
+        return due.isEmpty() || isHandsOff(ownership.get()) ? List.of() : due;
+    }
+
+    private boolean isHandsOff(Ownership ownership) {
+        return ownership.owner() instanceof Owner.Unclaimed
+                || observed.frozenBy().isPresent()
+                || (ownership.lock().isEmpty()
+                        && observed.definition().filter(Definition::paused).isPresent());
+    }
+
+    /** A storage driver may promote a node before the VM opens the disk, so such a node is kept. */
+    List<DrbdCommand> leftoverPrimaries() {
+        return stuck.leftoverPrimaries().stream()
+                .filter(c -> allUsers(c, member -> !member.hosts().contains(c.replica().node())))
+                .toList();
+    }
+
+    /** During a failover, a dropped link would void the verification of the replication. */
+    public List<DrbdCommand> staleLinks() {
+        return observed.ownership().flatMap(o -> o.ownership().lock()).isPresent()
+                ? List.of()
+                : stuck.staleLinks();
+    }
+
+    private List<DrbdCommand> frozenSources(Ownership ownership) {
+        return observed.sites().stream()
+                .map(Site::cluster)
+                .filter(site -> hasLostTheGroup(site, ownership))
+                .flatMap(site -> stuck.frozenPrimaries(site).stream())
+                .filter(command -> allUsers(command, Member::halted))
+                .toList();
+    }
+
+    /** A planned failover is rolled back instead, and its VMs continue when the link returns. */
+    private boolean hasLostTheGroup(ClusterId site, Ownership ownership) {
+        return switch (ownership.owner()) {
+            case Owner.At(var active) -> !active.equals(site);
+            case Owner.Moving(var from, _) ->
+                    from.equals(site)
+                            && observed.operation().filter(Operation::emergency).isPresent();
+            case Owner.Unclaimed _ -> false;
+        };
+    }
+
+    /** Tests the VMs that use the resource at the node's site, which must be reachable. */
+    private boolean allUsers(DrbdCommand command, Predicate<Member> test) {
+        Set<String> vms = observed.replication().vmsOf(command.replica().state().resource());
+        return observed.site(command.replica().cluster())
+                .filter(Site::known)
+                .filter(
+                        site ->
+                                site.members().stream()
+                                        .filter(member -> vms.contains(member.name()))
+                                        .allMatch(test))
+                .isPresent();
+    }
+}

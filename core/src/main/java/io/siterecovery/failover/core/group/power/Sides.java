@@ -1,0 +1,85 @@
+package io.siterecovery.failover.core.group.power;
+
+import io.siterecovery.failover.core.failover.Observation.Power;
+import io.siterecovery.failover.core.failover.Observation.Remains;
+import io.siterecovery.failover.core.failover.Observation.Side;
+import io.siterecovery.failover.core.failover.Observation.Vm;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.group.model.MisplacedMembers;
+import io.siterecovery.failover.core.ownership.Ownership.DesiredPower;
+import io.siterecovery.model.ProtectionGroupSpec;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Reduces the observation of a group to what FailoverPolicy waits for at each site. */
+public record Sides(GroupObservation seen) {
+
+    /** The state of a site in the form that decisions about a Failover use. */
+    public Side of(Site site) {
+        WaitingVms waiting = PowerPolicy.waiting(seen, site);
+        MisplacedMembers misplaced = new MisplacedMembers(seen);
+        Map<String, Duration> timeouts = startTimeouts();
+        // A failover does not wait for a VM added after its ownership transfer; that VM needs a new
+        // Failover.
+        Set<String> left =
+                seen.ownership()
+                        .map(o -> o.ownership().notRecoveredAt(site.cluster()))
+                        .orElse(Set.of());
+        List<String> unproven =
+                seen.ownership().flatMap(o -> o.ownership().lock()).stream()
+                        .flatMap(_ -> misplaced.unverifiedAt(site.cluster()).stream())
+                        .filter(vm -> !left.contains(vm))
+                        .sorted()
+                        .toList();
+        IdleVms resting = new IdleVms(seen);
+        return new Side(
+                site.known(),
+                site.members().stream()
+                        .filter(m -> !left.contains(m.name()) && !unproven.contains(m.name()))
+                        .map(
+                                m ->
+                                        new Vm(
+                                                m.name(),
+                                                m.vm().isPresent(),
+                                                misplaced.includes(site, m)
+                                                        ? Power.DOWN
+                                                        : m.effectivePower(site),
+                                                m.claim(),
+                                                site.fencedBy(m.name()),
+                                                waiting.shown(m.name()),
+                                                Optional.ofNullable(timeouts.get(m.name())),
+                                                new Remains(m.hosts(), m.halted(), m.problem()),
+                                                resting.isIntentionallyStopped(site, m),
+                                                m.disks().stream()
+                                                        .filter(d -> d.pvc().isEmpty())
+                                                        .map(d -> d.claim())
+                                                        .toList()))
+                        .toList(),
+                meant(site),
+                false,
+                unproven,
+                site.unreleasedNodes());
+    }
+
+    private DesiredPower meant(Site site) {
+        return seen.specAt(site).filter(spec -> "stopped".equals(spec.desiredState())).isPresent()
+                ? DesiredPower.STOPPED
+                : DesiredPower.RUNNING;
+    }
+
+    /** Start timeouts of the VMs that have their own. */
+    private Map<String, Duration> startTimeouts() {
+        Map<String, Duration> timeouts = new HashMap<>();
+        for (ProtectionGroupSpec.Member member : seen.desiredMembers()) {
+            if (member.startTimeoutSeconds() != null) {
+                timeouts.put(member.name(), Duration.ofSeconds(member.startTimeoutSeconds()));
+            }
+        }
+        return timeouts;
+    }
+}

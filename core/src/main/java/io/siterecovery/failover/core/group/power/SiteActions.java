@@ -1,0 +1,292 @@
+package io.siterecovery.failover.core.group.power;
+
+import static java.util.stream.Collectors.toSet;
+
+import io.siterecovery.events.cluster.FenceFact;
+import io.siterecovery.events.cluster.VirtualMachineFact;
+import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
+import io.siterecovery.failover.core.group.model.GroupEffect;
+import io.siterecovery.failover.core.group.model.GroupEffect.Fence;
+import io.siterecovery.failover.core.group.model.GroupEffect.Means;
+import io.siterecovery.failover.core.group.model.GroupEffect.PatchVm;
+import io.siterecovery.failover.core.group.model.GroupEffect.Power;
+import io.siterecovery.failover.core.group.model.GroupEffect.Unfence;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Operation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.model.MisplacedMembers;
+import io.siterecovery.failover.core.group.model.PowerSwitch;
+import io.siterecovery.failover.core.ownership.FencingToken;
+import io.siterecovery.failover.core.ownership.Owner;
+import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.model.BootOrder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * Computes the actions that bring a group's VMs at one site to the desired state: fence, renew the
+ * fencing token, stop or start.
+ */
+final class SiteActions {
+
+    /** The desired state of the group's VMs on one site. */
+    enum PowerAction {
+        RUN,
+        STOP,
+        /** Fence and stop the VMs, because the other site is active. */
+        HOLD,
+        /**
+         * Fence the VMs and renew their tokens without changing their power state, at the start of
+         * a failover.
+         */
+        CLOSE,
+        /** Do the same as for {@code CLOSE}, and stop the VMs. */
+        YIELD,
+        LEAVE
+    }
+
+    private final GroupObservation observed;
+    private final MisplacedMembers misplaced;
+    private final IdleVms idle;
+
+    SiteActions(GroupObservation observed) {
+        this.observed = observed;
+        this.misplaced = new MisplacedMembers(observed);
+        this.idle = new IdleVms(observed);
+    }
+
+    List<GroupEffect> of(Site site, PowerAction wish, Ownership ownership) {
+        FencingToken claim = ownership.fencingToken(observed.deployment(), observed.group());
+        List<GroupEffect> power =
+                switch (wish) {
+                    case RUN -> run(site, claim);
+                    case STOP -> stop(site, claim, ownership.owner() instanceof Owner.Moving);
+                    case HOLD -> hold(site, claim);
+                    case CLOSE -> close(site, claim);
+                    case YIELD -> stop(site, claim, true);
+                    case LEAVE -> List.of();
+                };
+        // A second write to a VM would conflict with the one that starts or stops it.
+        return power.isEmpty() && wish != PowerAction.LEAVE && ownership.lock().isEmpty()
+                ? RevisionPins.toRemove(observed, site, ours(site))
+                : power;
+    }
+
+    /** Unfences the VMs first, and starts them only once the updated fence has been observed. */
+    private List<GroupEffect> run(Site site, FencingToken claim) {
+        Set<String> listed = names(site, m -> site.fencedBy(m.name()).isPresent());
+        if (!listed.isEmpty()) {
+            FenceFact fence = site.fence().orElseThrow();
+            return List.of(new Unfence(site.cluster(), fence, listed));
+        }
+        List<GroupEffect> effects = new ArrayList<>();
+        WaitingVms waiting = waiting(site, PowerAction.RUN);
+        for (Member member : ours(site)) {
+            VirtualMachineFact vm = member.vm().orElseThrow();
+            if (misplaced.isUpElsewhere(site, member, claim)) {
+                continue;
+            }
+            if (idle.includes(site, member)) {
+                idle.toNoteHere(site, member)
+                        .ifPresent(power -> effects.add(patch(site, member, claim, power)));
+            } else if (PowerSwitch.isOff(member) && !vm.meta().deleting() && !waiting.has(member)) {
+                effects.add(
+                        new PatchVm(
+                                site.cluster(),
+                                member.name(),
+                                vm,
+                                claim,
+                                Power.START,
+                                observed.taints().toTolerateAt(site.cluster()),
+                                idle.switchedBack(member),
+                                PowerSwitch.toStart(vm, site)));
+            } else if (PowerSwitch.isStarted(member)
+                    || (!PowerSwitch.isOff(member)
+                            && !PowerSwitch.awaitsStart(member)
+                            && idle.toNoteHere(site, member).isPresent())) {
+                effects.add(patch(site, member, claim, Power.AS_BEFORE));
+            } else if (!isUnder(member, claim)) {
+                // Also needed after a rollback: the new token makes a delayed stop from an older
+                // epoch fail.
+                effects.add(patch(site, member, claim, idle.toRenew(site, member)));
+            }
+        }
+        return effects;
+    }
+
+    private List<GroupEffect> stop(Site site, FencingToken claim, boolean closed) {
+        WaitingVms waiting = waiting(site, PowerAction.STOP);
+        if (!closed) {
+            return halt(site.with(m -> !idle.isLeftAlone(m)), claim, waiting).stream()
+                    .map(idle::noting)
+                    .toList();
+        }
+        List<GroupEffect> stops =
+                halt(site, claim, waiting).stream()
+                        .filter(effect -> effect instanceof PatchVm p && p.halts())
+                        .map(stop -> quiesced(site, (PatchVm) stop))
+                        .toList();
+        Set<String> stopped = stops.stream().map(e -> ((PatchVm) e).name()).collect(toSet());
+        List<GroupEffect> effects = new ArrayList<>(close(site, claim));
+        effects.removeIf(e -> e instanceof PatchVm p && stopped.contains(p.name()));
+        effects.addAll(stops);
+        return effects;
+    }
+
+    /**
+     * Quiesces the guest if the group's spec demands it. In an emergency a VM is stopped without
+     * waiting for its guest agent.
+     */
+    private GroupEffect quiesced(Site site, PatchVm stop) {
+        if (observed.definition().filter(d -> d.spec().quiesces()).isEmpty()
+                || observed.operation().filter(Operation::emergency).isPresent()) {
+            return stop;
+        }
+        return site.member(stop.name())
+                .flatMap(Member::instance)
+                .filter(VirtualMachineInstanceFact::isRunning)
+                .map(
+                        guest ->
+                                stop.by(
+                                        guest.agentAnswers()
+                                                ? Means.QUIESCE
+                                                : Means.SHUTDOWN_WITHOUT_AGENT))
+                .orElse(stop);
+    }
+
+    private List<GroupEffect> hold(Site site, FencingToken claim) {
+        List<GroupEffect> effects = new ArrayList<>();
+        Set<String> unlisted =
+                names(
+                        site,
+                        m ->
+                                site.fencedBy(m.name())
+                                        .filter(fence -> !missedFencing(fence, claim))
+                                        .isEmpty());
+        if (!unlisted.isEmpty()) {
+            effects.add(new Fence(site.cluster(), site.fence(), unlisted, claim));
+        }
+        effects.addAll(halt(site, claim, WaitingVms.NONE));
+        for (Member member : ours(site)) {
+            VirtualMachineFact vm = member.vm().orElseThrow();
+            idle.toNoteElsewhere(site, member)
+                    .filter(_ -> vm.halted() && marked(member, claim))
+                    .map(power -> patch(site, member, claim, power))
+                    .ifPresent(effects::add);
+        }
+        return effects;
+    }
+
+    /**
+     * Fences the source and renews each VM's token, so that writes decided in an older epoch fail.
+     */
+    private List<GroupEffect> close(Site site, FencingToken claim) {
+        List<GroupEffect> effects = new ArrayList<>();
+        Set<String> unlisted =
+                names(site, m -> !site.fencedBy(m.name()).filter(claim::equals).isPresent());
+        if (!unlisted.isEmpty()) {
+            effects.add(new Fence(site.cluster(), site.fence(), unlisted, claim));
+        }
+        for (Member member : ours(site)) {
+            if (!isUnder(member, claim)) {
+                effects.add(patch(site, member, claim, Power.AS_IT_IS));
+            }
+        }
+        return effects;
+    }
+
+    private List<GroupEffect> halt(Site site, FencingToken claim, WaitingVms waiting) {
+        List<GroupEffect> effects = new ArrayList<>();
+        for (Member member : ours(site)) {
+            VirtualMachineFact vm = member.vm().orElseThrow();
+            if ((!vm.halted() || vm.hasPendingStart()) && !waiting.has(member)) {
+                effects.add(patch(site, member, claim, idle.toStop(member)));
+            } else if (!marked(member, claim)
+                    || member.claim().filter(c -> missedFencing(c, claim)).isPresent()) {
+                effects.add(patch(site, member, claim, idle.toRenew(site, member)));
+            }
+        }
+        return effects;
+    }
+
+    /**
+     * Whether a token predates the last fencing step because the site was unreachable then. It must
+     * be renewed: otherwise a delayed write from when the site was active would still succeed, and
+     * unfence or start the VM. Fencing and ownership transfer each add one epoch. Renewal can wait
+     * while a failover is in progress.
+     */
+    private boolean missedFencing(FencingToken mark, FencingToken now) {
+        boolean rests =
+                observed.ownership()
+                        .filter(o -> o.ownership().owner() instanceof Owner.At)
+                        .isPresent();
+        return rests && mark.epoch() + 1 < now.epoch();
+    }
+
+    /**
+     * The VMs that are waiting because of the boot order. In an emergency and at the standby site,
+     * all VMs stop at once, because safety takes precedence.
+     */
+    WaitingVms waiting(Site site, PowerAction wish) {
+        BootOrder order = observed.bootOrder();
+        if (order.isFlat()) {
+            return WaitingVms.NONE;
+        }
+        boolean atOnce = observed.operation().filter(Operation::emergency).isPresent();
+        return switch (wish) {
+            case RUN -> WaitingVms.toStart(order, site, staysOff(site));
+            case STOP -> atOnce ? WaitingVms.NONE : WaitingVms.toStop(order, site);
+            case HOLD, CLOSE, YIELD, LEAVE -> WaitingVms.NONE;
+        };
+    }
+
+    private Set<String> staysOff(Site site) {
+        Set<String> off = new TreeSet<>(observed.notRecoveredAt(site.cluster()));
+        // VMs that are missing here cannot be synced from an unreachable site, so no VM waits for
+        // them.
+        if (observed.sites().stream().anyMatch(other -> !other.known())) {
+            site.members().stream()
+                    .filter(member -> member.vm().isEmpty())
+                    .forEach(member -> off.add(member.name()));
+        }
+        site.members().stream()
+                .filter(member -> idle.includes(site, member))
+                .forEach(member -> off.add(member.name()));
+        return off;
+    }
+
+    private static PatchVm patch(Site site, Member member, FencingToken claim, Power power) {
+        VirtualMachineFact vm = member.vm().orElseThrow();
+        return new PatchVm(site.cluster(), member.name(), vm, claim, power);
+    }
+
+    private static boolean isUnder(Member member, FencingToken claim) {
+        return member.claim().filter(claim::equals).isPresent();
+    }
+
+    private static boolean marked(Member member, FencingToken claim) {
+        return member.claim().filter(claim::sameGroup).isPresent();
+    }
+
+    /** Members that exist at this site and do not belong to another group. */
+    private List<Member> ours(Site site) {
+        return site.members().stream()
+                .filter(m -> m.vm().isPresent() && m.takenBy().isEmpty())
+                .filter(m -> !misplaced.includes(site, m))
+                .toList();
+    }
+
+    private Set<String> names(Site site, Predicate<Member> which) {
+        Set<String> names = new TreeSet<>();
+        site.members().stream()
+                .filter(m -> m.takenBy().isEmpty())
+                .filter(which)
+                .filter(m -> !misplaced.includes(site, m))
+                .forEach(m -> names.add(m.name()));
+        return names;
+    }
+}

@@ -1,0 +1,92 @@
+package io.siterecovery.failover.core.group.status;
+
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.proof.Divergence;
+import io.siterecovery.failover.core.proof.SplitBrainRepair;
+import io.siterecovery.model.ProtectionGroupStatus.DivergedData;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Sums up a group's split brains for each VM. */
+final class DivergedVms {
+
+    private final GroupObservation observed;
+    private final Optional<SplitBrainRepair> repair;
+
+    DivergedVms(GroupObservation observed) {
+        this.observed = observed;
+        // A quorum cluster that was restored from a backup may name a former active site.
+        this.repair =
+                observed.activeSite()
+                        .map(
+                                active ->
+                                        new SplitBrainRepair(
+                                                observed.replication(), active, observed.now()))
+                        .filter(found -> !found.commands().isEmpty())
+                        .filter(_ -> observed.frozenBy().isEmpty());
+    }
+
+    /** Empty if no replicas are StandAlone. */
+    Optional<SplitBrainRepair> repair() {
+        return repair;
+    }
+
+    /**
+     * @param before the stored value, which knows when these writes were first seen to have ended
+     */
+    Optional<DivergedData> of(String vm, @Nullable DivergedData before) {
+        List<Divergence> disks =
+                repair.stream()
+                        .flatMap(found -> found.diverged().stream())
+                        .filter(d -> observed.replication().vmsOf(resource(d)).contains(vm))
+                        .toList();
+        if (disks.isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> ids = disks.stream().map(Divergence::id).toList();
+        Instant until =
+                before != null && before.ids().equals(ids) && before.until() != null
+                        ? before.until()
+                        : observed.now().plusSeconds(1).truncatedTo(ChronoUnit.SECONDS);
+        boolean growing = disks.stream().anyMatch(Divergence::isGrowing);
+        return Optional.of(
+                new DivergedData(
+                        disks.getFirst().loser().cluster().name(),
+                        bytes(disks),
+                        since(disks),
+                        growing ? null : until,
+                        disks.stream().map(d -> d.loser().node()).distinct().toList(),
+                        ids));
+    }
+
+    /** Several replicas of one disk hold the same writes, so each disk counts once. */
+    private static @Nullable Long bytes(List<Divergence> disks) {
+        Map<String, Long> byResource = new HashMap<>();
+        for (Divergence disk : disks) {
+            if (disk.bytes().isEmpty()) {
+                return null;
+            }
+            byResource.merge(resource(disk), disk.bytes().get(), Math::max);
+        }
+        return byResource.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    private static @Nullable Instant since(List<Divergence> disks) {
+        return disks.stream().anyMatch(disk -> disk.since().isEmpty())
+                ? null
+                : disks.stream()
+                        .flatMap(disk -> disk.since().stream())
+                        .min(Instant::compareTo)
+                        .orElseThrow()
+                        .truncatedTo(ChronoUnit.SECONDS);
+    }
+
+    private static String resource(Divergence divergence) {
+        return divergence.loser().state().resource();
+    }
+}

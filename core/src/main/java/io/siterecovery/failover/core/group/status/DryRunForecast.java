@@ -1,0 +1,203 @@
+package io.siterecovery.failover.core.group.status;
+
+import io.siterecovery.failover.core.failover.FailoverPlan;
+import io.siterecovery.failover.core.failover.FailoverRequest;
+import io.siterecovery.failover.core.failover.FailoverState;
+import io.siterecovery.failover.core.failover.FailoverState.DryRunPassed;
+import io.siterecovery.failover.core.failover.FailoverState.Pending;
+import io.siterecovery.failover.core.failover.NotRecovered;
+import io.siterecovery.failover.core.failover.Observation.Power;
+import io.siterecovery.failover.core.failover.Preflight;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.power.IdleVms;
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.model.FailoverSpec;
+import io.siterecovery.model.FailoverStatus.Forecast;
+import io.siterecovery.model.FailoverStatus.MemberProgress;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Predicts the outcome of a dry run for each VM, with and without {@code force: true}. Both
+ * predictions come from {@link Preflight}, which also evaluates real requests.
+ */
+public final class DryRunForecast {
+
+    private final GroupObservation group;
+    private final Site source;
+    private final Site target;
+    private final Optional<FailoverPlan> requested;
+    private final Optional<FailoverPlan> confirmed;
+
+    /** By VM. An emergency with a reachable source needs less than one with a lost source. */
+    private final Map<String, String> ifSourceIsLost;
+
+    private DryRunForecast(
+            GroupObservation group,
+            Site source,
+            Site target,
+            Optional<FailoverPlan> requested,
+            Optional<FailoverPlan> confirmed) {
+        this.group = group;
+        this.source = source;
+        this.target = target;
+        this.requested = requested;
+        this.confirmed = confirmed;
+        this.ifSourceIsLost =
+                source.reachable()
+                                && confirmed.filter(FailoverPlan::isEmergency).isPresent()
+                                && group.activeSite().filter(source.cluster()::equals).isPresent()
+                        ? SiteLossOutlook.of(group).map(SiteLossOutlook::caveats).orElse(Map.of())
+                        : Map.of();
+    }
+
+    /**
+     * @param result how preflight ended the dry run
+     * @return empty if the request names no site of the deployment
+     */
+    public static Optional<DryRunForecast> of(
+            FailoverRequest order,
+            Preflight.Observed observed,
+            FailoverState result,
+            GroupObservation group) {
+        Optional<Site> target = observed.target().flatMap(group::site);
+        Optional<Site> source =
+                target.flatMap(
+                        to ->
+                                group.sites().stream()
+                                        .filter(s -> !s.cluster().equals(to.cluster()))
+                                        .findFirst());
+        Optional<FailoverPlan> requested = plan(result);
+        boolean complete = requested.filter(plan -> plan.notRecovered().isEmpty()).isPresent();
+        // The dry run has ended, so the second evaluation waits for nothing either.
+        Pending expired = new Pending(observed.now().minusSeconds(1));
+        Optional<FailoverPlan> confirmed =
+                complete || !order.isEmergency() || order.isForced()
+                        ? requested
+                        : plan(Preflight.evaluate(expired, forced(order), observed))
+                                .or(() -> requested);
+        return source.map(
+                from ->
+                        new DryRunForecast(
+                                group, from, target.orElseThrow(), requested, confirmed));
+    }
+
+    private static FailoverRequest forced(FailoverRequest order) {
+        FailoverSpec spec = order.spec();
+        return new FailoverRequest(
+                order.uid(),
+                order.name(),
+                order.origin(),
+                order.originName(),
+                order.requestedAt(),
+                new FailoverSpec(
+                        spec.protectionGroup(),
+                        spec.protectionGroupNamespace(),
+                        spec.targetCluster(),
+                        spec.failoverType(),
+                        true,
+                        spec.reason(),
+                        true,
+                        spec.cancel(),
+                        spec.partial()),
+                order.restored());
+    }
+
+    private static Optional<FailoverPlan> plan(FailoverState state) {
+        return state instanceof DryRunPassed(var plan, _) ? Optional.of(plan) : Optional.empty();
+    }
+
+    /**
+     * The plan that includes the VMs that need confirmation. The reported data loss is that of this
+     * plan, because the user confirms on the basis of it.
+     */
+    public Optional<FailoverPlan> widestPlan() {
+        return confirmed;
+    }
+
+    public List<MemberProgress> members() {
+        return target.members().stream().map(this::member).toList();
+    }
+
+    private MemberProgress member(Member vm) {
+        boolean arrived = hasArrived(vm);
+        IdleVms resting = new IdleVms(group);
+        boolean staysOff =
+                arrived
+                        ? resting.isIntentionallyStopped(target, vm)
+                        : resting.wouldStayOff(source, vm);
+        String outcome =
+                arrived && (staysOff || vm.power() == Power.UP)
+                        ? Forecast.AT_TARGET
+                        : outcome(vm.name());
+        Optional<String> skipped = whySkipped(requested, vm.name());
+        return new MemberProgress(
+                vm.name(),
+                target.cluster().name(),
+                skipped.isPresent() ? "LeftBehind" : vm.power() == Power.UP ? "Running" : "Stopped",
+                null,
+                whySkipped(confirmed, vm.name()).or(() -> skipped).orElse(null),
+                new Forecast(
+                        outcome,
+                        source.cluster().name(),
+                        staysOff ? true : null,
+                        arrived || staysOff || outcome.equals(Forecast.BLOCKED)
+                                ? null
+                                : Optional.ofNullable(warning(vm))
+                                        .orElse(ifSourceIsLost.get(vm.name()))));
+    }
+
+    private boolean hasArrived(Member vm) {
+        ClusterId site = target.cluster();
+        return group.activeSite().filter(site::equals).isPresent()
+                && !group.notRecoveredAt(site).contains(vm.name());
+    }
+
+    private String outcome(String vm) {
+        if (takes(requested, vm)) {
+            return Forecast.READY;
+        }
+        return takes(confirmed, vm) ? Forecast.NEEDS_CONFIRMATION : Forecast.BLOCKED;
+    }
+
+    private static boolean takes(Optional<FailoverPlan> plan, String vm) {
+        return plan.isPresent() && whySkipped(plan, vm).isEmpty();
+    }
+
+    private static Optional<String> whySkipped(Optional<FailoverPlan> plan, String vm) {
+        return plan.stream()
+                .flatMap(one -> one.notRecovered().stream())
+                .filter(left -> left.vm().equals(vm))
+                .map(NotRecovered::why)
+                .findFirst();
+    }
+
+    /**
+     * Warns about a start that the user may not expect. If the source's ProtectionGroup has not
+     * been observed, a missing VM there means nothing.
+     */
+    private @Nullable String warning(Member vm) {
+        if (source.copy().isEmpty() || vm.vm().isEmpty()) {
+            return null;
+        }
+        boolean deleted =
+                source.member(vm.name()).stream()
+                        .flatMap(original -> original.vm().stream())
+                        .allMatch(original -> original.meta().deleting());
+        if (deleted) {
+            return "was deleted on %s but is still a member, so it will start on %s. To prevent this, remove it from the group first"
+                    .formatted(source.cluster(), target.cluster());
+        }
+        boolean stopped =
+                group.activeSite().filter(source.cluster()::equals).isPresent()
+                        && "stopped".equals(source.copy().get().spec().desiredState());
+        return stopped
+                ? "is stopped on %s because the group has desiredState: stopped, but a failover will start it"
+                        .formatted(source.cluster())
+                : null;
+    }
+}

@@ -1,0 +1,268 @@
+package io.siterecovery.failover.core.group.status;
+
+import static io.siterecovery.failover.core.group.model.GroupConditions.condition;
+
+import io.siterecovery.events.drbd.Role;
+import io.siterecovery.failover.core.failover.Observation.Power;
+import io.siterecovery.failover.core.failover.ObservedGroup.Health;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.model.MisplacedMembers;
+import io.siterecovery.failover.core.group.power.DrbdRepairs;
+import io.siterecovery.failover.core.messages.Commands;
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.proof.DrbdCommand;
+import io.siterecovery.failover.core.proof.DrbdCommands;
+import io.siterecovery.failover.core.proof.Freshness;
+import io.siterecovery.failover.core.proof.Replication.GroupVolume;
+import io.siterecovery.failover.core.proof.Replication.NodeReport;
+import io.siterecovery.failover.core.proof.Resync;
+import io.siterecovery.failover.core.proof.SplitBrainRepair;
+import io.siterecovery.model.Condition;
+import io.siterecovery.model.DataLossText;
+import io.siterecovery.model.ProtectionGroupStatus.DivergedData;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Computes a group's conditions after an emergency failover: VMs that ran at the former site,
+ * disconnected replicas, and the resync. Only an operator decides which data to discard.
+ */
+final class EmergencyAftermath {
+
+    static final String SPLIT_BRAIN = "SplitBrainSuspected";
+    static final String REPROTECTING = "Reprotecting";
+
+    /** Ends the list of VMs in a stored message. Messages from earlier releases also contain it. */
+    private static final String END_OF_NAMES = " ran although ";
+
+    private static final String RAN_ELSEWHERE =
+            END_OF_NAMES
+                    + "the other site is active; data written there is not on the active site's disks";
+
+    private static final String RAN_ELSEWHERE_REASON = "RanElsewhere";
+
+    private final GroupObservation observed;
+    private final Health health;
+    private final DivergedVms diverged;
+
+    EmergencyAftermath(GroupObservation observed, Health health, DivergedVms diverged) {
+        this.observed = observed;
+        this.health = health;
+        this.diverged = diverged;
+    }
+
+    /**
+     * Condition {@code Reprotecting}: whether the other site is being brought up to date. Until
+     * that has ended, no failover to that site is possible.
+     */
+    Condition reprotecting() {
+        if (diverged.repair().isPresent()) {
+            return condition(
+                    REPROTECTING, "False", "StandAlone", standAlone(diverged.repair().get()));
+        }
+        Optional<Resync> resync = health.resync();
+        if (resync.isPresent()) {
+            return condition(REPROTECTING, "True", "Syncing", resync.get().rounded().described());
+        }
+        boolean reconnecting =
+                new DrbdRepairs(observed)
+                        .staleLinks().stream()
+                                .anyMatch(command -> command.agentCanRun() && !command.hasFailed());
+        return reconnecting
+                ? condition(
+                        REPROTECTING,
+                        "True",
+                        "Reconnecting",
+                        "node agents are reconnecting replicas that still report blocks as out of sync")
+                : condition(REPROTECTING, "False", "NotSyncing", overwriteWarning());
+    }
+
+    private String standAlone(SplitBrainRepair repair) {
+        ClusterId active = observed.activeSite().orElseThrow();
+        String reprotect =
+                repair.diverged().isEmpty()
+                        ? Commands.reprotect(observed.group())
+                        : Commands.reprotectDiscarding(observed.group());
+        List<DrbdCommand> commands = repair.commands();
+        List<DrbdCommand> manual =
+                commands.stream().filter(command -> !command.agentCanRun()).toList();
+        String step =
+                manual.isEmpty()
+                        ? reprotect
+                        : "these commands (%s): %s"
+                                .formatted(
+                                        DrbdCommands.whyManual(manual),
+                                        DrbdCommands.shown(DrbdCommands.texts(commands)));
+        if (repair.isUndecided()) {
+            return "replicas are StandAlone, and the node agents report no cause. Check the kernel log (dmesg). Only if it shows a split brain and you want to keep the data on %s, run %s"
+                    .formatted(active, step);
+        }
+        return repair.diverged().isEmpty()
+                ? "replicas are StandAlone, but not because of a split brain. Find the cause, such as mismatched options, in the kernel log (dmesg), fix it, and run "
+                        + step
+                : "split brain: both sites were written to while disconnected, so DRBD refuses to reconnect the replicas. To keep the data on %s and discard the diverged data, run %s"
+                        .formatted(active, step);
+    }
+
+    /** The user can save these writes only before the lost site connects again. */
+    private String overwriteWarning() {
+        return observed.replication().reports().stream()
+                .filter(
+                        report ->
+                                observed.activeSite()
+                                        .filter(active -> !active.equals(report.cluster()))
+                                        .isPresent())
+                .filter(
+                        report ->
+                                report.state().role().is(Role.PRIMARY)
+                                        && !report.isCurrentAt(observed.now(), Freshness.REPORT))
+                .findFirst()
+                .map(
+                        report ->
+                                "when %s reconnects, DRBD will overwrite its unreplicated writes unless it detects a split brain. To keep them, snapshot the backing volumes there first"
+                                        .formatted(report.cluster()))
+                .orElse("");
+    }
+
+    /**
+     * Names the VMs whose disks have diverged, or that have used their disks at the standby site,
+     * until the replicas agree again.
+     *
+     * @param before the present conditions of the group's object
+     */
+    Condition splitBrain(List<Condition> before) {
+        if (isFrozen(observed)) {
+            return condition(
+                    SPLIT_BRAIN,
+                    "Unknown",
+                    "Frozen",
+                    "the active site is unknown, so do not discard data at either site;"
+                            + " see the Owned condition");
+        }
+        List<String> divergences =
+                observed.replication().volumes().stream()
+                        .map(GroupVolume::vm)
+                        .distinct()
+                        .flatMap(
+                                vm ->
+                                        diverged
+                                                .of(vm, null)
+                                                .map(data -> described(vm, data))
+                                                .stream())
+                        .toList();
+        if (!divergences.isEmpty()) {
+            return condition(
+                    SPLIT_BRAIN,
+                    "True",
+                    "Diverged",
+                    "data has diverged from the active site: "
+                            + String.join(", ", divergences)
+                            + ". To repair it, see the Reprotecting condition");
+        }
+        List<Condition> reported = reported(before);
+        Optional<Condition> doubleRuns = new DoubleRuns(observed).report(reported);
+        if (doubleRuns.isPresent()) {
+            return doubleRuns.get();
+        }
+        TreeSet<String> ran = new TreeSet<>(runningElsewhere(observed));
+        boolean agreed = health.state() == Health.State.HEALTHY;
+        if (!ran.isEmpty() || !agreed) {
+            ran.addAll(previouslyReported(reported));
+        }
+        return ran.isEmpty()
+                ? condition(SPLIT_BRAIN, "False", "OneSide", "")
+                : condition(
+                        SPLIT_BRAIN,
+                        "True",
+                        RAN_ELSEWHERE_REASON,
+                        String.join(", ", ran) + RAN_ELSEWHERE);
+    }
+
+    private static String described(String vm, DivergedData data) {
+        Long bytes = data.bytes();
+        return "%s on %s (%s)"
+                .formatted(
+                        vm,
+                        data.cluster(),
+                        bytes == null ? "amount unknown" : DataLossText.bytes(bytes));
+    }
+
+    /**
+     * VMs that earlier conditions name, from all objects of the group. They may have been stopped
+     * since, and would no longer be found as running.
+     */
+    private static List<String> previouslyReported(List<Condition> reported) {
+        return reported.stream()
+                .filter(c -> c.reason().equals(RAN_ELSEWHERE_REASON))
+                .map(c -> c.message().split(END_OF_NAMES, 2)[0])
+                .flatMap(names -> Stream.of(names.split(", ", -1)))
+                .toList();
+    }
+
+    private List<Condition> reported(List<Condition> before) {
+        Stream<Condition> ofSites =
+                observed.sites().stream()
+                        .flatMap(site -> site.copy().stream())
+                        .map(copy -> copy.status().conditions())
+                        .flatMap(conditions -> Stream.ofNullable(conditions).flatMap(List::stream));
+        return Stream.concat(before.stream(), ofSites)
+                .filter(c -> c.type().equals(SPLIT_BRAIN))
+                .toList();
+    }
+
+    /**
+     * VMs that run at the standby site. After a power cut its API server still shows them as
+     * running, so DRBD has to confirm it.
+     */
+    static List<String> runningElsewhere(GroupObservation observed) {
+        Optional<ClusterId> holder = observed.activeSite();
+        if (holder.isEmpty() || isFrozen(observed)) {
+            return List.of();
+        }
+        MisplacedMembers misplaced = new MisplacedMembers(observed);
+        List<String> running = new ArrayList<>();
+        for (Site site : observed.sites()) {
+            if (!site.cluster().equals(holder.get()) && site.known()) {
+                site.members().stream()
+                        .filter(m -> m.power() == Power.UP && m.takenBy().isEmpty())
+                        .filter(m -> !misplaced.includes(site, m))
+                        .filter(m -> canWrite(observed, site, m))
+                        .map(Member::name)
+                        .forEach(name -> running.add(name + " on " + site.cluster()));
+            }
+        }
+        return running;
+    }
+
+    static boolean canWrite(GroupObservation observed, Site site, Member member) {
+        return observed.replication().reports().stream()
+                .filter(
+                        report ->
+                                report.cluster().equals(site.cluster())
+                                        && report.isCurrentAt(observed.now(), Freshness.PROOF))
+                .map(NodeReport::state)
+                .filter(
+                        state ->
+                                observed.replication()
+                                        .vmsOf(state.resource())
+                                        .contains(member.name()))
+                .anyMatch(
+                        state ->
+                                state.role().is(Role.PRIMARY)
+                                        && state.volumes().stream()
+                                                .noneMatch(v -> Boolean.FALSE.equals(v.quorum())));
+    }
+
+    /**
+     * Whether the active site is uncertain: a quorum cluster restored from an older backup may name
+     * a former one.
+     */
+    private static boolean isFrozen(GroupObservation observed) {
+        return observed.frozenBy().isPresent();
+    }
+}

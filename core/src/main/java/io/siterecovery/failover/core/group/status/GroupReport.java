@@ -1,0 +1,430 @@
+package io.siterecovery.failover.core.group.status;
+
+import static io.siterecovery.failover.core.group.model.GroupConditions.condition;
+
+import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
+import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.diagnosis.RiskRecord;
+import io.siterecovery.failover.core.failover.MissingPrerequisite;
+import io.siterecovery.failover.core.failover.Observation.Power;
+import io.siterecovery.failover.core.failover.Observation.Side;
+import io.siterecovery.failover.core.failover.ObservedGroup;
+import io.siterecovery.failover.core.failover.ObservedGroup.Health;
+import io.siterecovery.failover.core.failover.StopObstacles;
+import io.siterecovery.failover.core.group.membership.ReplicatedDisks;
+import io.siterecovery.failover.core.group.membership.SpecReconciliation;
+import io.siterecovery.failover.core.group.membership.SyncDirection;
+import io.siterecovery.failover.core.group.membership.Validation;
+import io.siterecovery.failover.core.group.model.GroupConditions;
+import io.siterecovery.failover.core.group.model.GroupEffect.WriteStatus;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
+import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
+import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.group.model.MisplacedMembers;
+import io.siterecovery.failover.core.group.model.ReplicationHealth;
+import io.siterecovery.failover.core.group.power.ActiveSiteSelection;
+import io.siterecovery.failover.core.group.power.IdleVms;
+import io.siterecovery.failover.core.group.power.MigratedVms;
+import io.siterecovery.failover.core.group.power.PowerConflict;
+import io.siterecovery.failover.core.group.power.Sides;
+import io.siterecovery.failover.core.group.power.StuckVms;
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
+import io.siterecovery.failover.core.ownership.Owner;
+import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.model.Condition;
+import io.siterecovery.model.ProtectionGroupSpec;
+import io.siterecovery.model.ProtectionGroupStatus;
+import io.siterecovery.model.ProtectionGroupStatus.DataAtRisk;
+import io.siterecovery.model.ProtectionGroupStatus.MemberStatus;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Computes the status of each of a group's ProtectionGroup objects. */
+public final class GroupReport {
+
+    /** Limit of the CRD schema: the API server refuses a status that exceeds it. */
+    private static final int MAX_WARNINGS = 256;
+
+    private final GroupObservation observed;
+    private final List<ClusterId> sites;
+    private final ReplicationHealth replication;
+    private final StartResources startResources;
+    private final UnrecoveredVms unmoved;
+    private final IdleVms idle;
+    private final TestHistory tests;
+    private final DivergedVms diverged;
+    private final MemberStatuses memberStatuses;
+    private final SiteLossConditions siteLoss;
+
+    /**
+     * These values are computed when they are first needed, because most decisions need only a few
+     * of them.
+     */
+    private final Map<ClusterId, Validation> validations = new HashMap<>();
+
+    private @Nullable SyncState syncState;
+    private @Nullable ReadinessConditions readiness;
+
+    private @Nullable List<Condition> shared;
+
+    /** The current sync target and the findings for it. */
+    private record SyncState(Optional<ClusterId> at, Findings found) {}
+
+    public GroupReport(GroupObservation observed) {
+        this.observed = observed;
+        this.sites = observed.sites().stream().map(Site::cluster).toList();
+        this.replication =
+                new ReplicationHealth(
+                        observed.replication(), sites, observed.activeSite(), observed.now());
+        this.idle = new IdleVms(observed);
+        this.tests = new TestHistory(observed);
+        this.startResources = new StartResources(observed);
+        this.unmoved = UnrecoveredVms.of(observed, startResources);
+        this.diverged = new DivergedVms(observed);
+        this.memberStatuses = new MemberStatuses(observed, replication, unmoved, diverged);
+        this.siteLoss = new SiteLossConditions(observed);
+    }
+
+    /** The validation errors at the active site; empty while that site is unreachable. */
+    public Optional<String> failure() {
+        return primarySite()
+                .filter(Site::known)
+                .map(this::validation)
+                .filter(v -> !v.faults().isEmpty())
+                .map(v -> String.join("; ", v.faults()));
+    }
+
+    /** Whether at least one member can be protected at the site where the group's VMs run. */
+    public boolean hasValidMembers() {
+        return observed.restrictions().refusesProtection().isEmpty()
+                && primarySite()
+                        .filter(Site::known)
+                        .map(this::validation)
+                        .filter(v -> v.validMembers() > 0)
+                        .isPresent();
+    }
+
+    /** The group's replication health, evaluated for a failover from the active site. */
+    public Health health() {
+        return replication.verdict();
+    }
+
+    /** The status of a ProtectionGroup object that does not define a valid group. */
+    public static ProtectionGroupStatus ofInvalid(String why, long generation, Instant now) {
+        Condition failed = condition("ValidationFailed", "True", "InvalidConfiguration", why);
+        return new ProtectionGroupStatus(
+                generation,
+                "Failed",
+                0,
+                null,
+                "unknown",
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                List.of(
+                        new Condition(
+                                failed.type(),
+                                failed.status(),
+                                failed.reason(),
+                                failed.message(),
+                                now,
+                                generation)));
+    }
+
+    /**
+     * The preflight input for a failover to the target. In an emergency, a missing resource such as
+     * an unsynced Secret does not block the failover: the VMs start with what the target has.
+     */
+    public ObservedGroup preflightInput(Optional<ClusterId> target, boolean emergency) {
+        Map<ClusterId, Side> sides = new LinkedHashMap<>();
+        observed.sites().forEach(site -> sides.put(site.cluster(), new Sides(observed).of(site)));
+        List<MissingPrerequisite> missing = new ArrayList<>();
+        target.flatMap(observed::site).map(startResources::missingAt).ifPresent(missing::addAll);
+        if (!emergency) {
+            target.flatMap(observed::site)
+                    .map(StartResources::withoutNode)
+                    .ifPresent(missing::addAll);
+            target.map(syncState().found()::preventing)
+                    .ifPresent(
+                            all -> all.forEach(what -> missing.add(new MissingPrerequisite(what))));
+        }
+        return new ObservedGroup(
+                observed.ownership()
+                        .map(ObservedOwnership::ownership)
+                        .map(o -> o.withMoreNotRecovered(notRecovered())),
+                failure().or(() -> observed.frozenBy()).or(() -> unfitClasses(target)),
+                health(),
+                missing,
+                sides,
+                observed.replication(),
+                target.filter(this::isBeingCopiedTo).isPresent(),
+                emergency ? Optional.empty() : readinessConditions().refusal(),
+                observed.frozenBy(),
+                emergency ? siteLoss.remarks(target) : readinessConditions().remarks(),
+                target.map(to -> StuckVms.of(observed, to)).orElse(StopObstacles.NOTHING));
+    }
+
+    private Set<String> notRecovered() {
+        return observed.activeSite().map(observed::notRecoveredAt).orElse(Set.of());
+    }
+
+    private Optional<String> unfitClasses(Optional<ClusterId> target) {
+        return target.flatMap(observed::site)
+                .filter(Site::known)
+                .flatMap(s -> Validation.unfitClasses(s, new ReplicatedDisks(observed)));
+    }
+
+    private ReadinessConditions readinessConditions() {
+        ReadinessConditions known = readiness;
+        if (known == null) {
+            known =
+                    new ReadinessConditions(
+                            observed,
+                            syncState().found(),
+                            readinessWarnings(),
+                            () -> failure().filter(_ -> !hasValidMembers()));
+            readiness = known;
+        }
+        return known;
+    }
+
+    private List<String> readinessWarnings() {
+        List<String> warnings = new ArrayList<>(replication.remarks());
+        warnings.addAll(TwoPrimaries.remarks(observed));
+        primarySite()
+                .filter(Site::known)
+                .map(site -> validation(site).warnings())
+                .ifPresent(warnings::addAll);
+        return warnings;
+    }
+
+    private boolean isBeingCopiedTo(ClusterId site) {
+        return syncState().at().filter(site::equals).isPresent()
+                && syncState().found().preventing(site).isEmpty();
+    }
+
+    /** Whether resources still have to be compared with or synced to the standby site. */
+    public boolean awaitsDefinitions() {
+        return syncState().at().isPresent() && !syncState().found().compared();
+    }
+
+    private SyncState syncState() {
+        SyncState known = syncState;
+        if (known == null) {
+            Optional<ClusterId> at = SyncDirection.of(observed).map(Direction::to);
+            // Findings are stale once their site is no longer the sync target.
+            boolean current = at.isPresent() && observed.definitions().site().equals(at);
+            known = new SyncState(at, current ? observed.definitions() : Findings.NONE);
+            syncState = known;
+        }
+        return known;
+    }
+
+    public List<WriteStatus> statuses(Predicate<Copy> which) {
+        List<WriteStatus> writes = new ArrayList<>();
+        for (Site site : observed.sites()) {
+            if (site.known()) {
+                site.copy()
+                        .filter(which)
+                        .ifPresent(copy -> write(Optional.of(site.cluster()), copy, site, writes));
+            }
+        }
+        return writes;
+    }
+
+    /**
+     * The new status of the group's object in {@code dr-<d>}, if the group was defined there; empty
+     * if it is unchanged.
+     */
+    public Optional<ProtectionGroupStatus> ofQuorumCluster(Copy quorum) {
+        return primarySite()
+                .map(site -> status(quorum, site))
+                .filter(s -> !same(s, quorum.status()));
+    }
+
+    private void write(
+            Optional<ClusterId> cluster, Copy copy, Site site, List<WriteStatus> writes) {
+        ProtectionGroupStatus fresh = status(copy, site);
+        if (!same(fresh, copy.status())) {
+            writes.add(new WriteStatus(cluster, copy.meta().resourceVersion(), fresh));
+        }
+    }
+
+    private static boolean same(ProtectionGroupStatus fresh, ProtectionGroupStatus stored) {
+        return fresh.equals(stored);
+    }
+
+    private Validation validation(Site site) {
+        return validations.computeIfAbsent(site.cluster(), _ -> validated(site));
+    }
+
+    private Validation validated(Site site) {
+        boolean primary = primarySite().filter(site::equals).isPresent();
+        boolean unclaimed =
+                observed.ownership()
+                        .map(o -> o.ownership().owner() instanceof Owner.Unclaimed)
+                        .orElse(true);
+        boolean wishedRunning = observed.definition().filter(d -> !d.desiresStopped()).isPresent();
+        Optional<String> refused =
+                unclaimed ? observed.restrictions().refusesProtection() : Optional.empty();
+        return primary
+                ? Validation.asPrimary(
+                                site,
+                                member ->
+                                        wishedRunning
+                                                && (unclaimed
+                                                        ? !ActiveSiteSelection.wasOwned(observed)
+                                                                && member.power() == Power.DOWN
+                                                        : idle.neverRan(site, member))
+                                                && !idle.areOwned(),
+                                observed.bootOrder(),
+                                new ReplicatedDisks(observed))
+                        .and(refused)
+                        .and(new MisplacedMembers(observed).fault())
+                : Validation.asStandby(
+                        site,
+                        observed.bootOrder(),
+                        isBeingCopiedTo(site.cluster()),
+                        new ReplicatedDisks(observed));
+    }
+
+    /**
+     * The current or next active site. Falls back to the site where the group was created, then to
+     * the site where its VMs run.
+     */
+    private Optional<Site> primarySite() {
+        Optional<ClusterId> holder =
+                observed.ownership().flatMap(o -> o.ownership().owner().home());
+        return holder.or(() -> ActiveSiteSelection.select(observed))
+                .or(() -> observed.definition().flatMap(Definition::at))
+                .or(
+                        () ->
+                                observed.sites().stream()
+                                        .filter(Site::anyRunning)
+                                        .map(Site::cluster)
+                                        .findFirst())
+                .or(() -> sites.stream().findFirst())
+                .flatMap(observed::site);
+    }
+
+    private ProtectionGroupStatus status(Copy copy, Site site) {
+        // VMs beyond the deployment's limit are reported here but do not block a failover, which
+        // proceeds without them.
+        Validation validation = validation(site).and(observed.restrictions().refusesMembers());
+        ProtectionGroupStatus before = copy.status();
+        Optional<Ownership> ownership = observed.ownership().map(ObservedOwnership::ownership);
+        List<MemberStatus> members = memberStatuses.of(site, before);
+        DataAtRisk risk = siteLoss.dataAtRisk(before.dataAtRisk());
+        return new ProtectionGroupStatus(
+                copy.meta().generation(),
+                validation.faults().isEmpty() ? "Active" : "Failed",
+                validation.validMembers(),
+                replicationType(copy.spec()),
+                memberStatuses.currentState(site),
+                healthValue(health()),
+                replication.syncState(),
+                warnings(validation),
+                observed.activeSite().map(ClusterId::name).orElse(null),
+                ownership.map(Ownership::epoch).orElse(null),
+                members.isEmpty() ? null : members,
+                risk,
+                conditions(validation, before, copy.meta().generation()),
+                tests.last().orElse(null),
+                RiskRecord.with(before.pastDataAtRisk(), risk, observed.now()));
+    }
+
+    private List<Condition> conditions(
+            Validation validation, ProtectionGroupStatus before, long generation) {
+        List<Condition> old = before.conditions() == null ? List.of() : before.conditions();
+        List<Condition> fresh = new ArrayList<>();
+        fresh.add(
+                validation.faults().isEmpty()
+                        ? condition("ValidationFailed", "False", "Valid", "")
+                        : condition(
+                                "ValidationFailed",
+                                "True",
+                                "InvalidConfiguration",
+                                String.join("; ", validation.faults())));
+        fresh.addAll(shared());
+        new OwnershipConditions(observed).stopped(old).ifPresent(fresh::add);
+        fresh.add(new EmergencyAftermath(observed, health(), diverged).splitBrain(old));
+        return GroupConditions.merge(fresh, old, generation, observed.now());
+    }
+
+    /** Conditions that are the same on all objects of the group. */
+    private List<Condition> shared() {
+        List<Condition> known = shared;
+        if (known == null) {
+            OwnershipConditions ownershipConditions = new OwnershipConditions(observed);
+            known = new ArrayList<>(List.of(ownershipConditions.owned()));
+            ownershipConditions.fenced().ifPresent(known::add);
+            unmoved.condition().ifPresent(known::add);
+            SpecReconciliation.condition(observed).ifPresent(known::add);
+            PowerConflict.condition(observed).ifPresent(known::add);
+            new MigratedVms(observed).condition().ifPresent(known::add);
+            known.add(readinessConditions().synced());
+            known.add(readinessConditions().ready(to -> preflightInput(Optional.of(to), false)));
+            known.addAll(siteLoss.conditions());
+            known.add(replicated());
+            ReplicaRebuild.condition(observed).ifPresent(known::add);
+            known.add(new EmergencyAftermath(observed, health(), diverged).reprotecting());
+            tests.condition().ifPresent(known::add);
+            shared = known;
+        }
+        return known;
+    }
+
+    private Condition replicated() {
+        return condition(
+                "ReplicationHealthy",
+                switch (health().state()) {
+                    case HEALTHY -> "True";
+                    case DEGRADED -> "False";
+                    case UNKNOWN -> "Unknown";
+                },
+                healthValue(health()),
+                health().reason());
+    }
+
+    /**
+     * Whether VMs are running at the standby site. The decision that stops them must also report
+     * them, because the next one cannot detect them.
+     */
+    public boolean isSplitBrainSuspected() {
+        return !EmergencyAftermath.runningElsewhere(observed).isEmpty()
+                || !new DoubleRuns(observed).now().isEmpty();
+    }
+
+    private static String replicationType(ProtectionGroupSpec spec) {
+        return spec.replicationPolicy() != null && spec.replicationPolicy().type() != null
+                ? spec.replicationPolicy().type()
+                : "synchronous";
+    }
+
+    private static String healthValue(Health health) {
+        return switch (health.state()) {
+            case HEALTHY -> "Healthy";
+            case DEGRADED -> "Degraded";
+            case UNKNOWN -> "Unknown";
+        };
+    }
+
+    private static @Nullable List<String> warnings(Validation validation) {
+        List<String> all = validation.warnings();
+        return all.isEmpty() ? null : all.stream().limit(MAX_WARNINGS).toList();
+    }
+}

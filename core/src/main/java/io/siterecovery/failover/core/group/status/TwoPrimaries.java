@@ -1,0 +1,73 @@
+package io.siterecovery.failover.core.group.status;
+
+import io.siterecovery.events.drbd.DrbdResourceState.Peer;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.proof.Freshness;
+import io.siterecovery.failover.core.proof.Replication.GroupVolume;
+import io.siterecovery.failover.core.proof.Replication.NodeReport;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Disks for which DRBD would let both sites write at once. linstor-csi allows that for live
+ * migration while a volume is attached to two nodes. Then only the fence prevents the other site
+ * from writing.
+ */
+final class TwoPrimaries {
+
+    /**
+     * Warnings for sites without an admission policy. Such a site accepts a start of the VM, and
+     * the control plane stops the VM only a moment later.
+     */
+    static List<String> remarks(GroupObservation observed) {
+        return observed.activeSite().stream()
+                .flatMap(
+                        holder ->
+                                observed.sites().stream()
+                                        .filter(site -> !site.cluster().equals(holder))
+                                        .filter(TwoPrimaries::isFencedReactively)
+                                        .flatMap(site -> remark(observed, holder, site).stream()))
+                .toList();
+    }
+
+    private static boolean isFencedReactively(Site site) {
+        return site.fenceEnforced().filter(holds -> !holds).isPresent();
+    }
+
+    private static Optional<String> remark(
+            GroupObservation observed, ClusterId holder, Site other) {
+        TreeSet<String> claims = new TreeSet<>();
+        for (GroupVolume volume : observed.replication().volumes()) {
+            if (volume.resource().filter(r -> allows(observed, r, holder, other)).isPresent()) {
+                claims.add(volume.pvc());
+            }
+        }
+        return claims.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        ("DRBD allows two primaries for %s, and %s has no admission policy to prevent the"
+                                        + " VM from starting. If it is started there, both sites can write until it is stopped")
+                                .formatted(String.join(", ", claims), other.cluster()));
+    }
+
+    private static boolean allows(
+            GroupObservation observed, String resource, ClusterId holder, Site other) {
+        Set<String> there =
+                observed.replication().reportsOf(resource, other.cluster()).stream()
+                        .map(NodeReport::node)
+                        .collect(Collectors.toSet());
+        return observed.replication().reportsOf(resource, holder).stream()
+                .filter(r -> r.isCurrentAt(observed.now(), Freshness.REPORT))
+                .flatMap(r -> r.state().peers().stream())
+                .filter(peer -> there.contains(peer.name()))
+                .map(Peer::allowTwoPrimaries)
+                .anyMatch(Boolean.TRUE::equals);
+    }
+
+    private TwoPrimaries() {}
+}

@@ -1,0 +1,293 @@
+package io.siterecovery.failover.core.proof;
+
+import static io.siterecovery.failover.core.Fixtures.NOW;
+import static io.siterecovery.failover.core.Fixtures.SOURCE;
+import static io.siterecovery.failover.core.Fixtures.TARGET;
+import static io.siterecovery.failover.core.Fixtures.replication;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.siterecovery.events.drbd.ConnectionState;
+import io.siterecovery.events.drbd.DiskState;
+import io.siterecovery.events.drbd.Role;
+import io.siterecovery.failover.core.proof.Evidence.Rule;
+import io.siterecovery.failover.core.proof.Replication.Heartbeat;
+import io.siterecovery.failover.core.proof.Replication.Host;
+import io.siterecovery.failover.core.proof.Replication.NodeReport;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Emergencies in which single hosts are silent, or cannot write. */
+class UnreachableHostsTest extends EmergencyScene {
+
+    /** The site's last state of this host is from before its death. */
+    @Test
+    void a_humans_word_is_taken_for_a_dead_host_of_a_source_that_answers() {
+        sourceAnswers = true;
+        inspection = Optional.of(GONE);
+        target.disk = DiskState.CONSISTENT;
+        target.quorum = false;
+        target.mayPromote = false;
+        assertMissing("has no UpToDate disk");
+        confirmed = true;
+        assertThat(judge().missing()).isEmpty();
+        assertThat(judge().rule()).isEqualTo(Rule.F);
+        assertThat(judge().commands()).hasSize(1);
+    }
+
+    /** A host of the target died before the source did, so its last report is older. */
+    @Test
+    void a_silent_host_says_nothing_of_now_and_is_passed_over_by_a_humans_word() {
+        third.heardAt = NOW.minusSeconds(900);
+        third.peerRole = Role.PRIMARY;
+        three = true;
+        assertThat(EmergencyProof.never(situation(both()))).isEmpty();
+        assertThat(judge().missing())
+                .containsExactly(
+                        "disk vm-disk of VM vm: the node agent on n3 is not reporting (DRBD pvc-1)");
+        confirmed = true;
+        assertThat(judge())
+                .isEqualTo(
+                        new Evidence(
+                                Rule.Q,
+                                List.of(),
+                                List.of(),
+                                List.of("the node agent on n3 is not reporting")));
+        target.quorumOption = "off";
+        assertThat(judge().rule()).isEqualTo(Rule.F);
+        assertThat(judge().holds()).isTrue();
+        target.disk = DiskState.OUTDATED;
+        assertNever("Outdated");
+        target.disk = DiskState.UP_TO_DATE;
+        target.heardAt = NOW.minusSeconds(900);
+        assertThat(judge().missing()).hasSize(2);
+    }
+
+    /** A late heartbeat of the only healthy host must not end a proof that it could still give. */
+    @Test
+    void a_dead_host_is_no_reason_to_give_up_while_another_may_speak_again() {
+        three = true;
+        third.heardAt = NOW.minusSeconds(900);
+        target.heardAt = NOW.minusSeconds(4);
+        confirmed = true;
+        assertThat(judge().gaps()).hasSize(2).allMatch(ProofGap::isTransient);
+        confirmed = false;
+        assertThat(judge().gaps()).as("all hosts are asked").anyMatch(l -> !l.isTransient());
+    }
+
+    @Test
+    void a_host_without_drbd_does_not_end_the_wait_for_an_agent_that_restarts() {
+        theSourceIsStoppedAndConnected();
+        confirmed = true;
+        target.quorum = false;
+        target.mayPromote = false;
+        third.heardAt = NOW.minusSeconds(5);
+        NodeReport last = new Node().report("n4", "n1", TARGET);
+        NodeReport withoutModule =
+                new NodeReport(
+                        TARGET,
+                        last.siteId(),
+                        last.node(),
+                        last.state(),
+                        new Replication.Heartbeat.Received("run-2", NOW, false, false),
+                        last.acknowledgedOffset());
+
+        Evidence evidence =
+                judge(
+                        replication(
+                                source.report("n1", "n2", SOURCE),
+                                target.report("n2", "n1", TARGET),
+                                third.report("n3", "n1", TARGET),
+                                withoutModule));
+
+        assertThat(evidence.commands()).isEmpty();
+        assertThat(evidence.gaps()).isNotEmpty().allMatch(ProofGap::isTransient);
+    }
+
+    @Test
+    void an_incomplete_disk_waits_for_drbd_to_notice_the_failure_of_its_only_complete_peer() {
+        confirmed = true;
+        target.disk = DiskState.INCONSISTENT;
+        target.connection = ConnectionState.CONNECTED;
+        for (int silentSeconds : List.of(4, 29, 31)) {
+            third.heardAt = NOW.minusSeconds(silentSeconds);
+            Evidence evidence =
+                    judge(
+                            replication(
+                                    source.report("n1", "n2", SOURCE),
+                                    target.report("n2", "n3", TARGET),
+                                    third.report("n3", "n2", TARGET)));
+            assertThat(evidence.holds())
+                    .as("after %d s", silentSeconds)
+                    .isEqualTo(silentSeconds > 30);
+            assertThat(evidence.gaps()).allMatch(ProofGap::isTransient);
+        }
+    }
+
+    /** If Kafka or the control plane was down, no single host is at fault. */
+    @Test
+    void where_no_host_is_heard_their_records_are_late_and_waited_for() {
+        three = true;
+        confirmed = true;
+        third.heardAt = NOW.minusSeconds(900);
+        target.heardAt = NOW.minusSeconds(900);
+        assertThat(judge().gaps()).hasSize(2).allMatch(ProofGap::isTransient);
+        target.heardAt = NOW;
+        target.disk = DiskState.INCONSISTENT;
+        assertThat(judge().gaps()).noneMatch(ProofGap::isTransient);
+    }
+
+    @Test
+    void where_the_group_is_people_are_told_what_to_type_once_the_other_site_is_silent() {
+        target.disk = DiskState.CONSISTENT;
+        target.quorum = false;
+        target.mayPromote = false;
+        assertThat(EmergencyProof.commandsAt(TARGET, both(), Set.of(), NOW))
+                .singleElement()
+                .asString()
+                .contains("on n2: drbdadm primary --force pvc-1");
+        target.disk = DiskState.OUTDATED;
+        assertThat(EmergencyProof.commandsAt(TARGET, both(), Set.of(), NOW)).isEmpty();
+        target.disk = DiskState.CONSISTENT;
+        source.heardAt = NOW;
+        assertThat(EmergencyProof.commandsAt(TARGET, both(), Set.of(), NOW)).isEmpty();
+    }
+
+    @Test
+    void commands_do_not_need_a_report_of_the_other_site() {
+        target.disk = DiskState.CONSISTENT;
+        target.quorum = false;
+        target.mayPromote = false;
+        Replication observed = replication(target.report("n2", "n1", TARGET));
+        assertThat(EmergencyProof.commandsAt(TARGET, observed, Set.of(), NOW))
+                .singleElement()
+                .asString()
+                .contains("on n2: drbdadm primary --force pvc-1");
+    }
+
+    @Test
+    void likewise_where_only_the_last_writer_of_the_other_site_is_gone() {
+        target.disk = DiskState.CONSISTENT;
+        target.quorum = false;
+        target.mayPromote = false;
+        third.connection = ConnectionState.CONNECTED;
+        Replication observed =
+                replication(
+                        source.report("n1", "n2", SOURCE),
+                        third.report("n1b", "n2", SOURCE),
+                        target.report("n2", "n1", TARGET));
+        assertThat(EmergencyProof.commandsAt(TARGET, observed, Set.of(), NOW))
+                .singleElement()
+                .asString()
+                .contains("on n2: drbdadm primary --force pvc-1");
+        third.role = Role.PRIMARY;
+        assertThat(
+                        EmergencyProof.commandsAt(
+                                TARGET,
+                                replication(
+                                        source.report("n1", "n2", SOURCE),
+                                        third.report("n1b", "n2", SOURCE),
+                                        target.report("n2", "n1", TARGET)),
+                                Set.of(),
+                                NOW))
+                .isEmpty();
+    }
+
+    @Test
+    void people_type_where_kubevirt_has_put_the_vm() {
+        target.quorum = false;
+        target.mayPromote = false;
+        Replication observed =
+                replication(
+                        source.report("n1", "n2", SOURCE),
+                        third.report("n2", "n1", TARGET),
+                        target.report("n3", "n1", TARGET));
+        source.heardAt = NOW.minusSeconds(900);
+        assertThat(EmergencyProof.commandsAt(TARGET, observed, Set.of(), NOW)).isEmpty();
+        assertThat(EmergencyProof.commandsAt(TARGET, observed, Set.of("n2"), NOW)).isEmpty();
+        assertThat(EmergencyProof.commandsAt(TARGET, observed, Set.of("n3"), NOW))
+                .singleElement()
+                .asString()
+                .contains("on n3: drbdadm primary --force pvc-1");
+    }
+
+    @Test
+    void one_host_with_suspended_io_does_not_block_while_another_can_write() {
+        three = true;
+        third.suspended = "user";
+        assertThat(EmergencyProof.never(situation(both()))).isEmpty();
+        assertMissing("I/O on n3 is suspended (user)");
+        confirmed = true;
+        assertThat(judge().overridden())
+                .singleElement()
+                .asString()
+                .startsWith("I/O on n3 is suspended (user)");
+        assertThat(judge().holds()).isTrue();
+    }
+
+    @Test
+    void a_live_writer_that_any_host_sees_is_never_passed_over() {
+        three = true;
+        confirmed = true;
+        third.peerRole = Role.PRIMARY;
+        assertNever("n3 is connected to n1, which is Primary");
+    }
+
+    @Test
+    void a_source_that_answers_and_lost_a_host_is_left_on_a_humans_word_too() {
+        theSourceIsStoppedAndConnected();
+        three = true;
+        third.heardAt = NOW.minusSeconds(900);
+        assertMissing("the node agent on n3 is not reporting");
+        confirmed = true;
+        assertThat(judge().missing()).isEmpty();
+        assertThat(judge().rule()).isEqualTo(Rule.R);
+    }
+
+    @Test
+    void a_replica_that_still_resyncs_beside_a_complete_one_is_left_out_on_a_humans_word() {
+        theSourceIsStoppedAndConnected();
+        three = true;
+        third.disk = DiskState.INCONSISTENT;
+        assertMissing("disk on n3 is Inconsistent");
+        confirmed = true;
+        assertThat(judge().missing()).isEmpty();
+        target.disk = DiskState.INCONSISTENT;
+        assertMissing("disk on n3 is Inconsistent");
+    }
+
+    /** The host was off when the disk was created, so its agent never reported the disk. */
+    @Test
+    void a_dead_host_that_never_told_of_the_disk_is_passed_over_by_a_humans_word() {
+        theSourceIsStoppedAndConnected();
+        target.morePeers = 1;
+        target.toThem = ConnectionState.CONNECTING;
+        assertMissing("x0 has a replica but has not reported it");
+        confirmed = true;
+        assertThat(judge().missing()).isEmpty();
+        assertThat(judge().overridden())
+                .containsExactly("x0 is disconnected and never reported the disk");
+        target.toThem = ConnectionState.CONNECTED;
+        assertMissing("x0 has a replica but has not reported it");
+    }
+
+    @Test
+    void a_dead_host_of_the_source_that_never_told_of_the_disk_may_have_been_its_writer() {
+        sourceAnswers = true;
+        inspection = Optional.of(GONE);
+        confirmed = true;
+        waited = true;
+        target.disk = DiskState.CONSISTENT;
+        target.quorum = false;
+        NodeReport alone = target.report("n2", "n1", TARGET);
+        Host dead = new Host(SOURCE, "n1", new Heartbeat.Missing());
+        Replication observed =
+                new Replication(
+                        replication(alone).volumes(), List.of(alone), Set.of(), List.of(dead));
+        Evidence evidence = judge(observed);
+        assertThat(evidence.rule()).isEqualTo(Rule.F);
+        assertThat(evidence.missing()).isEmpty();
+        assertThat(evidence.commands()).singleElement().asString().contains("on n2: ");
+    }
+}

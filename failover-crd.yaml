@@ -1,0 +1,1 @@
+resource-model/crds/failover-crd.yaml

@@ -1,0 +1,382 @@
+package io.siterecovery.failover.definitions;
+
+import io.siterecovery.events.cluster.FactKey;
+import io.siterecovery.failover.core.definition.DefinitionPair;
+import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
+import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
+import io.siterecovery.failover.core.definition.DefinitionPair.Stamp;
+import io.siterecovery.failover.core.definition.Finding;
+import io.siterecovery.failover.core.definition.Findings;
+import io.siterecovery.failover.core.definition.StandbyEdits;
+import io.siterecovery.failover.view.facts.Change;
+import io.siterecovery.model.ResourceKind;
+import io.siterecovery.platform.KubernetesFailure;
+import io.siterecovery.platform.KubernetesFailure.Reason;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Caches the comparison results for a group's resources, in one sync direction. A result is valid
+ * until either object changes. Rejected writes are retried, because their cause, such as a missing
+ * permission or a webhook, is external to both objects.
+ */
+final class SyncCache {
+
+    static final Duration MIN_BACKOFF = Duration.ofSeconds(2);
+    static final Duration MAX_BACKOFF = Duration.ofSeconds(60);
+
+    /**
+     * After this many consecutive writes, another tool's version is left in place for {@link
+     * #REVERT_BACKOFF}.
+     */
+    static final int MAX_CONSECUTIVE_WRITES = 5;
+
+    static final Duration REVERT_BACKOFF = Duration.ofMinutes(10);
+
+    /** The epoch of a group that has never failed over. */
+    private static final long FIRST_EPOCH = 1;
+
+    /**
+     * The result of a comparison, with the digests of both objects.
+     *
+     * @param finding empty if the objects are in sync
+     * @param retry when to compare again even if neither has changed
+     */
+    private record Comparison(
+            Stamp here, Stamp there, Optional<Finding> finding, Optional<Retry> retry) {
+
+        boolean isStillOf(DefinitionPair pair) {
+            return here.equals(pair.here()) && there.equals(pair.there());
+        }
+    }
+
+    /**
+     * @param pause time since the previous attempt
+     */
+    private record Retry(Instant at, Duration pause) {}
+
+    /**
+     * The last write of a copy.
+     *
+     * @param digest of the object as the cluster stored it
+     * @param before digest of the object before the write
+     * @param inARow number of writes of the same source, each within a minute of the previous one
+     */
+    private record Written(Stamp here, String digest, Stamp before, int inARow, Instant at) {}
+
+    final Direction direction;
+    final boolean repairsDrift;
+
+    /** The ownership epoch. Results are discarded after any failover, even if it is failed back. */
+    final long epoch;
+
+    /** Seals that were written but are not in the view yet. */
+    final Map<ObjectRef, String> seals = new HashMap<>();
+
+    /** The latest last-sync record that needed a separate write. */
+    final Map<ObjectRef, String> records = new HashMap<>();
+
+    /** The standby object when it was last in sync with its source. */
+    private final Map<ObjectRef, Stamp> lastInSync = new HashMap<>();
+
+    /**
+     * Facts about these VMs may predate the failover, so they do not show that they are in sync.
+     */
+    private Set<String> notHalted = Set.of();
+
+    private final Map<ObjectRef, Comparison> comparisons = new HashMap<>();
+    private final Map<ObjectRef, Written> written = new HashMap<>();
+
+    /** The last change of each VM during a pass; null between passes. */
+    private @Nullable Map<FactKey, Change.Rewritten> duringPass;
+
+    SyncCache(Direction direction, boolean repairsDrift, long epoch) {
+        this.epoch = epoch;
+        this.direction = direction;
+        this.repairsDrift = repairsDrift;
+    }
+
+    /** The pairs whose objects must be read, because there is no valid result. */
+    List<DefinitionPair> open(List<DefinitionPair> pairs, Instant now) {
+        List<DefinitionPair> open = new ArrayList<>();
+        for (DefinitionPair pair : pairs) {
+            if (pair.hasEqualDigests()) {
+                markInSync(pair, pair.there());
+            }
+            Comparison last = comparisons.get(pair.id());
+            boolean known =
+                    last != null
+                            && last.isStillOf(pair)
+                            && last.retry().filter(r -> !r.at().isAfter(now)).isEmpty();
+            if (!known && !pair.hasEqualDigests()) {
+                open.add(pair);
+            } else if (pair.hasEqualDigests() && isAsCreated(pair)) {
+                forget(pair);
+            } else if (!known) {
+                comparisons.remove(pair.id());
+            }
+        }
+        return open;
+    }
+
+    /**
+     * Whether our last write created the copy and there are no findings. That is the common case,
+     * and needs no cache entry because the digests are equal.
+     */
+    private boolean isAsCreated(DefinitionPair pair) {
+        Written last = written.get(pair.id());
+        Comparison result = comparisons.get(pair.id());
+        return last != null
+                && last.before().isAbsent()
+                && last.inARow() == 1
+                && (result == null || result.finding().isEmpty());
+    }
+
+    void recordFinding(DefinitionPair pair, Optional<Finding> finding) {
+        recordResult(pair, pair.there(), finding);
+    }
+
+    /** Skips disks: users do not edit them, and they would take two thirds of the memory. */
+    private void markInSync(DefinitionPair pair, Stamp there) {
+        ResourceKind kind = pair.id().kind();
+        if (!there.isAbsent()
+                && !notHalted.contains(pair.vm())
+                && (kind.equals(ResourceKind.VIRTUAL_MACHINE)
+                        || ResourceKind.CONFIGURATION.contains(kind))) {
+            lastInSync.put(pair.id(), there);
+        }
+    }
+
+    /** Whether both objects are known to be in sync in their current versions. */
+    boolean isInSync(DefinitionPair pair) {
+        Comparison last = comparisons.get(pair.id());
+        return pair.hasEqualDigests()
+                || (last != null && last.isStillOf(pair) && last.finding().isEmpty());
+    }
+
+    /**
+     * @param recordFinding the state of the standby object that was read, which may be newer than
+     *     its fact
+     */
+    StandbyEdits standbyEdits(ObjectRef id, Stamp found) {
+        if (mayHaveUnsyncedEdit(id)) {
+            return StandbyEdits.UNKNOWN;
+        }
+        return found.equals(lastInSync.get(id)) ? StandbyEdits.NONE : StandbyEdits.WHILE_STANDBY;
+    }
+
+    /** Records a finding whose cause is external to both objects, and schedules a retry. */
+    void postpone(DefinitionPair pair, Finding finding, Instant now) {
+        Duration pause = nextBackoff(pair);
+        comparisons.put(
+                pair.id(),
+                new Comparison(
+                        pair.here(),
+                        pair.there(),
+                        Optional.of(finding),
+                        Optional.of(new Retry(now.plus(pause), pause))));
+    }
+
+    /**
+     * Records a rejected write. It blocks a failover only if the standby site has no such object,
+     * because a VM can start with an outdated one.
+     */
+    void recordRejection(DefinitionPair pair, KubernetesFailure why, Instant now) {
+        boolean prevents = pair.there().isAbsent() && !pair.optional();
+        Duration pause = why.reason() == Reason.OTHER ? nextBackoff(pair) : MAX_BACKOFF;
+        comparisons.put(
+                pair.id(),
+                new Comparison(
+                        pair.here(),
+                        pair.there(),
+                        Optional.of(new Finding.Refused(pair.id(), describe(pair, why), prevents)),
+                        Optional.of(new Retry(now.plus(pause), pause))));
+    }
+
+    /**
+     * NotFound on create means that the namespace or kind is missing. On update, the object itself
+     * may have been deleted in the meantime.
+     */
+    private static String describe(DefinitionPair pair, KubernetesFailure why) {
+        if (why.reason() != Reason.NOT_FOUND) {
+            return why.message();
+        }
+        if (why.message().startsWith("namespaces ")) {
+            return why.message()
+                    + "; create it on that cluster: kubectl create namespace "
+                    + pair.id().namespace();
+        }
+        return pair.there().isAbsent()
+                ? why.message()
+                        + "; kind "
+                        + pair.id().kind().kind()
+                        + " is not installed on that cluster"
+                : why.message();
+    }
+
+    /**
+     * The next retry delay, with exponential backoff: an overloaded server or an unavailable
+     * webhook may recover soon.
+     */
+    private Duration nextBackoff(DefinitionPair pair) {
+        Duration next =
+                Optional.ofNullable(comparisons.get(pair.id()))
+                        .filter(last -> last.isStillOf(pair))
+                        .flatMap(Comparison::retry)
+                        .map(last -> last.pause().multipliedBy(2))
+                        .orElse(MIN_BACKOFF);
+        return next.compareTo(MAX_BACKOFF) < 0 ? next : MAX_BACKOFF;
+    }
+
+    /** When to compare next. A failed attempt is never retried immediately. */
+    Optional<Instant> requeueAt(Instant now) {
+        Instant soonest = now.plus(MIN_BACKOFF);
+        return comparisons.values().stream()
+                .flatMap(last -> last.retry().stream())
+                .map(retry -> retry.at().isBefore(soonest) ? soonest : retry.at())
+                .min(Comparator.naturalOrder());
+    }
+
+    void recordWrite(DefinitionPair pair, String digest, Instant now) {
+        comparisons.remove(pair.id());
+        int before =
+                Optional.ofNullable(written.get(pair.id()))
+                        .filter(last -> last.here().equals(pair.here()))
+                        .filter(last -> now.isBefore(last.at().plus(MAX_BACKOFF)))
+                        .map(Written::inARow)
+                        .orElse(0);
+        written.put(pair.id(), new Written(pair.here(), digest, pair.there(), before + 1, now));
+    }
+
+    /**
+     * Whether another tool keeps reverting the object, as KubeVirt does when it expands instance
+     * types. The control plane would otherwise fight with that tool forever.
+     */
+    boolean isReverted(DefinitionPair pair, Instant now) {
+        return Optional.ofNullable(written.get(pair.id()))
+                .filter(last -> last.here().equals(pair.here()))
+                .filter(last -> last.inARow() >= MAX_CONSECUTIVE_WRITES)
+                .filter(last -> now.isBefore(last.at().plus(REVERT_BACKOFF)))
+                .isPresent();
+    }
+
+    /** Records that another tool reverted the object. It is rewritten after a pause. */
+    void backOff(DefinitionPair pair, Finding finding, Instant now) {
+        comparisons.put(
+                pair.id(),
+                new Comparison(
+                        pair.here(),
+                        pair.there(),
+                        Optional.of(finding),
+                        Optional.of(new Retry(now.plus(REVERT_BACKOFF), REVERT_BACKOFF))));
+    }
+
+    /** Records the object returned by our write. The watch will report the same digest. */
+    void recordResult(DefinitionPair pair, Stamp there, Optional<Finding> finding) {
+        comparisons.put(pair.id(), new Comparison(pair.here(), there, finding, Optional.empty()));
+        if (finding.isEmpty()) {
+            markInSync(pair, there);
+        }
+    }
+
+    /** The object is missing at the target, so digests of earlier writes no longer count. */
+    void markMissing(DefinitionPair pair) {
+        forget(pair);
+    }
+
+    private void forget(DefinitionPair pair) {
+        comparisons.remove(pair.id());
+        written.remove(pair.id());
+    }
+
+    /** Records the VMs that the standby site has not reported as halted yet. */
+    void notHalted(Set<String> vms) {
+        notHalted = vms;
+    }
+
+    /** Whether the standby object may have an edit from the time when its site was active. */
+    boolean mayHaveUnsyncedEdit(ObjectRef id) {
+        return epoch > FIRST_EPOCH && !lastInSync.containsKey(id);
+    }
+
+    void beginPass() {
+        duringPass = new HashMap<>();
+    }
+
+    /**
+     * Whether a VM change needs a pass now. During a pass this is deferred to {@link #endPass},
+     * because the watch event for a write often arrives before its response.
+     */
+    boolean needsPass(Change.Rewritten vm) {
+        if (duringPass != null) {
+            duringPass.put(vm.vm(), vm);
+            return false;
+        }
+        return !isAsWritten(vm);
+    }
+
+    /** Returns whether a change during the pass needs another one. */
+    boolean endPass() {
+        Map<FactKey, Change.Rewritten> changes = duringPass;
+        duringPass = null;
+        return changes != null && !changes.values().stream().allMatch(this::isAsWritten);
+    }
+
+    /** Whether the standby VM matches what we wrote, and has no finding. */
+    private boolean isAsWritten(Change.Rewritten vm) {
+        FactKey key = vm.vm();
+        Comparison last =
+                comparisons.get(
+                        new ObjectRef(ResourceKind.VIRTUAL_MACHINE, key.namespace(), key.name()));
+        return last != null
+                && key.cluster().equals(direction.to().name())
+                && last.there().text().equals(vm.digest())
+                && last.finding().isEmpty();
+    }
+
+    /** The digest that the standby site stored for our last write, if the source is unchanged. */
+    Optional<String> accepted(DefinitionPair pair) {
+        return Optional.ofNullable(written.get(pair.id()))
+                .filter(last -> last.here().equals(pair.here()))
+                .map(Written::digest);
+    }
+
+    /** Digest of the object before our last write, if another tool has restored that object. */
+    Optional<String> revertedDigest(DefinitionPair pair) {
+        return Optional.ofNullable(written.get(pair.id()))
+                .filter(last -> last.here().equals(pair.here()))
+                .map(Written::before)
+                .filter(before -> !before.isAbsent() && before.equals(pair.there()))
+                .map(Stamp::text);
+    }
+
+    Findings findings(List<List<DefinitionPair>> phases) {
+        List<DefinitionPair> pairs = phases.stream().flatMap(List::stream).toList();
+        Set<ObjectRef> present = pairs.stream().map(DefinitionPair::id).collect(Collectors.toSet());
+        comparisons.keySet().retainAll(present);
+        Stream.of(written, seals, records, lastInSync)
+                .forEach(byName -> byName.keySet().retainAll(present));
+        List<Finding> found = new ArrayList<>();
+        boolean all = true;
+        for (DefinitionPair pair : pairs) {
+            Comparison last = comparisons.get(pair.id());
+            if (last != null && last.isStillOf(pair)) {
+                last.finding().ifPresent(found::add);
+            } else if (!pair.hasEqualDigests()) {
+                // The watch reports our last write. The object is compared then.
+                all &= accepted(pair).isPresent();
+            }
+        }
+        return new Findings(Optional.of(direction.to()), all, pairs.size(), found);
+    }
+}

@@ -1,0 +1,154 @@
+package io.siterecovery.failover.groups;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.siterecovery.events.cluster.CustomResourceFact;
+import io.siterecovery.events.cluster.FactKey;
+import io.siterecovery.events.cluster.ObjectMeta;
+import io.siterecovery.events.cluster.ReachabilityFact;
+import io.siterecovery.events.cluster.VirtualMachineFact;
+import io.siterecovery.failover.ManualTime;
+import io.siterecovery.failover.SampleServices;
+import io.siterecovery.failover.capability.ChangeBatch;
+import io.siterecovery.failover.capability.DeploymentServices;
+import io.siterecovery.failover.core.Decisions;
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.failover.view.Ownerships;
+import io.siterecovery.failover.view.facts.Change;
+import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.ResourceJson;
+import io.siterecovery.model.ResourceKind;
+import io.siterecovery.platform.KubernetesApi;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class MemberRemovalsTest {
+
+    private static final GroupId GROUP = new GroupId("shop", "web");
+    private static final Ownership HELD = Ownership.unclaimed().ownedBy(new ClusterId("east"));
+
+    private final List<Change> changes = new ArrayList<>();
+    private final TenantView view = new TenantView(changes::add);
+    private final ManualTime time = new ManualTime(Instant.parse("2026-01-01T00:00:00Z"));
+    private final List<String> patched = new ArrayList<>();
+    private final DeploymentServices services =
+            SampleServices.of(
+                    view,
+                    SampleServices.answering(KubernetesApi.class, this::answer),
+                    new Decisions.Core(),
+                    time);
+
+    /**
+     * Its definition does not name the VM any more, so no fact about that VM concerns the group.
+     */
+    @Test
+    void a_vm_that_left_its_group_is_released_as_soon_as_its_copy_is_gone() throws Exception {
+        for (String site : List.of("east", "west", FactKey.QUORUM)) {
+            view.apply(
+                    FactKey.reachability(site),
+                    new ReachabilityFact(true, true, Instant.EPOCH, site, ""));
+        }
+        resource(
+                new FactKey(
+                        FactKey.QUORUM,
+                        ResourceKind.GROUP_OWNERSHIP.qualified(),
+                        "dr-prod",
+                        GROUP.ownershipName()),
+                ResourceJson.write(Ownerships.write(GROUP, HELD)).toString());
+        resource(
+                new FactKey("east", ResourceKind.PROTECTION_GROUP.qualified(), "shop", "web"),
+                "{\"virtualMachines\": [{\"name\": \"other\"}]}");
+        machine("east", Map.of(), null);
+        machine("west", Map.of(ApiGroups.COPY_OF, "east-uid"), Instant.EPOCH);
+        MemberRemovals departures = new MemberRemovals(services);
+        departures.enqueue(GROUP);
+        time.pass(Duration.ofMinutes(1));
+        assertThat(patched).as("the copy is still being deleted").isEmpty();
+
+        changes.clear();
+        view.apply(vm("west"), null);
+        changes.forEach(services.views()::changed);
+        departures.changed(
+                new ChangeBatch(false, changes, services.views().affected(changes), List.of()));
+        time.pass(Duration.ofMillis(1));
+        assertThat(patched).containsExactly("old");
+    }
+
+    private static FactKey vm(String site) {
+        return new FactKey(site, ResourceKind.VIRTUAL_MACHINE.qualified(), "shop", "old");
+    }
+
+    private void machine(String site, Map<String, String> notes, @Nullable Instant deleted) {
+        Map<String, String> annotations = new HashMap<>(notes);
+        annotations.put(ApiGroups.CLAIM, HELD.fencingToken("prod", GROUP).toString());
+        view.apply(
+                vm(site),
+                new VirtualMachineFact(
+                        new ObjectMeta(site + "-uid", "1", 1, Instant.EPOCH, deleted, annotations),
+                        null,
+                        "Halted",
+                        List.of(),
+                        List.of(),
+                        "Stopped",
+                        null));
+    }
+
+    private void resource(FactKey key, String spec) throws Exception {
+        view.apply(
+                key,
+                new CustomResourceFact(
+                        new ObjectMeta("uid", "1", 1, Instant.EPOCH, null, Map.of()),
+                        List.of(),
+                        new ObjectMapper().readTree(spec),
+                        new ObjectMapper().readTree("{}")));
+    }
+
+    /** A cluster that stores the ownership and accepts changes of VMs. */
+    private @Nullable Object answer(String method, Object[] arguments) {
+        return switch (method) {
+            case "name" -> "east";
+            case "get" ->
+                    Future.succeededFuture(
+                            Optional.of(
+                                    object(
+                                            new ObjectMapper()
+                                                    .convertValue(
+                                                            Ownerships.write(GROUP, HELD),
+                                                            Map.class))));
+            case "mergePatch" -> {
+                patched.add((String) arguments[2]);
+                yield Future.succeededFuture(object(Map.of("runStrategy", "Halted")));
+            }
+            default -> throw new UnsupportedOperationException(method);
+        };
+    }
+
+    private static GenericKubernetesResource object(Map<?, ?> spec) {
+        GenericKubernetesResource object = new GenericKubernetesResource();
+        object.setMetadata(
+                new ObjectMetaBuilder()
+                        .withUid("uid")
+                        .withName("old")
+                        .withNamespace("shop")
+                        .withResourceVersion("1")
+                        .withGeneration(1L)
+                        .withCreationTimestamp(Instant.EPOCH.toString())
+                        .build());
+        object.setAdditionalProperty("spec", spec);
+        return object;
+    }
+}

@@ -1,0 +1,64 @@
+package io.siterecovery.pgctl;
+
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options that {@code failover} and {@code failback} share. */
+final class FailoverOptions {
+
+    @Option(
+            names = "--dry-run",
+            description =
+                    "Show what would happen, or why it would be refused, without changing anything.")
+    boolean dryRun;
+
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Skip the confirmation prompt unless data may be lost.")
+    boolean yes;
+
+    @Option(
+            names = "--accept-loss",
+            description = "Skip the confirmation prompt even if data may be lost.")
+    boolean acceptLoss;
+
+    @Option(
+            names = "--force",
+            description =
+                    "Confirm that the lost site is powered off when DRBD cannot verify it. Also "
+                            + "removes DRBD taints from nodes that run VMs of other groups.")
+    boolean force;
+
+    @Option(
+            names = "--partial",
+            description = "Fail over the remaining VMs if some VMs in the group cannot fail over.")
+    boolean partial;
+
+    @Option(
+            names = "--reason",
+            paramLabel = "TEXT",
+            description = "Reason to record in the audit trail.")
+    @Nullable String reason;
+
+    @Option(
+            names = "--no-wait",
+            description = "Start the failover and return without waiting for it.")
+    boolean noWait;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            description = "How long to wait. The failover continues after a timeout.")
+    @Nullable Integer timeout;
+
+    @Mixin final Connection clusters = new Connection();
+
+    @Option(
+            names = "--deployment",
+            paramLabel = "NAME",
+            description = "Include only groups in this deployment.")
+    void deployment(String name) {
+        clusters.deployment = name;
+    }
+}

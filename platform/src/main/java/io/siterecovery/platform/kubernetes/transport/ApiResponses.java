@@ -1,0 +1,178 @@
+package io.siterecovery.platform.kubernetes.transport;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.siterecovery.platform.AddressRules;
+import io.siterecovery.platform.KubernetesFailure;
+import io.siterecovery.platform.KubernetesFailure.Reason;
+import io.siterecovery.platform.KubernetesJson;
+import io.siterecovery.platform.ServiceAnswer;
+import io.vertx.core.VertxException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.ConnectException;
+import java.net.UnknownHostException;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLHandshakeException;
+
+/** Parses API server responses and classifies failures. */
+public final class ApiResponses {
+
+    /**
+     * Start of the message for a JSON Patch that could not be applied, for example after a failed
+     * test.
+     */
+    private static final String PATCH_NOT_APPLIED =
+            "the server rejected our request due to an error";
+
+    private static final int MAX_MESSAGE = 1_000;
+
+    public static JsonNode json(String body) {
+        try {
+            JsonNode tree = KubernetesJson.mapper().readTree(body);
+            if (tree == null || !tree.isObject()) {
+                throw new KubernetesFailure(Reason.OTHER, 0, "the response is not a JSON object");
+            }
+            return tree;
+        } catch (JsonProcessingException e) {
+            throw new KubernetesFailure(Reason.OTHER, 0, "the response is not JSON");
+        }
+    }
+
+    static <T> T read(InputStream body, TypeReference<T> type) {
+        try {
+            T value = KubernetesJson.mapper().readValue(body, type);
+            if (value != null) {
+                return value;
+            }
+        } catch (IOException e) {
+            // Reported below, without the parser's message: it quotes the answer.
+        }
+        throw new KubernetesFailure(Reason.OTHER, 0, "the response is not a Kubernetes object");
+    }
+
+    static void requireSuccess(RawResponse answer) {
+        if (answer.code() / 100 != 2) {
+            throw failure(answer.code(), answer.body());
+        }
+    }
+
+    /**
+     * The answer of a service behind the API server.
+     *
+     * @throws KubernetesFailure if the API server answered itself, because it may not or could not
+     *     reach the service
+     */
+    public static ServiceAnswer ofService(RawResponse answer) {
+        JsonNode body = MissingNode.getInstance();
+        try {
+            JsonNode read = KubernetesJson.mapper().readTree(answer.body());
+            body = read == null ? body : read;
+        } catch (JsonProcessingException e) {
+            // Only the code says anything.
+        }
+        if (answer.code() / 100 != 2 && body.path("kind").asText().equals("Status")) {
+            throw failure(answer.code(), answer.body());
+        }
+        return new ServiceAnswer(answer.code(), body);
+    }
+
+    public static KubernetesFailure failure(int code, String body) {
+        String message = "HTTP " + code;
+        String status = "";
+        try {
+            JsonNode answer = KubernetesJson.mapper().readTree(body);
+            if (answer != null && answer.path("kind").asText().equals("Status")) {
+                message = answer.path("message").asText(message);
+                status = answer.path("reason").asText("");
+            }
+        } catch (JsonProcessingException e) {
+            // This is not the answer of an API server. Only the code is known.
+        }
+        if (message.length() > MAX_MESSAGE) {
+            message = message.substring(0, MAX_MESSAGE) + "…";
+        }
+        return new KubernetesFailure(reason(code, status), code, message);
+    }
+
+    /**
+     * Reports a guarded patch that could not be applied as a conflict, because the object differs
+     * from the expected one.
+     */
+    public static RuntimeException ofGuardedPatch(RuntimeException failure) {
+        return failure instanceof KubernetesFailure refused
+                        && refused.reason() == Reason.INVALID
+                        && refused.message().startsWith(PATCH_NOT_APPLIED)
+                ? new KubernetesFailure(Reason.CONFLICT, refused.code(), refused.message())
+                : failure;
+    }
+
+    public static KubernetesFailure ofThrown(Throwable thrown) {
+        Throwable cause = cause(thrown);
+        return switch (cause) {
+            case KubernetesFailure failure -> failure;
+            case TimeoutException timeout ->
+                    new KubernetesFailure(
+                            Reason.UNREACHABLE, 0, "timed out waiting for a response");
+            case CancellationException cancelled ->
+                    new KubernetesFailure(Reason.UNREACHABLE, 0, "cancelled");
+            case AddressRules.Forbidden elsewhere ->
+                    new KubernetesFailure(
+                            Reason.UNREACHABLE, 0, "not sent: " + elsewhere.getMessage());
+            case IOException broken ->
+                    new KubernetesFailure(
+                            Reason.UNREACHABLE,
+                            0,
+                            broken.getClass().getSimpleName() + ": " + broken.getMessage());
+            case VertxException broken ->
+                    new KubernetesFailure(
+                            Reason.UNREACHABLE, 0, String.valueOf(broken.getMessage()));
+            case IllegalStateException closed ->
+                    new KubernetesFailure(
+                            Reason.UNREACHABLE, 0, String.valueOf(closed.getMessage()));
+            default -> new KubernetesFailure(Reason.OTHER, 0, cause.toString());
+        };
+    }
+
+    /** Whether no connection was established. Another one would fail as well. */
+    static boolean isNotConnected(Throwable thrown) {
+        return switch (cause(thrown)) {
+            case ConnectException _,
+                    UnknownHostException _,
+                    SSLHandshakeException _,
+                    AddressRules.Forbidden _ ->
+                    true;
+            default -> false;
+        };
+    }
+
+    private static Throwable cause(Throwable thrown) {
+        Throwable cause = thrown;
+        while ((cause instanceof CompletionException
+                        || cause instanceof ExecutionException
+                        || cause instanceof KubernetesClientException)
+                && cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        return cause;
+    }
+
+    private static Reason reason(int code, String status) {
+        return switch (code) {
+            case 404 -> Reason.NOT_FOUND;
+            case 409 -> status.equals("AlreadyExists") ? Reason.ALREADY_EXISTS : Reason.CONFLICT;
+            case 401, 403 -> Reason.FORBIDDEN;
+            case 400, 422 -> Reason.INVALID;
+            case 410 -> Reason.EXPIRED;
+            default -> Reason.OTHER;
+        };
+    }
+
+    private ApiResponses() {}
+}

@@ -1,0 +1,35 @@
+package io.siterecovery.platform.kubernetes.transport;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * A timeout made of three consecutive timers. A process pause, such as a garbage collection, can
+ * consume at most one of them, so a pause never makes the peer look unreachable.
+ */
+final class PauseTolerantTimeout {
+
+    private static final int PARTS = 3;
+
+    private PauseTolerantTimeout() {}
+
+    static <T> CompletableFuture<T> of(Duration within, CompletableFuture<T> answer) {
+        startTimer(
+                answer,
+                PARTS,
+                CompletableFuture.delayedExecutor(
+                        within.toMillis() / PARTS, TimeUnit.MILLISECONDS, Runnable::run));
+        return answer;
+    }
+
+    static void startTimer(CompletableFuture<?> answer, int remaining, Executor timer) {
+        if (remaining == 0) {
+            answer.completeExceptionally(new TimeoutException());
+        } else if (!answer.isDone()) {
+            timer.execute(() -> startTimer(answer, remaining - 1, timer));
+        }
+    }
+}

@@ -1,0 +1,1 @@
+resource-model/crds/protection-group-crd.yaml

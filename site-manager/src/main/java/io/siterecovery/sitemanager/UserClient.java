@@ -1,0 +1,170 @@
+package io.siterecovery.sitemanager;
+
+import static io.vertx.core.Future.await;
+
+import io.siterecovery.model.SecretText;
+import io.siterecovery.platform.Kubeconfig;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.RequestOptions;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonObject;
+import io.vertx.core.net.PemTrustOptions;
+import io.vertx.core.net.SocketAddress;
+import java.net.URI;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Calls the onboarding API and the quorum cluster with the user's own token, so that they enforce
+ * the user's permissions. This process has no permissions of its own.
+ */
+final class UserClient {
+
+    private static final long TIMEOUT_MS = 10_000;
+    private static final int HTTPS = 443;
+    private static final int HTTP = 80;
+
+    /** A response; status 0 if the server was unreachable. */
+    record Response(int status, JsonObject body) {
+
+        boolean ok() {
+            return status >= 200 && status < 300;
+        }
+
+        /** The error message to display. */
+        String message() {
+            String detail = body.getString("detail", body.getString("message", ""));
+            return detail.isEmpty() ? "the server returned HTTP " + status : detail;
+        }
+    }
+
+    private record Server(URI address, String name, HttpClient client, String caSetting) {}
+
+    private final Server api;
+    private final Server quorum;
+
+    UserClient(Vertx vertx, SiteManagerSettings settings) {
+        HttpClientOptions toApi = options();
+        if (settings.apiAuthority() != null) {
+            toApi.setTrustOptions(
+                    new PemTrustOptions().addCertPath(settings.apiAuthority().toString()));
+        }
+        this.api =
+                new Server(
+                        settings.api(),
+                        settings.api().getHost(),
+                        vertx.createHttpClient(toApi),
+                        SiteManagerSettings.API_CA_FILE + " (chart value api.caSecret)");
+        Kubeconfig cluster = settings.quorum();
+        HttpClientOptions toCluster = options();
+        if (!cluster.certificateAuthority().isEmpty()) {
+            toCluster.setTrustOptions(
+                    new PemTrustOptions()
+                            .addCertValue(Buffer.buffer(cluster.certificateAuthority())));
+        }
+        this.quorum =
+                new Server(
+                        cluster.server(),
+                        cluster.verifiedName(),
+                        vertx.createHttpClient(toCluster),
+                        "SITE_RECOVERY_QUORUM_KUBECONFIG");
+    }
+
+    private static HttpClientOptions options() {
+        return new HttpClientOptions().setConnectTimeout(5_000).setKeepAliveTimeout(30);
+    }
+
+    /**
+     * Calls the onboarding API.
+     *
+     * @param path below {@code /api/v1}
+     */
+    Response api(SecretText token, HttpMethod method, String path, @Nullable JsonObject body) {
+        return await(call(api, token, method, "/api/v1" + path, body, "application/json"));
+    }
+
+    /** Calls the API server of the quorum cluster. */
+    Response cluster(SecretText token, HttpMethod method, String path, @Nullable JsonObject body) {
+        return await(clusterLater(token, method, path, body));
+    }
+
+    /** For several calls at once. */
+    Future<Response> clusterLater(
+            SecretText token, HttpMethod method, String path, @Nullable JsonObject body) {
+        String type =
+                method.equals(HttpMethod.PATCH)
+                        ? "application/merge-patch+json"
+                        : "application/json";
+        return call(quorum, token, method, path, body, type);
+    }
+
+    /** Opens a stream of the onboarding API; the caller reads the response and may reset it. */
+    Future<HttpClientRequest> stream(SecretText token, String path) {
+        return api.client()
+                .request(request(api, token, HttpMethod.GET, "/api/v1" + path).setTimeout(0));
+    }
+
+    private static Future<Response> call(
+            Server server,
+            SecretText token,
+            HttpMethod method,
+            String path,
+            @Nullable JsonObject body,
+            String type) {
+        return server.client()
+                .request(request(server, token, method, path))
+                .compose(
+                        request ->
+                                body == null
+                                        ? request.send()
+                                        : request.putHeader("Content-Type", type)
+                                                .send(body.toBuffer()))
+                .compose(
+                        response ->
+                                response.body()
+                                        .map(
+                                                text ->
+                                                        new Response(
+                                                                response.statusCode(), json(text))))
+                .otherwise(
+                        e ->
+                                new Response(
+                                        0,
+                                        new JsonObject()
+                                                .put(
+                                                        "message",
+                                                        CallFailures.describe(
+                                                                server.name(),
+                                                                e,
+                                                                server.caSetting()))));
+    }
+
+    private static RequestOptions request(
+            Server server, SecretText token, HttpMethod method, String path) {
+        boolean tls = server.address().getScheme().equals("https");
+        int named = server.address().getPort();
+        int port = named > 0 ? named : tls ? HTTPS : HTTP;
+        return new RequestOptions()
+                .setMethod(method)
+                .setServer(SocketAddress.inetSocketAddress(port, server.address().getHost()))
+                .setHost(server.name())
+                .setPort(port)
+                .setSsl(tls)
+                .setURI(server.address().getRawPath().replaceFirst("/$", "") + path)
+                .setTimeout(TIMEOUT_MS)
+                .putHeader("Authorization", "Bearer " + token.text());
+    }
+
+    private static JsonObject json(Buffer text) {
+        try {
+            return new JsonObject(text);
+        } catch (DecodeException | ClassCastException e) {
+            return new JsonObject();
+        }
+    }
+}

@@ -1,0 +1,118 @@
+package io.siterecovery.tenants.core;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.model.ProtectionZoneSpec;
+import io.siterecovery.model.ProtectionZoneSpec.StorageClassMapping;
+import io.siterecovery.model.ResourceJson;
+import io.siterecovery.model.SecretText;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A platform administrator's request for a deployment: the body of {@code POST /deployments}. It is
+ * stored until the deployment has been created.
+ *
+ * @param timeouts seconds by name, as in the ProtectionZone
+ * @param platformSite whether one of its clusters may be the one that the platform itself runs on
+ */
+public record DeploymentRequest(
+        String name,
+        @Nullable String storageModel,
+        Clusters clusters,
+        @Nullable String protocol,
+        @Nullable String failureResponse,
+        @Nullable Integer automaticDelaySeconds,
+        @Nullable String taintPolicy,
+        @Nullable String isolation,
+        @Nullable List<String> namespaces,
+        @Nullable List<StorageClassMapping> storageClassMappings,
+        @Nullable Map<String, Integer> timeouts,
+        @Nullable List<String> allowedCidrs,
+        @Nullable Limits limits,
+        @Nullable Boolean platformSite,
+        @Nullable String drbdActions,
+        @Nullable Integer historyLimit) {
+
+    /**
+     * Applies to new deployments only. Existing ones keep their full history until they set a
+     * limit.
+     */
+    static final int DEFAULT_HISTORY_LIMIT = 500;
+
+    public record Clusters(Cluster primary, Cluster dr) {
+
+        public Cluster of(Role role) {
+            return switch (role) {
+                case PRIMARY -> primary;
+                case DR -> dr;
+            };
+        }
+    }
+
+    /**
+     * A cluster of the deployment.
+     *
+     * @param kubeconfig as YAML
+     */
+    public record Cluster(String name, @Nullable List<String> aliases, SecretText kubeconfig) {
+
+        private Cluster with(UnaryOperator<SecretText> other) {
+            return new Cluster(name, aliases, other.apply(kubeconfig));
+        }
+    }
+
+    /** A copy with both kubeconfigs transformed. */
+    public DeploymentRequest withKubeconfigs(UnaryOperator<SecretText> other) {
+        return new DeploymentRequest(
+                name,
+                storageModel,
+                new Clusters(clusters.primary().with(other), clusters.dr().with(other)),
+                protocol,
+                failureResponse,
+                automaticDelaySeconds,
+                taintPolicy,
+                isolation,
+                namespaces,
+                storageClassMappings,
+                timeouts,
+                allowedCidrs,
+                limits,
+                platformSite,
+                drbdActions,
+                historyLimit);
+    }
+
+    /** The request as JSON, including its kubeconfigs, for the Secret that stores it. */
+    public SecretText text() {
+        ObjectNode order = ResourceJson.write(this);
+        for (Role role : Role.values()) {
+            order.withObject("/clusters/" + role.value())
+                    .put("kubeconfig", clusters.of(role).kubeconfig().text());
+        }
+        return SecretText.of(order.toString());
+    }
+
+    public ProtectionZoneSpec zone(Map<Role, String> clusterIds) {
+        return new ProtectionZoneSpec(
+                        site(Role.PRIMARY, clusterIds),
+                        site(Role.DR, clusterIds),
+                        storageModel == null ? "linstor" : storageModel,
+                        namespaces,
+                        failureResponse == null ? "Manual" : failureResponse,
+                        automaticDelaySeconds,
+                        taintPolicy == null ? "Remove" : taintPolicy,
+                        null,
+                        storageClassMappings,
+                        timeouts,
+                        null,
+                        drbdActions)
+                .withHistoryLimit(historyLimit == null ? DEFAULT_HISTORY_LIMIT : historyLimit);
+    }
+
+    private ProtectionZoneSpec.Site site(Role role, Map<Role, String> clusterIds) {
+        Cluster cluster = clusters.of(role);
+        return new ProtectionZoneSpec.Site(cluster.name(), cluster.aliases(), clusterIds.get(role));
+    }
+}

@@ -1,0 +1,73 @@
+package io.siterecovery.simulator.world;
+
+import io.siterecovery.events.drbd.DiskState;
+import io.siterecovery.events.drbd.DrbdResourceState;
+import io.siterecovery.events.drbd.DrbdResourceState.Peer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The times at which each peer last had every write, as the agent of a node notes them in one run.
+ */
+final class SyncTimestamps {
+
+    private final Set<Link> inSync = new HashSet<>();
+    private final Map<Link, Instant> last = new HashMap<>();
+
+    /** Notes the state of a replica with each report. */
+    void observe(Replica replica, Instant now) {
+        for (Link link : replica.links) {
+            boolean was = inSync.remove(link);
+            if (isInSync(link)) {
+                inSync.add(link);
+            }
+            if (was || inSync.contains(link)) {
+                last.put(link, now);
+            }
+        }
+    }
+
+    void forget() {
+        inSync.clear();
+        last.clear();
+    }
+
+    /** The report with these notes, which alone are no reason for a new one. */
+    DrbdResourceState on(Replica replica, DrbdResourceState report) {
+        List<Peer> peers = new ArrayList<>();
+        for (int i = 0; i < replica.links.size(); i++) {
+            peers.add(noted(replica.links.get(i), report.peers().get(i)));
+        }
+        return report.withPeers(peers);
+    }
+
+    private Peer noted(Link link, Peer peer) {
+        boolean now = inSync.contains(link);
+        boolean hasData = !link.owner.diskless && !link.peer.diskless;
+        return new Peer(
+                peer.name(),
+                peer.nodeId(),
+                peer.connection(),
+                peer.role(),
+                peer.apInFlightBytes(),
+                peer.volumes(),
+                peer.protocol(),
+                peer.allowTwoPrimaries(),
+                hasData ? now : null,
+                now ? null : last.get(link));
+    }
+
+    private static boolean isInSync(Link link) {
+        return link.connected()
+                && link.established()
+                && link.outOfSync == 0
+                && link.inFlight == 0
+                && link.owner.disk == DiskState.UP_TO_DATE
+                && link.peerDisk() == DiskState.UP_TO_DATE;
+    }
+}
