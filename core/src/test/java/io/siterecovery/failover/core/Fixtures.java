@@ -119,6 +119,16 @@ public final class Fixtures {
                 r.acknowledgedOffset());
     }
 
+    public static NodeReport silent(NodeReport r) {
+        return new NodeReport(
+                r.cluster(),
+                r.siteId(),
+                r.node(),
+                r.state(),
+                new Heartbeat.Missing(),
+                r.acknowledgedOffset());
+    }
+
     public static DrbdResourceState role(DrbdResourceState s, Role role) {
         return copy(s, Word.of(role), s.mayPromote(), s.volumes(), s.peers());
     }

@@ -99,6 +99,8 @@ public final class ReplicaMessages {
             case DISK_NOT_REPORTED -> "no node of %s has reported this disk";
             case REPLICA_NOT_REPORTED -> "no node of %s has reported a replica";
             case NO_REPLICA -> "no node of %s has a replica";
+            case QUORUM_NOT_REPORTED ->
+                    "no node of %s has reported its quorum, which may have been forced";
             case NO_DISKS_TO_CHECK ->
                     "the VMs have no disks, so DRBD cannot tell whether they are running on %s";
         };

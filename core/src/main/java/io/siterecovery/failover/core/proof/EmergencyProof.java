@@ -392,6 +392,10 @@ public final class EmergencyProof {
         if (!proven || !at.confirmed()) {
             quorum.addAll(all.toList());
         }
+        if (proven) {
+            QuorumEvidence.atSource(at.replication(), resource, at.source())
+                    .forEach(issue -> quorum.add(gap(resource, issue, false)));
+        }
     }
 
     /**

@@ -6,10 +6,13 @@ import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.DrbdResourceState.Options;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
+import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.NodeProblem;
+import io.siterecovery.failover.core.refusal.ReplicaIssue.SiteProblem;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Decides whether the quorum that a replica reports proves that no other node can write. */
@@ -33,12 +36,37 @@ final class QuorumEvidence {
         if (!Boolean.TRUE.equals(state.mayPromote())) {
             gaps.add(ProofGap.transientForGroup(report.issue(NodeProblem.NOT_PROMOTABLE)));
         }
-        if (state.quorumWithoutPeer() == null) {
-            gaps.add(lasting(report.issue(NodeProblem.QUORUM_MAYBE_FORCED)));
-        } else if (state.quorumWithoutPeer()) {
-            gaps.add(lasting(report.issue(NodeProblem.QUORUM_FORCED)));
-        }
+        forced(report).map(QuorumEvidence::lasting).ifPresent(gaps::add);
         return gaps.toList();
+    }
+
+    /**
+     * Reasons why the source may still write although the target has a majority. A node that was
+     * promoted by force, as in an earlier emergency failover, keeps its quorum until it reconnects.
+     * Its last report counts, however old it is.
+     */
+    static List<ReplicaIssue> atSource(Replication replication, String resource, ClusterId source) {
+        List<NodeReport> reports = replication.reportsOf(resource, source);
+        if (reports.isEmpty()) {
+            return List.of(new ReplicaIssue.AtSite(source, SiteProblem.QUORUM_NOT_REPORTED));
+        }
+        return reports.stream()
+                .filter(report -> !replication.removed().contains(report.node()))
+                .filter(QuorumEvidence::hasQuorum)
+                .flatMap(report -> forced(report).stream())
+                .toList();
+    }
+
+    private static boolean hasQuorum(NodeReport report) {
+        return report.state().volumes().stream().anyMatch(v -> Boolean.TRUE.equals(v.quorum()));
+    }
+
+    private static Optional<ReplicaIssue> forced(NodeReport report) {
+        Boolean forced = report.state().quorumWithoutPeer();
+        if (forced == null) {
+            return Optional.of(report.issue(NodeProblem.QUORUM_MAYBE_FORCED));
+        }
+        return forced ? Optional.of(report.issue(NodeProblem.QUORUM_FORCED)) : Optional.empty();
     }
 
     /**

@@ -14,6 +14,7 @@ public sealed interface ReplicaIssue {
         DISK_NOT_REPORTED,
         REPLICA_NOT_REPORTED,
         NO_REPLICA,
+        QUORUM_NOT_REPORTED,
         NO_DISKS_TO_CHECK
     }
 

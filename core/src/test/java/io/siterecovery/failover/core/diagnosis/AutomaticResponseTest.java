@@ -10,12 +10,16 @@ import static io.siterecovery.failover.core.Fixtures.targetReport;
 import static io.siterecovery.failover.core.Fixtures.with;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.siterecovery.events.drbd.ConnectionState;
+import io.siterecovery.events.drbd.DrbdResourceState;
+import io.siterecovery.events.drbd.Role;
 import io.siterecovery.failover.core.Fixtures;
 import io.siterecovery.failover.core.diagnosis.AutomaticResponse.Observed;
 import io.siterecovery.failover.core.diagnosis.AutomaticResponse.Result;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.proof.Replication;
 import io.siterecovery.failover.core.proof.Replication.GroupVolume;
+import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -123,6 +127,14 @@ class AutomaticResponseTest {
     }
 
     private Replication quorate() {
-        return replication(with(targetReport(), s -> Fixtures.quorum(s, quorum)));
+        NodeReport source = with(Fixtures.sourceReport(), s -> Fixtures.quorum(s, quorum));
+        return replication(
+                Fixtures.silent(source),
+                with(targetReport(), s -> Fixtures.quorum(cutOff(s), quorum)));
+    }
+
+    private static DrbdResourceState cutOff(DrbdResourceState state) {
+        return Fixtures.peer(
+                state, p -> Fixtures.peer(p, ConnectionState.CONNECTING, Role.UNKNOWN, 0L));
     }
 }

@@ -6,6 +6,7 @@ import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
 import static io.siterecovery.failover.core.Fixtures.peer;
 import static io.siterecovery.failover.core.Fixtures.replication;
+import static io.siterecovery.failover.core.Fixtures.silent;
 import static io.siterecovery.failover.core.Fixtures.sourceReport;
 import static io.siterecovery.failover.core.Fixtures.suspended;
 import static io.siterecovery.failover.core.Fixtures.targetReport;
@@ -185,24 +186,14 @@ class EmergencyPreflightTest {
         Heartbeat longAgo = new Heartbeat.Received("run-1", NOW.minusSeconds(900), true);
         return deadNeighbour
                 ? replication(
-                        sourceReport(),
+                        with(sourceReport(), this::options),
                         observed,
                         new NodeReport(TARGET, "site2", "n3", target.state(), longAgo, 1))
-                : replication(sourceReport(), observed);
+                : replication(with(sourceReport(), this::options), observed);
     }
 
     private Peer towardsSource(Peer peer) {
         return sourceAnswers ? peer : peer(peer, ConnectionState.CONNECTING, Role.UNKNOWN, 0L);
-    }
-
-    private static NodeReport silent(NodeReport r) {
-        return new NodeReport(
-                r.cluster(),
-                r.siteId(),
-                r.node(),
-                r.state(),
-                new Heartbeat.Missing(),
-                r.acknowledgedOffset());
     }
 
     private DrbdResourceState options(DrbdResourceState s) {

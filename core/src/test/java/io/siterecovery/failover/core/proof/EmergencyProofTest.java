@@ -64,6 +64,19 @@ class EmergencyProofTest extends EmergencyScene {
     }
 
     @Test
+    void a_majority_proves_nothing_while_the_source_may_have_a_forced_quorum() {
+        source.quorumWithoutPeer = true;
+        assertMissing("quorum on n1 was forced");
+        source.quorumWithoutPeer = null;
+        assertMissing("cannot tell whether quorum on n1 was forced");
+        confirmed = true;
+        assertThat(judge()).isEqualTo(new Evidence(Rule.F, List.of(), List.of()));
+        confirmed = false;
+        source.quorum = false;
+        assertThat(judge()).isEqualTo(new Evidence(Rule.Q, List.of(), List.of()));
+    }
+
+    @Test
     void a_humans_word_stands_in_for_the_quorum_and_for_nothing_else() {
         target.quorumOption = "off";
         confirmed = true;
