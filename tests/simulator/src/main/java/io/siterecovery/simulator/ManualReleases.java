@@ -77,10 +77,8 @@ record ManualReleases(World world, RunTrace story, Author person) {
                                 ResourceKind.GROUP_OWNERSHIP,
                                 "dr-" + group.deployment(),
                                 group.ownershipName())
-                        .filter(
-                                ownership ->
-                                        ownership.at("spec", "holder", "unclaimed").asBoolean())
-                        .isPresent()
+                        .map(ownership -> ownership.at("spec", "holder", "unclaimed").asBoolean())
+                        .orElse(true)
                 && ((siteLost && isDown(other, vm))
                         || (isHalted(world.at(other), vm)
                                 && world.kubeVirt(other).guest(vm).isEmpty()));

@@ -271,6 +271,23 @@ class SimulationSeedsTest {
         holds(5001676, Set.of(FaultKind.REQUESTS));
     }
 
+    @Test
+    void a_majority_does_not_replace_a_confirmation_after_the_source_was_promoted_by_force() {
+        holds(5002183, FaultKind.usual());
+        holds(5002328, FaultKind.usual());
+    }
+
+    @Test
+    void an_isolated_site_that_was_confirmed_off_restarts_its_vms() {
+        holds(5002539, FaultKind.usual());
+        holds(5002895, FaultKind.usual());
+    }
+
+    @Test
+    void vms_start_on_a_node_that_reboots_twice_in_a_row() {
+        holds(5004669, FaultKind.usual());
+    }
+
     private static void holds(long seed) {
         holds(seed, FaultKind.aroundPlannedOnes());
     }

@@ -115,7 +115,13 @@ public final class EndRules {
                     .list(ResourceKind.NODE, null)
                     .filter(n -> n.at("spec", "taints").toString().contains(ApiGroups.UNRELEASED))
                     .filter(n -> !waitsForManualRelease(n))
-                    .forEach(n -> found.accept("Dark", n.key() + " was never released"));
+                    .forEach(
+                            n ->
+                                    found.accept(
+                                            "Dark",
+                                            n.key()
+                                                    + " was never released: it waits for "
+                                                    + awaited(n)));
         }
     }
 
@@ -132,10 +138,15 @@ public final class EndRules {
 
     /** Whether the node waits only for disks that a user has to release. */
     private boolean waitsForManualRelease(Stored node) {
-        List<String> awaited = new ArrayList<>(names(node, ApiGroups.DRBD_UNRELEASED));
-        awaited.removeAll(names(node, ApiGroups.DRBD_RELEASE));
+        List<String> awaited = awaited(node);
         // A node whose disks have all been released must be untainted.
         return !awaited.isEmpty() && disksNeedingManualRelease().containsAll(awaited);
+    }
+
+    private static List<String> awaited(Stored node) {
+        List<String> awaited = new ArrayList<>(names(node, ApiGroups.DRBD_UNRELEASED));
+        awaited.removeAll(names(node, ApiGroups.DRBD_RELEASE));
+        return awaited;
     }
 
     /**

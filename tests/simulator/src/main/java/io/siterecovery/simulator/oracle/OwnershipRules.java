@@ -15,11 +15,9 @@ import io.siterecovery.simulator.world.Replica;
 import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -40,7 +38,7 @@ final class OwnershipRules {
     private final LongSupplier now;
     private final BiConsumer<String, String> found;
     private final RecoveryRules recovery;
-    private final Set<Guest> confirmedOff = new HashSet<>();
+    private final FalseConfirmations confirmations;
     private final Map<Group, Long> heldSince = new HashMap<>();
 
     OwnershipRules(
@@ -56,15 +54,12 @@ final class OwnershipRules {
         this.loss = loss;
         this.now = now;
         this.found = found;
+        this.confirmations = new FalseConfirmations(world);
         this.recovery = new RecoveryRules(world, truth, found);
     }
 
-    /**
-     * Whether a user confirmed that the guest was off although it was running when ownership was
-     * transferred.
-     */
     boolean wasConfirmedOff(Guest guest) {
-        return confirmedOff.contains(guest);
+        return confirmations.excuses(guest);
     }
 
     /** When the group last got an active site. */
@@ -73,6 +68,7 @@ final class OwnershipRules {
     }
 
     void landed(Change change) {
+        confirmations.landed(change);
         if (!change.key().kind().equals(ResourceKind.GROUP_OWNERSHIP)) {
             return;
         }
@@ -242,7 +238,7 @@ final class OwnershipRules {
                             .guest(machine)
                             .filter(g -> !g.isOff() && !writes.excused(g));
             if (confirmed && recorded) {
-                alive.ifPresent(confirmedOff::add);
+                confirmations.confirmedOff(machine, from);
             } else if (alive.filter(Guest::canWrite).isPresent()) {
                 found.accept(
                         "I1",

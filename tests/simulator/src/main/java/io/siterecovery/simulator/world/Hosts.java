@@ -21,6 +21,7 @@ public final class Hosts {
     private final Set<String> lost = new TreeSet<>();
     private final Set<String> off = new TreeSet<>();
     private final Map<String, Map<String, String>> formerPrimaries = new TreeMap<>();
+    private final Map<String, Integer> boots = new TreeMap<>();
     private Optional<Duration> longestWait = Optional.empty();
 
     Hosts(World world, EventQueue events, RunTrace trace) {
@@ -133,7 +134,12 @@ public final class Hosts {
                         .isEmpty();
     }
 
-    boolean isOn(String node) {
+    /** How often the node has been powered on again. */
+    public int boots(String node) {
+        return boots.getOrDefault(node, 0);
+    }
+
+    public boolean isOn(String node) {
         return !off.contains(node);
     }
 
@@ -152,7 +158,9 @@ public final class Hosts {
         trace.log("power", () -> node + (on ? " is back" : " is off"));
         KubeVirt kubeVirt = world.kubeVirt(world.layout().siteOf(node));
         Agent agent = world.agents().get(node);
-        off.remove(node);
+        if (off.remove(node) && on) {
+            boots.merge(node, 1, Integer::sum);
+        }
         if (!on) {
             off.add(node);
             notePrimaries(world.layout().siteOf(node));

@@ -396,6 +396,10 @@ public final class KubeVirt {
                 events.after(
                         random.around(2 * EventQueue.SECOND),
                         () -> {
+                            if (guest.podGone) {
+                                // The node rebooted twice, and the name may belong to a new VMI.
+                                return;
+                            }
                             if (guest.diedReady) {
                                 lastReady.put(guest.machine.toString(), events.micros());
                                 guest.diedReady = false;
