@@ -165,8 +165,7 @@ final class SyncCache {
     }
 
     /**
-     * @param recordFinding the state of the standby object that was read, which may be newer than
-     *     its fact
+     * @param found the state of the standby object that was read, which may be newer than its fact
      */
     StandbyEdits standbyEdits(ObjectRef id, Stamp found) {
         if (mayHaveUnsyncedEdit(id)) {

@@ -177,6 +177,7 @@ final class SyncPass {
             case Step.Nothing() when ResourceKind.CONFIGURATION.contains(pair.id().kind()) ->
                     record(pair, source, found).compose(_ -> recordFinding(pair, Optional.empty()));
             case Step.Nothing() -> recordFinding(pair, Optional.empty());
+            case Step.Superseded() -> Future.succeededFuture();
             case Step.SyncIfUnused(var repair) ->
                     ifUnused(pair, () -> execute(repair, pair, policy, source, found));
             case Step.Report(var finding) -> recordFinding(pair, Optional.of(finding));
@@ -261,7 +262,8 @@ final class SyncPass {
                 case Step.Nothing() -> memory.recordResult(pair, there, Optional.empty());
                 case Step.Report(var finding) ->
                         memory.recordResult(pair, there, Optional.of(finding));
-                case Step.Create _,
+                case Step.Superseded _,
+                        Step.Create _,
                         Step.Update _,
                         Step.SyncIfUnused _,
                         Step.Recreate _,

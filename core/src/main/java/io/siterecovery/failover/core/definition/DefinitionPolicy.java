@@ -38,6 +38,12 @@ public final class DefinitionPolicy {
 
         record Nothing() implements Step {}
 
+        /**
+         * The object has a newer fencing token than the ownership that was observed. That is no
+         * result: compare again once the newer ownership is known.
+         */
+        record Superseded() implements Step {}
+
         /** Report the finding and change nothing. */
         record Report(Finding finding) implements Step {}
 
@@ -215,7 +221,7 @@ public final class DefinitionPolicy {
             return new Step.Report(new Finding.Conflict(id, List.of(whose), prevents));
         }
         if (marked.filter(c -> c.isHigherThan(claim)).isPresent()) {
-            return new Step.Nothing();
+            return new Step.Superseded();
         }
         boolean wasThere =
                 ResourceKind.CONFIGURATION.contains(id.kind())

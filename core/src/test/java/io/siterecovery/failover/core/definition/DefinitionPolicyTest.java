@@ -227,7 +227,7 @@ class DefinitionPolicyTest extends DefinitionScene {
         later.withObject("/metadata/annotations")
                 .put("siterecovery.trilio.io/claim", "prod/shop.web/5/1");
         assertThat(step(mending, ResourceKind.VIRTUAL_MACHINE, VM, later))
-                .isInstanceOf(Step.Nothing.class);
+                .isInstanceOf(Step.Superseded.class);
         later.withObject("/metadata/annotations")
                 .put("siterecovery.trilio.io/claim", "prod/shop.other/1/1");
         assertThat(told(mending, ResourceKind.VIRTUAL_MACHINE, VM, later))
