@@ -61,7 +61,7 @@ public final class DefinitionPolicy {
         record Update(ObjectNode patch, List<String> differences, boolean late) implements Step {}
 
         /** Change the object, unless a workload at its site runs with it. */
-        record SyncIfUnused(Update mend) implements Step {}
+        record SyncIfUnused(Update update) implements Step {}
 
         /**
          * Delete the object if it has not changed since it was read. The next comparison finds it
@@ -300,9 +300,9 @@ public final class DefinitionPolicy {
     }
 
     /** The finding for an object that another tool at the other site changes back each time. */
-    public Finding changedBack(ObjectRef id, JsonNode source, JsonNode found, Step.Update mend) {
+    public Finding changedBack(ObjectRef id, JsonNode source, JsonNode found, Step.Update update) {
         JsonNode wanted = DefinitionCopy.of(id.kind(), source, adaptation);
-        return new Finding.ChangedBack(id, mend.differences(), lacksDisks(id, wanted, found));
+        return new Finding.ChangedBack(id, update.differences(), lacksDisks(id, wanted, found));
     }
 
     /**

@@ -54,12 +54,12 @@ class DefinitionPolicyTest extends DefinitionScene {
         assertThat(step)
                 .isInstanceOfSatisfying(
                         Step.Update.class,
-                        mend -> {
-                            assertThat(mend.late()).isFalse();
-                            assertThat(mend.differences())
+                        update -> {
+                            assertThat(update.late()).isFalse();
+                            assertThat(update.differences())
                                     .containsExactly(
                                             "spec.template.spec.domain.memory.guest is 2Gi instead of 4Gi");
-                            assertThat(withoutRecord(mend))
+                            assertThat(withoutRecord(update))
                                     .hasToString(
                                             "{\"spec\":{\"template\":{\"spec\":{\"domain\":{\"memory\":"
                                                     + "{\"guest\":\"4Gi\"}}}}},\"metadata\":"
@@ -141,8 +141,8 @@ class DefinitionPolicyTest extends DefinitionScene {
                                 Optional.empty()))
                 .isInstanceOfSatisfying(
                         Step.Update.class,
-                        mend ->
-                                assertThat(mend.patch().at("/spec/dataVolumeTemplates"))
+                        update ->
+                                assertThat(update.patch().at("/spec/dataVolumeTemplates"))
                                         .hasToString("[{\"metadata\":{\"name\":\"first\"}}]"));
     }
 
@@ -194,8 +194,8 @@ class DefinitionPolicyTest extends DefinitionScene {
                 .as("only the copy was changed")
                 .isInstanceOfSatisfying(
                         Step.Update.class,
-                        mend ->
-                                assertThat(withoutRecord(mend).at("/metadata/annotations"))
+                        update ->
+                                assertThat(withoutRecord(update).at("/metadata/annotations"))
                                         .isEqualTo(
                                                 new ObjectMapper()
                                                         .createObjectNode()
@@ -206,8 +206,8 @@ class DefinitionPolicyTest extends DefinitionScene {
     }
 
     /** {@link OverwriteTest} covers the record of the sync. */
-    private static JsonNode withoutRecord(Step.Update mend) {
-        ObjectNode patch = mend.patch().deepCopy();
+    private static JsonNode withoutRecord(Step.Update update) {
+        ObjectNode patch = update.patch().deepCopy();
         patch.withObject("/metadata/annotations").remove(ApiGroups.LAST_SYNC);
         return patch;
     }
@@ -291,8 +291,8 @@ class DefinitionPolicyTest extends DefinitionScene {
                 .as("a user has changed the VM there")
                 .isInstanceOfSatisfying(
                         Step.Update.class,
-                        mend ->
-                                assertThat(mend.differences())
+                        update ->
+                                assertThat(update.differences())
                                         .containsExactly(
                                                 "spec.template.spec.domain.memory.guest is 4Gi instead of 6Gi"));
     }
@@ -302,14 +302,14 @@ class DefinitionPolicyTest extends DefinitionScene {
         String disk = "volumes: [{name: root, persistentVolumeClaim: {claimName: d}}]";
         String vm = VM.replace("{domain:", "{" + disk + ", domain:");
         ObjectNode found = drifted("copy-of", "u1");
-        var mend = (Step.Update) step(mending, ResourceKind.VIRTUAL_MACHINE, vm, found);
+        var update = (Step.Update) step(mending, ResourceKind.VIRTUAL_MACHINE, vm, found);
         var id = pair(ResourceKind.VIRTUAL_MACHINE).id();
-        Finding finding = mending.changedBack(id, yaml(vm), found, mend);
+        Finding finding = mending.changedBack(id, yaml(vm), found, update);
         assertThat(finding.prevents()).isTrue();
         assertThat(Findings.described(finding))
                 .startsWith("VirtualMachine web is reverted by another tool")
                 .contains("volumes");
-        assertThat(mending.changedBack(id, yaml(VM), found, mend).prevents()).isFalse();
+        assertThat(mending.changedBack(id, yaml(VM), found, update).prevents()).isFalse();
         String digest = DefinitionCopy.digest(ResourceKind.VIRTUAL_MACHINE, found);
         assertThat(
                         mending.step(

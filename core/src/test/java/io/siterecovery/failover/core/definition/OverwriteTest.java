@@ -111,8 +111,8 @@ class OverwriteTest extends DefinitionScene {
                 case Step.Report(var finding) -> {
                     return Optional.of(finding);
                 }
-                case Step.Update mend -> merge(standby, mend.patch());
-                case Step.SyncIfUnused(var mend) -> merge(standby, mend.patch());
+                case Step.Update update -> merge(standby, update.patch());
+                case Step.SyncIfUnused(var update) -> merge(standby, update.patch());
                 case Step other -> assertThat(other).isInstanceOf(Step.Nothing.class);
             }
             new Overwrite(kind, active, standby)

@@ -131,8 +131,8 @@ class LostHostTest extends FailoverScene {
                 .isTrue();
     }
 
-    private static Set<String> neverHeard(Heartbeat heartbeat, NodeReport witness) {
-        Replication observed = replication(witness);
+    private static Set<String> neverHeard(Heartbeat heartbeat, NodeReport observer) {
+        Replication observed = replication(observer);
         Replication with =
                 new Replication(
                         observed.volumes(),
