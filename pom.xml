@@ -14,6 +14,7 @@
     <module>core</module>
     <module>platform</module>
     <module>drbd-agent</module>
+    <module>drbd-operator</module>
     <!-- Listed early because its tests mostly wait. -->
     <module>sandbox</module>
     <module>cluster-watchers</module>
@@ -82,6 +83,7 @@
       <dependency><groupId>io.siterecovery</groupId><artifactId>platform</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.siterecovery</groupId><artifactId>cluster-watchers</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.siterecovery</groupId><artifactId>drbd-agent</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.siterecovery</groupId><artifactId>drbd-operator</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.siterecovery</groupId><artifactId>failover-verticles</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.siterecovery</groupId><artifactId>tenant-manager</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.siterecovery</groupId><artifactId>site-manager</artifactId><version>${project.version}</version></dependency>

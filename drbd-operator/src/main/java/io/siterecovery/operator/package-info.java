@@ -1,0 +1,4 @@
+@NullMarked
+package io.siterecovery.operator;
+
+import org.jspecify.annotations.NullMarked;
