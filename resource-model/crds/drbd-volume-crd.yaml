@@ -71,7 +71,7 @@ spec:
             type: object
             properties:
               sourcePVC:
-                description: PVC to copy the initial data from. Set only on the cluster where the VM runs.
+                description: "PVC with the VM's data. Set only on the cluster where the VM runs, until the VM uses the frontend PVC."
                 type: string
                 maxLength: 253
               sizeBytes:
@@ -80,7 +80,7 @@ spec:
                 format: int64
                 minimum: 1
               volumeMode:
-                description: "Volume mode of the disk, as in a PersistentVolumeClaim."
+                description: Volume mode of the backing PVC.
                 type: string
                 enum:
                 - Block
@@ -112,16 +112,34 @@ spec:
                     type: string
                     maxLength: 253
                   endpoint:
-                    description: "DRBD replication address of the peer, as <host>:<port>."
+                    description: "DRBD replication address of the peer, as <host>:<port>: its status.endpoint once secretName is set, and the policy's replicationEndpoint before."
                     type: string
                     maxLength: 260
+                  nodeName:
+                    description: Node that hosts the peer.
+                    type: string
+                    maxLength: 253
+                  secretName:
+                    description: Secret in this namespace whose key sharedSecret authenticates the peer. The replicas connect once it is set.
+                    type: string
+                    maxLength: 253
                 required:
                 - cluster
                 - endpoint
               cutover:
-                description: "Set to true once the VM is stopped, to copy its last writes and make the frontend PVC available. While false, no VM may use the frontend PVC."
+                description: "Set to true once the VM is stopped, to make the frontend PVC available with all data. While false, no VM may use the frontend PVC."
                 type: boolean
                 default: false
+              backingPVC:
+                description: PVC underneath DRBD. Set once the VM uses the frontend PVC.
+                type: string
+                maxLength: 253
+              nodeId:
+                description: DRBD node ID of this replica. It never changes.
+                type: integer
+                format: int32
+                minimum: 0
+                maximum: 1
             required:
             - sizeBytes
             - role
@@ -134,11 +152,12 @@ spec:
                 type: integer
                 format: int64
               phase:
-                description: "Current phase. Synced: the initial sync is complete, but the latest writes may be missing. Ready: the frontend PVC has all data and a VM can use it."
+                description: "Current phase. Prepared: DRBD is down and can be brought up at once. Synced: the same, from an operator that copies sourcePVC. Ready: the frontend PVC has all data and a VM can use it."
                 type: string
                 enum:
                 - Pending
                 - Creating
+                - Prepared
                 - Syncing
                 - Synced
                 - Ready
@@ -180,4 +199,8 @@ spec:
                 type: integer
                 format: int64
                 minimum: 0
+              endpoint:
+                description: "Address where this replica listens, as <host>:<port>."
+                type: string
+                maxLength: 260
     storage: true

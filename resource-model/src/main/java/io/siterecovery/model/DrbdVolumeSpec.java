@@ -8,14 +8,14 @@ import org.jspecify.annotations.Nullable;
 public record DrbdVolumeSpec(
         @Schema(
                         value =
-                                "PVC to copy the initial data from. Set only on the cluster "
-                                        + "where the VM runs.",
+                                "PVC with the VM's data. Set only on the cluster where the VM "
+                                        + "runs, until the VM uses the frontend PVC.",
                         maxLength = Names.SUBDOMAIN_LENGTH)
                 @Nullable String sourcePVC,
         @Schema(value = "Size of the disk in bytes. Must be the same on both clusters.", min = 1)
                 long sizeBytes,
         @Schema(
-                        value = "Volume mode of the disk, as in a PersistentVolumeClaim.",
+                        value = "Volume mode of the backing PVC.",
                         words = {"Block", "Filesystem"},
                         byDefault = "\"Block\"")
                 @Nullable String volumeMode,
@@ -37,23 +37,77 @@ public record DrbdVolumeSpec(
         @Schema("The peer cluster.") @Nullable Peer peer,
         @Schema(
                         value =
-                                "Set to true once the VM is stopped, to copy its last writes and "
-                                        + "make the frontend PVC available. While false, no VM may use the "
+                                "Set to true once the VM is stopped, to make the frontend PVC "
+                                        + "available with all data. While false, no VM may use the "
                                         + "frontend PVC.",
                         byDefault = "false")
-                @Nullable Boolean cutover) {
+                @Nullable Boolean cutover,
+        @Schema(
+                        value = "PVC underneath DRBD. Set once the VM uses the frontend PVC.",
+                        maxLength = Names.SUBDOMAIN_LENGTH)
+                @Nullable String backingPVC,
+        @Schema(value = "DRBD node ID of this replica. It never changes.", min = 0, max = 1)
+                @Nullable Integer nodeId) {
+
+    /** The key of the shared secret in the Secret that {@link Peer#secretName} names. */
+    public static final String SECRET_KEY = "sharedSecret";
+
+    /** A spec without the fields that format 9 added. */
+    public DrbdVolumeSpec(
+            @Nullable String sourcePVC,
+            long sizeBytes,
+            @Nullable String volumeMode,
+            @Nullable String storageClassName,
+            @Nullable String protocol,
+            String role,
+            @Nullable Peer peer,
+            @Nullable Boolean cutover) {
+        this(
+                sourcePVC,
+                sizeBytes,
+                volumeMode,
+                storageClassName,
+                protocol,
+                role,
+                peer,
+                cutover,
+                null,
+                null);
+    }
 
     /** Where the other replica is. */
     public record Peer(
             @Schema(value = "Name of the peer cluster.", maxLength = Names.SUBDOMAIN_LENGTH)
                     String cluster,
             @Schema(
-                            value = "DRBD replication address of the peer, as <host>:<port>.",
+                            value =
+                                    "DRBD replication address of the peer, as <host>:<port>: its "
+                                            + "status.endpoint once secretName is set, and the policy's "
+                                            + "replicationEndpoint before.",
                             maxLength = 260)
-                    String endpoint) {}
+                    String endpoint,
+            @Schema(value = "Node that hosts the peer.", maxLength = Names.SUBDOMAIN_LENGTH)
+                    @Nullable String nodeName,
+            @Schema(
+                            value =
+                                    "Secret in this namespace whose key sharedSecret authenticates "
+                                            + "the peer. The replicas connect once it is set.",
+                            maxLength = Names.SUBDOMAIN_LENGTH)
+                    @Nullable String secretName) {
+
+        /** A peer whose replica is not known yet. */
+        public Peer(String cluster, String endpoint) {
+            this(cluster, endpoint, null, null);
+        }
+    }
 
     /** Whether the operator should open the frontend PVC. */
     public boolean isCutOver() {
         return Boolean.TRUE.equals(cutover);
+    }
+
+    /** The node ID. Without a stored one it follows from the role, which differs between peers. */
+    public int drbdNodeId() {
+        return nodeId != null ? nodeId : role.equals("Primary") ? 0 : 1;
     }
 }

@@ -10,10 +10,18 @@ public record DrbdVolumeStatus(
                 @Nullable Long observedGeneration,
         @Schema(
                         value =
-                                "Current phase. Synced: the initial sync is complete, but the "
-                                        + "latest writes may be missing. Ready: the frontend PVC has all "
-                                        + "data and a VM can use it.",
-                        words = {"Pending", "Creating", "Syncing", "Synced", "Ready", "Failed"})
+                                "Current phase. Prepared: DRBD is down and can be brought up at "
+                                        + "once. Synced: the same, from an operator that copies sourcePVC. "
+                                        + "Ready: the frontend PVC has all data and a VM can use it.",
+                        words = {
+                            "Pending",
+                            "Creating",
+                            "Prepared",
+                            "Syncing",
+                            "Synced",
+                            "Ready",
+                            "Failed"
+                        })
                 @Nullable String phase,
         @Schema(value = "Why the volume is waiting or has failed.", maxLength = 4096)
                 @Nullable String message,
@@ -36,9 +44,39 @@ public record DrbdVolumeStatus(
         @Schema(value = "DRBD role of the replica.", maxLength = 63) @Nullable String role,
         @Schema(value = "DRBD disk state.", maxLength = 63) @Nullable String diskState,
         @Schema(value = "DRBD connection state.", maxLength = 63) @Nullable String connection,
-        @Schema(value = "Bytes that remain to be synced.", min = 0) @Nullable Long outOfSyncBytes) {
+        @Schema(value = "Bytes that remain to be synced.", min = 0) @Nullable Long outOfSyncBytes,
+        @Schema(value = "Address where this replica listens, as <host>:<port>.", maxLength = 260)
+                @Nullable String endpoint) {
 
     /** The status before the first report of the operator. */
     public static final DrbdVolumeStatus NONE =
             new DrbdVolumeStatus(null, null, null, null, null, null, null, null, null, null, null);
+
+    /** A status without the field that format 9 added. */
+    public DrbdVolumeStatus(
+            @Nullable Long observedGeneration,
+            @Nullable String phase,
+            @Nullable String message,
+            @Nullable String drbdResource,
+            @Nullable String frontendPVC,
+            @Nullable String backingPVC,
+            @Nullable String nodeName,
+            @Nullable String role,
+            @Nullable String diskState,
+            @Nullable String connection,
+            @Nullable Long outOfSyncBytes) {
+        this(
+                observedGeneration,
+                phase,
+                message,
+                drbdResource,
+                frontendPVC,
+                backingPVC,
+                nodeName,
+                role,
+                diskState,
+                connection,
+                outOfSyncBytes,
+                null);
+    }
 }
