@@ -15,9 +15,9 @@ final class DeadHosts {
     private static final String OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
 
     private final ClusterView view;
-    private final DrbdWorld drbd;
+    private final DrbdHosts drbd;
 
-    DeadHosts(ClusterView view, DrbdWorld drbd) {
+    DeadHosts(ClusterView view, DrbdHosts drbd) {
         this.view = view;
         this.drbd = drbd;
     }

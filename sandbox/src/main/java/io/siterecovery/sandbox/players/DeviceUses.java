@@ -25,13 +25,16 @@ public final class DeviceUses {
     /** Notes a change. Must be called after each call that may open or close a replica. */
     synchronized void note(Replica replica, boolean wasOpen) {
         if (replica.open() != wasOpen) {
-            Use use = wasOpen ? Use.CLOSED : Use.OPENED;
-            events.add(new Event(System.nanoTime(), replica.node, replica.resource.name, use));
+            note(replica.node, replica.resource.name, wasOpen ? Use.CLOSED : Use.OPENED);
         }
     }
 
+    public synchronized void note(String node, String resource, Use use) {
+        events.add(new Event(System.nanoTime(), node, resource, use));
+    }
+
     /** The moments at which a resource was open on two nodes at once. */
-    synchronized List<Event> doubled() {
+    public synchronized List<Event> doubled() {
         Map<String, Set<String>> open = new HashMap<>();
         List<Event> doubled = new ArrayList<>();
         for (Event event : events) {

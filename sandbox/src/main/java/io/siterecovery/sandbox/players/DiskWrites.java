@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * Counts the writes of each VM's guest, and those that each disk has. A guest that starts on a disk
  * without its last write has lost data.
  */
-public final class DiskWrites {
+public final class DiskWrites implements WriteLog {
 
     private static final long NANOS_PER_WRITE = 10_000_000;
 
@@ -29,13 +29,9 @@ public final class DiskWrites {
         this.lostByDrbd = lostByDrbd;
     }
 
-    /**
-     * A guest has its disks now.
-     *
-     * @param vm {@code <namespace>/<name>}, the same on all sites
-     * @param site who runs it
-     */
-    synchronized void opened(String vm, Set<String> disks, Object site) {
+    @Override
+    public synchronized void opened(String vm, String node, List<String> names, Object site) {
+        Set<String> disks = Set.copyOf(names);
         Guest guest = guests.get(vm);
         if (guest != null && guest.disks().equals(disks) && guest.site().equals(site)) {
             return;
@@ -50,11 +46,11 @@ public final class DiskWrites {
         }
         // The copy of a VM continues from its snapshot.
         disks.forEach(disk -> written.merge(vm, content.getOrDefault(disk, 0L), Math::max));
-        guests.put(vm, new Guest(Set.copyOf(disks), System.nanoTime(), site));
+        guests.put(vm, new Guest(disks, System.nanoTime(), site));
     }
 
-    /** A site that returns may clean up a VM that runs at the other one. */
-    synchronized void closed(String vm, Object site) {
+    @Override
+    public synchronized void closed(String vm, Object site) {
         Guest guest = guests.get(vm);
         if (guest != null && guest.site().equals(site)) {
             account(vm);
@@ -68,22 +64,19 @@ public final class DiskWrites {
         content.put(to, content.getOrDefault(from, 0L));
     }
 
-    /** How often the guest of a VM has written. */
+    @Override
     public synchronized long of(String vm) {
         account(vm);
         return written.getOrDefault(vm, 0L);
     }
 
-    /** The same of all VMs, by name. */
+    @Override
     public synchronized Map<String, Long> all() {
         List.copyOf(guests.keySet()).forEach(this::account);
         return new TreeMap<>(written);
     }
 
-    /**
-     * Starts of guests on disks without all of their data, and writes that DRBD did not replicate
-     * or has overwritten; empty if no write was lost.
-     */
+    @Override
     public synchronized List<String> lost() {
         return Stream.concat(lost.stream(), lostByDrbd.get().stream()).toList();
     }

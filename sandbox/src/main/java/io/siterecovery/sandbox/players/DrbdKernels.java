@@ -23,7 +23,7 @@ final class DrbdKernels implements ReplicatedResource.Kernel {
     final Map<String, ReplicatedResource> resources = new LinkedHashMap<>();
     final DiskTraffic traffic = new DiskTraffic();
     final DeviceUses uses = new DeviceUses();
-    final List<DrbdWorld.Listener> listeners = new CopyOnWriteArrayList<>();
+    final List<DrbdHosts.Listener> listeners = new CopyOnWriteArrayList<>();
     final Clock clock = Clock.tick(Clock.system(ZoneId.systemDefault()), Duration.ofNanos(1_000));
 
     private final ScheduledExecutorService timer =

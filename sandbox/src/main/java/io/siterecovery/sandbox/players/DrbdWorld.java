@@ -16,7 +16,7 @@ import java.util.Set;
  * <p>It refuses and allows exactly what DRBD does. With quorum off, a resource can be opened at
  * both sites while the link between them is cut.
  */
-public final class DrbdWorld implements AutoCloseable {
+public final class DrbdWorld implements DrbdHosts {
 
     private final DrbdKernels kernels = new DrbdKernels();
     private final DrbdResources resources = new DrbdResources(kernels);
@@ -24,13 +24,6 @@ public final class DrbdWorld implements AutoCloseable {
     private final DiskWrites writes = new DiskWrites(resources::losses);
     private final ControlServer control;
     private volatile boolean shareable = true;
-
-    /** Is called when the state of a resource, or the power of a node, has changed. */
-    public interface Listener {
-        void resourceChanged(String resource);
-
-        void powerChanged(String node);
-    }
 
     private DrbdWorld() throws IOException {
         control = new ControlServer(this);
@@ -66,13 +59,14 @@ public final class DrbdWorld implements AutoCloseable {
         return new LinstorNodes(kernels);
     }
 
-    /** The writes of the guests at both sites. */
+    @Override
     public DiskWrites writes() {
         return writes;
     }
 
     // --- the machines ---
 
+    @Override
     public void addNode(String site, String node) {
         synchronized (kernels) {
             kernels.nodes.add(site, node);
@@ -83,7 +77,7 @@ public final class DrbdWorld implements AutoCloseable {
         powerOff(List.of(node));
     }
 
-    /** Switches off all these nodes at the same moment. */
+    @Override
     public void powerOff(Collection<String> nodes) {
         List<String> dying;
         synchronized (kernels) {
@@ -98,6 +92,11 @@ public final class DrbdWorld implements AutoCloseable {
             }
         }
         dying.forEach(node -> kernels.listeners.forEach(l -> l.powerChanged(node)));
+    }
+
+    @Override
+    public void powerOn(Collection<String> nodes) {
+        nodes.forEach(this::powerOn);
     }
 
     public void powerOn(String node) {
@@ -153,13 +152,14 @@ public final class DrbdWorld implements AutoCloseable {
         }
     }
 
-    /** The site a node was added to; empty when there is no such node. */
+    @Override
     public Optional<String> siteOf(String node) {
         synchronized (kernels) {
             return kernels.nodes.find(node).map(n -> n.site);
         }
     }
 
+    @Override
     public boolean isPowered(String node) {
         synchronized (kernels) {
             return kernels.nodes.find(node).filter(n -> n.powered).isPresent();
@@ -175,11 +175,7 @@ public final class DrbdWorld implements AutoCloseable {
         healLinks(List.of(nodeA), List.of(nodeB));
     }
 
-    /**
-     * Cuts all links between these nodes at the same moment.
-     *
-     * @return how many were not cut before
-     */
+    @Override
     public int cutLinks(Collection<String> here, Collection<String> there) {
         synchronized (kernels) {
             kernels.accountWrites();
@@ -194,9 +190,7 @@ public final class DrbdWorld implements AutoCloseable {
         }
     }
 
-    /**
-     * @return how many were cut
-     */
+    @Override
     public int healLinks(Collection<String> here, Collection<String> there) {
         Set<Set<String>> healed;
         synchronized (kernels) {
@@ -236,7 +230,51 @@ public final class DrbdWorld implements AutoCloseable {
         }
     }
 
+    @Override
+    public String addressOf(String node) {
+        synchronized (kernels) {
+            return kernels.nodes.get(node).address;
+        }
+    }
+
+    @Override
+    public String disk(String node, String volume) {
+        return "/dev/disk/by-id/" + volume;
+    }
+
+    @Override
+    public Output run(String node, List<String> command) {
+        var output =
+                DrbdCommand.run(this, node, command.getFirst(), command.subList(1, command.size()));
+        return new Output(output.exitCode(), output.stdout(), output.stderr());
+    }
+
     // --- their devices ---
+
+    @Override
+    public void create(ResourceDefinition definition) {
+        resources.create(definition);
+    }
+
+    @Override
+    public void delete(String resource) {
+        resources.delete(resource);
+    }
+
+    @Override
+    public boolean exists(String resource) {
+        return resources.exists(resource);
+    }
+
+    @Override
+    public boolean hasClient(String node, String resource) {
+        return resources.hasClient(node, resource);
+    }
+
+    @Override
+    public long lostBytes(String resource) {
+        return resources.lostBytes(resource);
+    }
 
     /** All nodes. */
     List<String> nodes() {
@@ -252,22 +290,14 @@ public final class DrbdWorld implements AutoCloseable {
         }
     }
 
+    @Override
     public boolean hasDisk(String node, String resource) {
         synchronized (kernels) {
             return kernels.on(node, resource).filter(r -> r.diskful).isPresent();
         }
     }
 
-    /**
-     * Opens the device for writing, which promotes it. Opening what is open already changes
-     * nothing.
-     *
-     * @return empty when it is open now, else the refusal as the kernel words it
-     */
-    public Optional<String> open(String node, String resource) {
-        return open(node, resource, 0);
-    }
-
+    @Override
     public Optional<String> open(String node, String resource, int volume) {
         Optional<String> refusal;
         synchronized (kernels) {
@@ -284,10 +314,7 @@ public final class DrbdWorld implements AutoCloseable {
         return refusal;
     }
 
-    public void close(String node, String resource) {
-        close(node, resource, 0);
-    }
-
+    @Override
     public void close(String node, String resource, int volume) {
         synchronized (kernels) {
             Optional<Replica> replica = kernels.on(node, resource);
@@ -314,7 +341,8 @@ public final class DrbdWorld implements AutoCloseable {
      * Attaches a volume, as linstor-csi does. A shared block volume accepts a second Primary while
      * another node uses it, because a live migration needs that.
      */
-    void attach(String node, String resource, boolean sharedBlock) {
+    @Override
+    public void attach(String node, String resource, boolean sharedBlock) {
         synchronized (kernels) {
             kernels.on(node, resource)
                     .filter(r -> sharedBlock && shareable && r.primaryPeer().isPresent())
@@ -323,7 +351,8 @@ public final class DrbdWorld implements AutoCloseable {
     }
 
     /** Detaches a volume. A second Primary is refused again when one user is left. */
-    void detach(String node, String resource) {
+    @Override
+    public void detach(String node, String resource) {
         synchronized (kernels) {
             kernels.on(node, resource)
                     .map(r -> r.resource)
@@ -332,8 +361,8 @@ public final class DrbdWorld implements AutoCloseable {
         }
     }
 
-    /** Whether a resource on this node that needs a quorum has none. */
-    boolean lostQuorum(String node) {
+    @Override
+    public boolean lostQuorum(String node) {
         synchronized (kernels) {
             return kernels.resources.values().stream()
                     .flatMap(r -> r.on(node).stream())
@@ -341,7 +370,7 @@ public final class DrbdWorld implements AutoCloseable {
         }
     }
 
-    /** The resources that are in use on a node. */
+    @Override
     public List<String> openOn(String node) {
         synchronized (kernels) {
             return kernels.resources.values().stream()
@@ -351,10 +380,7 @@ public final class DrbdWorld implements AutoCloseable {
         }
     }
 
-    public boolean isOpen(String node, String resource) {
-        return isOpen(node, resource, 0);
-    }
-
+    @Override
     public boolean isOpen(String node, String resource, int volume) {
         synchronized (kernels) {
             return kernels.on(node, resource)
@@ -364,32 +390,34 @@ public final class DrbdWorld implements AutoCloseable {
         }
     }
 
-    /** Whether a guest's write on this node would be acknowledged now. */
+    @Override
     public boolean canWrite(String node, String resource) {
         synchronized (kernels) {
             return kernels.on(node, resource).filter(Replica::writing).isPresent();
         }
     }
 
-    /** Whether a guest on this node waits in the kernel for its I/O, so that it cannot end. */
+    @Override
     public boolean isFrozen(String node, String resource) {
         return admin.inspect(node, resource, r -> Optional.of(r.frozen())).orElse(false);
     }
 
-    /** The moments at which a resource was open on two nodes at once. There must be none. */
+    @Override
     public List<DeviceUses.Event> doubleUses() {
         return kernels.uses.doubled();
     }
 
+    @Override
     public void addListener(Listener listener) {
         kernels.listeners.add(listener);
     }
 
+    @Override
     public void removeListener(Listener listener) {
         kernels.listeners.remove(listener);
     }
 
-    /** Writes the stand-in for this node's drbdsetup and drbdadm into {@code dir}. */
+    @Override
     public List<String> drbdsetupCommand(String node, Path dir) {
         return List.of(control.install(node, dir).toString());
     }

@@ -14,10 +14,10 @@ import java.util.function.Predicate;
 final class NodePicker {
 
     private final ClusterView view;
-    private final DrbdWorld drbd;
+    private final DrbdHosts drbd;
     private final Set<String> machines;
 
-    NodePicker(ClusterView view, DrbdWorld drbd, List<String> machines) {
+    NodePicker(ClusterView view, DrbdHosts drbd, List<String> machines) {
         this.view = view;
         this.drbd = drbd;
         this.machines = Set.copyOf(machines);
@@ -42,7 +42,7 @@ final class NodePicker {
     }
 
     private boolean isClient(String node, String resource) {
-        return drbd.resources().hasClient(node, resource);
+        return drbd.hasClient(node, resource);
     }
 
     private long load(String node) {

@@ -15,9 +15,9 @@ final class NodePlayer implements WorkQueue.Work {
     private final String site;
     private final ClusterApi api;
     private final ClusterView view;
-    private final DrbdWorld drbd;
+    private final DrbdHosts drbd;
 
-    NodePlayer(String site, ClusterApi api, ClusterView view, DrbdWorld drbd) {
+    NodePlayer(String site, ClusterApi api, ClusterView view, DrbdHosts drbd) {
         this.site = site;
         this.api = api;
         this.view = view;

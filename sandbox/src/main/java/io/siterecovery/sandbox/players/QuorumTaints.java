@@ -24,10 +24,10 @@ final class QuorumTaints {
 
     private final ClusterApi api;
     private final ClusterView view;
-    private final DrbdWorld drbd;
+    private final DrbdHosts drbd;
     private final List<String> machines;
 
-    QuorumTaints(ClusterApi api, ClusterView view, DrbdWorld drbd, List<String> machines) {
+    QuorumTaints(ClusterApi api, ClusterView view, DrbdHosts drbd, List<String> machines) {
         this.api = api;
         this.view = view;
         this.drbd = drbd;

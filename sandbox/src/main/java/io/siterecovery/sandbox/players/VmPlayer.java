@@ -41,7 +41,7 @@ final class VmPlayer implements WorkQueue.Work {
 
     private final ClusterApi api;
     private final ClusterView view;
-    private final DrbdWorld drbd;
+    private final DrbdHosts drbd;
     private final Delays delays;
     private final NodePicker picker;
     private final VolumeBinder binder;
@@ -62,7 +62,7 @@ final class VmPlayer implements WorkQueue.Work {
     VmPlayer(
             ClusterApi api,
             ClusterView view,
-            DrbdWorld drbd,
+            DrbdHosts drbd,
             Delays delays,
             List<String> machines,
             VolumeBinder binder,
@@ -215,7 +215,7 @@ final class VmPlayer implements WorkQueue.Work {
             wait(key, vmi, "FailedAttachVolume", refusal.get(), "Starting");
             return false;
         }
-        attacher.used(key, disks, drbd.siteOf(node).orElse(""));
+        attacher.used(key, disks, node);
         List<CompletableFuture<Boolean>> writes =
                 new ArrayList<>(attacher.markAttached(disks, node));
         launcher.podOf(key, vmi).ifPresent(p -> writes.add(launcher.markRunning(p)));
@@ -402,11 +402,7 @@ final class VmPlayer implements WorkQueue.Work {
     }
 
     private List<String> existing(List<DrbdVolume> volumes) {
-        return volumes.stream()
-                .map(DrbdVolume::resource)
-                .distinct()
-                .filter(drbd.resources()::exists)
-                .toList();
+        return volumes.stream().map(DrbdVolume::resource).distinct().filter(drbd::exists).toList();
     }
 
     /** Volumes without a DRBD resource in this world are plain disks: they just attach. */
@@ -415,7 +411,7 @@ final class VmPlayer implements WorkQueue.Work {
                 .filter(
                         d ->
                                 Disk.drbd(d.volume())
-                                        .filter(v -> drbd.resources().exists(v.resource()))
+                                        .filter(v -> drbd.exists(v.resource()))
                                         .isPresent())
                 .toList();
     }

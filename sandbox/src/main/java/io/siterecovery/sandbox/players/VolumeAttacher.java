@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -29,7 +28,7 @@ final class VolumeAttacher {
 
     private final ClusterApi api;
     private final ClusterView view;
-    private final DrbdWorld drbd;
+    private final DrbdHosts drbd;
     private final DeadHosts hosts;
 
     /**
@@ -38,7 +37,7 @@ final class VolumeAttacher {
      */
     private final Map<VmKey, Set<Opened>> opened = new ConcurrentHashMap<>();
 
-    VolumeAttacher(ClusterApi api, ClusterView view, DrbdWorld drbd, DeadHosts hosts) {
+    VolumeAttacher(ClusterApi api, ClusterView view, DrbdHosts drbd, DeadHosts hosts) {
         this.api = api;
         this.view = view;
         this.drbd = drbd;
@@ -107,18 +106,16 @@ final class VolumeAttacher {
         return Optional.empty();
     }
 
-    /**
-     * The guest writes to its disks from now on.
-     *
-     * @param site where it runs: a disk without DRBD is on one site only
-     */
-    void used(VmKey vm, List<Disk> disks, String site) {
+    /** The guest writes to its disks from now on. */
+    void used(VmKey vm, List<Disk> disks, String node) {
+        String site = drbd.siteOf(node).orElse("");
         drbd.writes()
                 .opened(
                         vm.toString(),
+                        node,
                         disks.stream()
                                 .map(disk -> DrbdOperator.contentOf(disk.volume(), site))
-                                .collect(Collectors.toSet()),
+                                .toList(),
                         this);
     }
 

@@ -47,7 +47,7 @@ public final class WorkloadPlayers implements AutoCloseable {
     private static final int FULL_PASS_SECONDS = 30;
 
     private final String site;
-    private final DrbdWorld drbd;
+    private final DrbdHosts drbd;
     private final List<String> machines;
     private final ClusterApi api;
     private final ClusterView view;
@@ -58,7 +58,7 @@ public final class WorkloadPlayers implements AutoCloseable {
     private final WorkQueue nodes;
     private final WorkQueue jobs;
     private final QuorumTaints taints;
-    private final DrbdWorld.Listener hardware = new Hardware();
+    private final DrbdHosts.Listener hardware = new Hardware();
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().daemon().name("players").factory());
@@ -67,7 +67,7 @@ public final class WorkloadPlayers implements AutoCloseable {
     private volatile long virtApiFrom = System.nanoTime();
 
     private WorkloadPlayers(
-            String site, String kubeconfig, DrbdWorld drbd, Delays delays, List<String> machines) {
+            String site, String kubeconfig, DrbdHosts drbd, Delays delays, List<String> machines) {
         this.site = site;
         this.drbd = drbd;
         this.machines = List.copyOf(machines);
@@ -93,7 +93,7 @@ public final class WorkloadPlayers implements AutoCloseable {
      * @param nodes the machines of this cluster, all known to {@code drbd}
      */
     public static WorkloadPlayers start(
-            String site, String kubeconfig, DrbdWorld drbd, Delays delays, List<String> nodes) {
+            String site, String kubeconfig, DrbdHosts drbd, Delays delays, List<String> nodes) {
         var players = new WorkloadPlayers(site, kubeconfig, drbd, delays, nodes);
         players.begin();
         return players;
@@ -303,7 +303,7 @@ public final class WorkloadPlayers implements AutoCloseable {
         }
     }
 
-    private final class Hardware implements DrbdWorld.Listener {
+    private final class Hardware implements DrbdHosts.Listener {
         @Override
         public void resourceChanged(String resource) {
             lookAtWaiting();

@@ -2,6 +2,7 @@ package io.siterecovery.sandbox.quickstart;
 
 import io.siterecovery.sandbox.kafka.EmbeddedKafka;
 import io.siterecovery.sandbox.kubernetes.KubernetesApiServer;
+import io.siterecovery.sandbox.players.DrbdHosts;
 import io.siterecovery.sandbox.players.DrbdOperator;
 import io.siterecovery.sandbox.players.DrbdWorld;
 import io.siterecovery.sandbox.players.LinstorRest;
@@ -88,6 +89,23 @@ public final class EmbeddedWorld implements AutoCloseable {
         QuickstartOptions options = documented(folder, vmStop, vmBoot);
         return start(
                 home, options, Replicas.DEFAULT, TenantLayout.onboarded(vms).withAgentActions());
+    }
+
+    /** The same with the startup taint, on the given hosts, which it closes when it ends. */
+    public static EmbeddedWorld withLayouts(
+            Path folder,
+            Path home,
+            Duration vmStop,
+            Duration vmBoot,
+            Map<String, DiskLayout> vms,
+            DrbdHosts hosts) {
+        QuickstartOptions options = documented(folder, vmStop, vmBoot).on(() -> hosts);
+        return start(
+                home,
+                options,
+                Replicas.DEFAULT,
+                TenantLayout.onboarded(vms).withAgentActions(),
+                true);
     }
 
     /**
@@ -195,13 +213,18 @@ public final class EmbeddedWorld implements AutoCloseable {
         throw new IllegalArgumentException("no embedded API server " + cluster);
     }
 
+    public DrbdHosts hosts() {
+        return world.hosts();
+    }
+
+    /** The simulated DRBD, which a world in the lab does not have. */
     public DrbdWorld drbd() {
         return world.drbd();
     }
 
     /** Adds a running VM at the primary site, in a namespace of one of the deployments. */
     public void addVm(String namespace, String name, DiskLayout layout) {
-        new MachineSetup(world.api(Role.PRIMARY), world.api(Role.DR), drbd(), Replicas.DEFAULT)
+        new MachineSetup(world.api(Role.PRIMARY), world.api(Role.DR), hosts(), Replicas.DEFAULT)
                 .place(
                         List.of(
                                 new Machine(namespace, name, Machine.REPLICATED, true)

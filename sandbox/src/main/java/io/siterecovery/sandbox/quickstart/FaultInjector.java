@@ -1,5 +1,6 @@
 package io.siterecovery.sandbox.quickstart;
 
+import io.siterecovery.sandbox.players.DrbdHosts;
 import io.siterecovery.sandbox.players.DrbdWorld;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ final class FaultInjector {
     private static final List<Role> SITES = List.of(Role.PRIMARY, Role.DR);
 
     private final Hardware hardware;
-    private final DrbdWorld drbd;
+    private final DrbdHosts drbd;
     private final Optional<KafkaBroker> kafka;
     private final Optional<SiteRebuild> rebuild;
 
@@ -195,7 +196,10 @@ final class FaultInjector {
     }
 
     private String delay() {
-        Duration timeout = drbd.admin().behavior().peerTimeout();
+        Duration timeout =
+                drbd instanceof DrbdWorld model
+                        ? model.admin().behavior().peerTimeout()
+                        : Duration.ZERO;
         return timeout.isZero()
                 ? ""
                 : ". DRBD keeps reporting Connected until it times out in %d s"
@@ -249,13 +253,16 @@ final class FaultInjector {
         if (!isNode(name)) {
             return unknown(name, "node");
         }
+        if (!(drbd instanceof DrbdWorld)) {
+            return Response.refused("the DRBD module cannot be unloaded or loaded in the lab");
+        }
         return drbd.isPowered(name)
                 ? what.apply(name)
                 : Response.refused("%s is off. Power it on first: bin/sandbox power on %1$s", name);
     }
 
     private Response unload(String node) {
-        if (!drbd.hasModule(node)) {
+        if (!hardware.model().hasModule(node)) {
             return Response.done("the DRBD module is not loaded on %s; nothing was changed", node);
         }
         List<String> open = drbd.openOn(node);
@@ -264,7 +271,7 @@ final class FaultInjector {
                     "rmmod: ERROR: Module drbd is in use: VMs on %s use %s. Stop them first",
                     node, String.join(", ", open));
         }
-        drbd.unloadModule(node);
+        hardware.model().unloadModule(node);
         return Response.done(
                 "the DRBD module is unloaded on %s, and its replicas are down. To load it again:"
                         + " bin/sandbox module load %1$s",
@@ -272,11 +279,11 @@ final class FaultInjector {
     }
 
     private Response load(String node) {
-        if (drbd.hasModule(node)) {
+        if (hardware.model().hasModule(node)) {
             return Response.done(
                     "the DRBD module is already loaded on %s; nothing was changed", node);
         }
-        drbd.loadModule(node);
+        hardware.model().loadModule(node);
         return Response.done("the DRBD module is loaded on %s, and its replicas are up", node);
     }
 

@@ -2,6 +2,7 @@ package io.siterecovery.sandbox.quickstart;
 
 import io.siterecovery.agent.AgentConfig;
 import io.siterecovery.agent.DrbdAgent;
+import io.siterecovery.sandbox.players.DrbdHosts;
 import io.siterecovery.sandbox.players.DrbdOperator;
 import io.siterecovery.sandbox.players.DrbdWorld;
 import io.siterecovery.sandbox.players.WorkloadPlayers;
@@ -31,7 +32,7 @@ final class Hardware {
 
     private final Clusters clusters;
     private final Function<Role, Optional<WorkloadPlayers>> players;
-    private final DrbdWorld drbd;
+    private final DrbdHosts drbd;
     private final CleanupStack cleanup;
     private final Map<String, AgentConfig> configs = new HashMap<>();
     private final Map<String, DrbdAgent> agents = new HashMap<>();
@@ -40,7 +41,7 @@ final class Hardware {
 
     Hardware(
             Clusters clusters,
-            DrbdWorld drbd,
+            DrbdHosts drbd,
             CleanupStack cleanup,
             Function<Role, Optional<WorkloadPlayers>> players) {
         this.players = players;
@@ -73,7 +74,8 @@ final class Hardware {
      * @param virtApiStart how long writes to VMs fail after the API server is back
      */
     synchronized void powerOn(Role site, Duration virtApiStart) {
-        site.nodes().forEach(this::powerOn);
+        drbd.powerOn(site.nodes());
+        site.nodes().forEach(this::startAgent);
         if (dark.remove(site)) {
             interruptVirtApi(site, virtApiStart);
         }
@@ -90,7 +92,7 @@ final class Hardware {
             powerOff(site);
         }
         site.nodes().forEach(configs::remove);
-        drbd.linstor().destroy(site.nodes());
+        model().linstor().destroy(site.nodes());
     }
 
     synchronized boolean isDark(Role site) {
@@ -103,7 +105,7 @@ final class Hardware {
     }
 
     synchronized void powerOn(String node) {
-        drbd.powerOn(node);
+        drbd.powerOn(List.of(node));
         startAgent(node);
     }
 
@@ -170,8 +172,16 @@ final class Hardware {
 
     // --- queries for commands ---
 
-    DrbdWorld drbd() {
+    DrbdHosts drbd() {
         return drbd;
+    }
+
+    /** For what only the simulated DRBD can do. */
+    DrbdWorld model() {
+        if (drbd instanceof DrbdWorld model) {
+            return model;
+        }
+        throw new IllegalStateException("not supported in the lab");
     }
 
     synchronized void install(DrbdOperator installed) {

@@ -3,6 +3,7 @@ package io.siterecovery.sandbox.quickstart;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.sandbox.players.DrbdHosts;
 import io.siterecovery.sandbox.players.DrbdWorld;
 import io.siterecovery.sandbox.players.ResourceDefinition;
 import java.util.ArrayList;
@@ -17,7 +18,7 @@ import java.util.concurrent.Semaphore;
  * Creates the VMs of a world. They run at the primary site, and their disks have a replica at each
  * site. Their resources are not yet synced to the DR site.
  */
-record MachineSetup(SiteApi primary, SiteApi dr, DrbdWorld drbd, Replicas replicas) {
+record MachineSetup(SiteApi primary, SiteApi dr, DrbdHosts drbd, Replicas replicas) {
 
     private static final int AT_ONCE = 16;
 
@@ -77,12 +78,13 @@ record MachineSetup(SiteApi primary, SiteApi dr, DrbdWorld drbd, Replicas replic
         String volumeName = Definitions.volumeName(claim);
         if (!machine.isPlain()) {
             replicate(machine, number, volumeName);
+        }
+        if (!machine.isPlain() && drbd instanceof DrbdWorld model) {
             // CDI provisions a boot disk through a temporary PVC, which is in the VM's namespace
-            // for an
-            // import and in the source's namespace for a clone.
+            // for an import and in the source's namespace for a clone.
             String uid = claim.at("/metadata/uid").asText();
             boolean imported = number % 2 == 0;
-            drbd.linstor()
+            model.linstor()
                     .createdFor(
                             volumeName,
                             imported ? machine.namespace() : "os-images",
@@ -102,7 +104,7 @@ record MachineSetup(SiteApi primary, SiteApi dr, DrbdWorld drbd, Replicas replic
     }
 
     private void replicate(Machine machine, int number, String resource) {
-        if (drbd.resources().exists(resource)) {
+        if (drbd.exists(resource)) {
             return;
         }
         ResourceDefinition definition =
@@ -114,8 +116,8 @@ record MachineSetup(SiteApi primary, SiteApi dr, DrbdWorld drbd, Replicas replic
         }
         if (definition.diskless().contains(Replicas.UNREACHABLE_NODE)) {
             drbd.addNode("third", Replicas.UNREACHABLE_NODE);
-            drbd.powerOff(Replicas.UNREACHABLE_NODE);
+            drbd.powerOff(List.of(Replicas.UNREACHABLE_NODE));
         }
-        drbd.resources().create(definition);
+        drbd.create(definition);
     }
 }

@@ -42,8 +42,8 @@ record ProtectionDemonstration(
                 "protect-web-server.yaml",
                 ProtectionManifests.request(NAMESPACE, "web-server", "production"));
         boolean hasMoved = follow(reports) && move();
-        long writes = world.drbd().writes().of(VM);
-        List<String> lost = world.drbd().writes().lost();
+        long writes = world.hosts().writes().of(VM);
+        List<String> lost = world.hosts().writes().lost();
         progress.line("");
         progress.line(
                 "the web-server guest made %d writes; %s",

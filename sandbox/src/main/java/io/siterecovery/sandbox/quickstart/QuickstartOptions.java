@@ -1,8 +1,11 @@
 package io.siterecovery.sandbox.quickstart;
 
+import io.siterecovery.sandbox.players.DrbdHosts;
+import io.siterecovery.sandbox.players.DrbdWorld;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The user's options.
@@ -13,6 +16,7 @@ import java.util.Optional;
  * @param exit whether to end after the failover
  * @param twoClusters whether there is no quorum cluster, so that the control plane uses the API
  *     server of the DR cluster
+ * @param hosts starts the hosts, which the world closes when it ends
  */
 record QuickstartOptions(
         Optional<Path> clusters,
@@ -22,7 +26,20 @@ record QuickstartOptions(
         Duration vmBoot,
         Path state,
         boolean exit,
-        boolean twoClusters) {
+        boolean twoClusters,
+        Supplier<DrbdHosts> hosts) {
+
+    QuickstartOptions(
+            Optional<Path> clusters,
+            int groups,
+            int vms,
+            Duration vmStop,
+            Duration vmBoot,
+            Path state,
+            boolean exit,
+            boolean twoClusters) {
+        this(clusters, groups, vms, vmStop, vmBoot, state, exit, twoClusters, DrbdWorld::start);
+    }
 
     QuickstartOptions(
             Optional<Path> clusters,
@@ -33,6 +50,11 @@ record QuickstartOptions(
             Path state,
             boolean exit) {
         this(clusters, groups, vms, vmStop, vmBoot, state, exit, false);
+    }
+
+    QuickstartOptions on(Supplier<DrbdHosts> others) {
+        return new QuickstartOptions(
+                clusters, groups, vms, vmStop, vmBoot, state, exit, twoClusters, others);
     }
 
     /** A group without boot order stops all its VMs at once, then boots all at once. */

@@ -6,6 +6,7 @@ import io.siterecovery.agent.KubernetesAccess;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.sandbox.kafka.EmbeddedKafka;
 import io.siterecovery.sandbox.players.Delays;
+import io.siterecovery.sandbox.players.DrbdHosts;
 import io.siterecovery.sandbox.players.DrbdOperator;
 import io.siterecovery.sandbox.players.DrbdWorld;
 import io.siterecovery.sandbox.players.LinstorRest;
@@ -52,7 +53,6 @@ final class World {
     private @Nullable Clusters clusters;
     private @Nullable KafkaBroker broker;
     private @Nullable Messaging messaging;
-    private @Nullable DrbdWorld drbd;
     private @Nullable LinstorRest linstor;
     private @Nullable DrbdOperator operator;
     private @Nullable Hardware hardware;
@@ -131,8 +131,13 @@ final class World {
         return Objects.requireNonNull(messaging);
     }
 
+    DrbdHosts hosts() {
+        return hardware().drbd();
+    }
+
+    /** The simulated DRBD, which a world in the lab does not have. */
     DrbdWorld drbd() {
-        return Objects.requireNonNull(drbd);
+        return hardware().model();
     }
 
     ProductProcesses processes() {
@@ -181,8 +186,7 @@ final class World {
                     tenants.deployments().stream()
                             .map(Deployment::name)
                             .collect(Collectors.joining(" and ")));
-            DrbdWorld drbd = cleanup.hold(DrbdWorld.start());
-            this.drbd = drbd;
+            DrbdHosts drbd = cleanup.hold(options.hosts().get());
             Hardware hardware =
                     new Hardware(
                             clusters,
@@ -191,9 +195,11 @@ final class World {
                             site -> Optional.ofNullable(players.get(site)));
             this.hardware = hardware;
             startMachines(clusters, drbd);
-            startLinstor(clusters, drbd);
+            if (drbd instanceof DrbdWorld model) {
+                startLinstor(clusters, model);
+            }
             if (tenants.deployments().stream().anyMatch(Deployment::usesDrbdOperator)) {
-                startDrbdOperator(clusters, drbd);
+                startDrbdOperator(clusters, drbd());
             }
             List.of(Role.PRIMARY, Role.DR).forEach(role -> startAgents(home, role));
             progress.log("node agents started on 6 nodes");
@@ -247,7 +253,7 @@ final class World {
         onboarding.installDefinitions();
     }
 
-    private void startMachines(Clusters clusters, DrbdWorld drbd) {
+    private void startMachines(Clusters clusters, DrbdHosts drbd) {
         MachineSetup estate = new MachineSetup(api(Role.PRIMARY), api(Role.DR), drbd, replicas);
         estate.prepareClusters(tenants.deployments());
         for (Role role : List.of(Role.PRIMARY, Role.DR)) {
@@ -270,7 +276,7 @@ final class World {
                         WorkloadPlayers.start(
                                 site.cluster(),
                                 clusters.players(site),
-                                drbd(),
+                                hosts(),
                                 delays,
                                 site.nodes()));
         players.put(site, started);
@@ -307,7 +313,7 @@ final class World {
 
     /** Adds a deployment whose VMs are on ordinary disks. Later calls only add VMs to it. */
     DrbdOperator addDrbdOperator(TenantLayout more) {
-        MachineSetup estate = new MachineSetup(api(Role.PRIMARY), api(Role.DR), drbd(), replicas);
+        MachineSetup estate = new MachineSetup(api(Role.PRIMARY), api(Role.DR), hosts(), replicas);
         if (operator != null) {
             estate.place(more.machines());
             return operator;
@@ -341,7 +347,7 @@ final class World {
                 hardware().ownClusters().map(own -> AgentAccount.at(api(role), own, home, state));
         Path folder = state.subfolder("nodes");
         for (String node : role.nodes()) {
-            List<String> drbdsetup = drbd().drbdsetupCommand(node, folder);
+            List<String> drbdsetup = hosts().drbdsetupCommand(node, folder);
             AgentConfig agent = new AgentConfig(node, siteId, drbdsetup, kafka);
             if (account.isPresent()) {
                 agent = agent.withActions(account.get());
