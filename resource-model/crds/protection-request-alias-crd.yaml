@@ -111,6 +111,7 @@ spec:
                 - StartingVM
                 - Undoing
                 - Undone
+                - Bypassed
                 - Releasing
                 - Returning
                 - Removing

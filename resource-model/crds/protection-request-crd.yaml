@@ -112,6 +112,7 @@ spec:
                 - StartingVM
                 - Undoing
                 - Undone
+                - Bypassed
                 - Releasing
                 - Returning
                 - Removing

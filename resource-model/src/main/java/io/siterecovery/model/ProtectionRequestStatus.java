@@ -38,6 +38,7 @@ public record ProtectionRequestStatus(
                             "StartingVM",
                             "Undoing",
                             "Undone",
+                            "Bypassed",
                             "Releasing",
                             "Returning",
                             "Removing"

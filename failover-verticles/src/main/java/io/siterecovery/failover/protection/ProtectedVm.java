@@ -47,6 +47,7 @@ record ProtectedVm(JsonNode object, VirtualMachineFact fact, boolean isUp) {
     Set<String> pvcs() {
         Set<String> claims = new HashSet<>();
         object.at(VOLUMES).forEach(volume -> claims.add(DefinitionCopy.claimOf(volume)));
+        claims.remove(""); // Volumes such as cloud-init have no PVC.
         return claims;
     }
 

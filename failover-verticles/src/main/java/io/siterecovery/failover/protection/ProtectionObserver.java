@@ -2,6 +2,7 @@ package io.siterecovery.failover.protection;
 
 import static io.vertx.core.Future.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.PersistentVolumeClaimFact;
 import io.siterecovery.events.cluster.ReachabilityFact;
@@ -15,6 +16,7 @@ import io.siterecovery.failover.core.protection.ProtectionObservation.Machine;
 import io.siterecovery.failover.core.protection.ProtectionObservation.Replica;
 import io.siterecovery.failover.core.protection.ProtectionObservation.Use;
 import io.siterecovery.failover.core.protection.ProtectionObservation.Volume;
+import io.siterecovery.failover.core.protection.ProtectionStep.Disks;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.facts.TenantView;
@@ -25,6 +27,7 @@ import io.siterecovery.model.MalformedResource;
 import io.siterecovery.model.ProtectionRequestStatus.Disk;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.definition.DefinitionCopy;
 import io.siterecovery.platform.KubernetesJson;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -34,6 +37,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Builds the observation of a request's VM and its DRBDVolumes. */
@@ -97,9 +102,11 @@ final class ProtectionObserver {
                     answers,
                     fact.map(f -> ResourceJson.read("spec", f.spec(), DrbdVolumeSpec.class)),
                     status,
-                    fact.filter(f -> isSettled(f, status)).isPresent());
+                    fact.filter(f -> isSettled(f, status)).isPresent(),
+                    fact.map(f -> f.meta().resourceVersion()).orElse(""));
         } catch (MalformedResource unreadable) {
-            return new Replica(cluster, answers, Optional.empty(), DrbdVolumeStatus.NONE, false);
+            return new Replica(
+                    cluster, answers, Optional.empty(), DrbdVolumeStatus.NONE, false, "");
         }
     }
 
@@ -152,13 +159,15 @@ final class ProtectionObserver {
             return gone ? new Machine.Gone() : new Machine.Unknown();
         }
         boolean running = runs(here, request);
+        Use use = use(new HashSet<>(vm.get().claims()), volumes);
         return new Machine.Seen(
-                use(new HashSet<>(vm.get().claims()), volumes),
+                use,
                 vm.get().meta().generation(),
                 false,
                 running,
                 vm.get().halted(),
                 !vm.get().halted(),
+                bypassesDrbd(request, use, volumes),
                 Optional.ofNullable(vm.get().problem()),
                 elsewhere(request));
     }
@@ -240,15 +249,57 @@ final class ProtectionObserver {
     }
 
     Machine machine(Request request, List<Volume> volumes, ProtectedVm vm) {
+        Use use = use(vm.pvcs(), volumes);
         return new Machine.Seen(
-                use(vm.pvcs(), volumes),
+                use,
                 vm.generation(),
-                vm.fact().halted() && isDown(request, vm.pvcs()),
+                vm.fact().halted() && isDown(request, exclusivePvcs(vm, volumes)),
                 vm.isUp(),
                 vm.fact().halted(),
                 vm.shouldRun(),
+                bypassesDrbd(request, use, volumes),
                 fact(here(request), request).map(VirtualMachineFact::problem),
                 elsewhere(request));
+    }
+
+    /**
+     * Whether the guest uses a PVC underneath DRBD. The VM's spec only says what the next guest
+     * will use, so the VMI is read when that spec has been changed back.
+     */
+    private boolean bypassesDrbd(Request request, Use use, List<Volume> volumes) {
+        Set<String> backing =
+                volumes.stream()
+                        .flatMap(v -> v.here().spec().map(DrbdVolumeSpec::backingPVC).stream())
+                        .collect(Collectors.toSet());
+        if (use == Use.FRONTEND
+                || backing.isEmpty()
+                || request.deleting()
+                || request.step().equals("Bypassed")
+                || elsewhere(request).isPresent()) {
+            return false;
+        }
+        Predicate<JsonNode> usesBacking =
+                vmi ->
+                        vmi.at("/metadata/name").asText().equals(request.spec().vmName())
+                                && vmi.at("/spec/volumes")
+                                        .valueStream()
+                                        .map(DefinitionCopy::claimOf)
+                                        .anyMatch(backing::contains);
+        return !await(
+                        ports.cluster(here(request))
+                                .find(
+                                        ResourceKind.VIRTUAL_MACHINE_INSTANCE,
+                                        request.spec().vmNamespace(),
+                                        null,
+                                        usesBacking))
+                .isEmpty();
+    }
+
+    /** The PVCs that are detached when the VM is down. The operator keeps backing PVCs attached. */
+    private static Set<String> exclusivePvcs(ProtectedVm vm, List<Volume> volumes) {
+        Set<String> claims = new HashSet<>(vm.pvcs());
+        volumes.forEach(volume -> volume.here().backing().ifPresent(claims::remove));
+        return claims;
     }
 
     private boolean isDown(Request request, Set<String> claims) {
@@ -284,7 +335,7 @@ final class ProtectionObserver {
                 claims,
                 volumes.stream().map(v -> v.disk().claim()).toList(),
                 all(volumes, ProtectionObserver::frontend),
-                all(volumes, v -> Optional.ofNullable(v.here().status().backingPVC())));
+                all(volumes, v -> v.here().backing()));
     }
 
     /** Empty if one of them is not known. */
@@ -293,7 +344,20 @@ final class ProtectionObserver {
         return known.size() == volumes.size() ? known : List.of();
     }
 
-    static Optional<String> frontend(Volume volume) {
+    /** Maps each old PVC that the VM may have to its replacement. */
+    static Map<String, String> replacements(List<Volume> volumes, Disks disks) {
+        Map<String, String> claims = new HashMap<>();
+        for (Volume volume : volumes) {
+            String frontend = frontend(volume).orElseThrow();
+            switch (disks) {
+                case FRONTEND -> claims.put(volume.disk().claim(), frontend);
+                case BACKING -> claims.put(frontend, volume.here().backing().orElseThrow());
+            }
+        }
+        return claims;
+    }
+
+    private static Optional<String> frontend(Volume volume) {
         return Optional.ofNullable(volume.disk().frontend())
                 .or(() -> Optional.ofNullable(volume.here().status().frontendPVC()));
     }

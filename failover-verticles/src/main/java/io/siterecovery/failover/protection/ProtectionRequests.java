@@ -266,20 +266,25 @@ public final class ProtectionRequests implements Capability {
                     enter(request, next, observed);
             case ProtectionStep.CreateVolumes() -> create(request, answer, observed);
             case ProtectionStep.SetCutover(boolean open) -> {
-                volumes.cutover(request, open);
+                volumes.cutover(request, observed.volumes(), open);
                 yield requeue(request);
             }
             case ProtectionStep.AdoptFrontends() -> {
-                volumes.adopt(request);
+                volumes.adopt(request, observed.volumes());
                 yield requeue(request);
             }
+            case ProtectionStep.PairReplicas() ->
+                    written(request, volumes.pair(request, observed.volumes()), observed);
             case ProtectionStep.StopVm() -> stop(request, vm.orElseThrow());
             case ProtectionStep.StartAsBefore() ->
                     patch(request, vm.orElseThrow().startedAsBefore());
             case ProtectionStep.StartOn(Disks disks) ->
                     patch(
                             request,
-                            vm.orElseThrow().startedOn(pvcMapping(observed.volumes(), disks)));
+                            vm.orElseThrow()
+                                    .startedOn(
+                                            ProtectionObserver.replacements(
+                                                    observed.volumes(), disks)));
             case ProtectionStep.DeleteVolumes() -> {
                 volumes.delete(request);
                 yield Optional.of(observed.now().plusSeconds(1));
@@ -292,22 +297,6 @@ public final class ProtectionRequests implements Capability {
             }
             case ProtectionStep.Wait(Instant until) -> Optional.of(until);
         };
-    }
-
-    /** Maps each old PVC that the VM may have to its replacement. */
-    private static Map<String, String> pvcMapping(List<Volume> volumes, Disks disks) {
-        Map<String, String> claims = new HashMap<>();
-        for (Volume volume : volumes) {
-            String frontend = ProtectionObserver.frontend(volume).orElseThrow();
-            switch (disks) {
-                case FRONTEND -> claims.put(volume.disk().claim(), frontend);
-                case BACKING ->
-                        claims.put(
-                                frontend,
-                                Objects.requireNonNull(volume.here().status().backingPVC()));
-            }
-        }
-        return claims;
     }
 
     private Optional<Instant> requeue(Request request) {
@@ -356,6 +345,11 @@ public final class ProtectionRequests implements Capability {
                 answer.faults().isEmpty()
                         ? volumes.create(request, answer.volumes())
                         : Optional.of(String.join("; ", answer.faults()));
+        return written(request, refusal, observed);
+    }
+
+    private Optional<Instant> written(
+            Request request, Optional<String> refusal, ProtectionObservation observed) {
         if (refusal.isEmpty()) {
             return requeue(request);
         }

@@ -9,6 +9,9 @@ import io.siterecovery.failover.adapter.Deletions;
 import io.siterecovery.failover.adapter.ResponseFacts;
 import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.core.protection.Eligibility.Planned;
+import io.siterecovery.failover.core.protection.ProtectionObservation.Replica;
+import io.siterecovery.failover.core.protection.ProtectionObservation.Volume;
+import io.siterecovery.failover.core.protection.VolumeSpecs;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
@@ -22,8 +25,7 @@ import io.siterecovery.platform.KubernetesFailure.Reason;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
+import java.util.function.BiFunction;
 
 /** Writes the DRBDVolumes with which the DRBD Operators of both clusters replicate a VM's disks. */
 final class VolumeWrites {
@@ -31,11 +33,13 @@ final class VolumeWrites {
     private final Ports ports;
     private final TenantView view;
     private final ProtectionObserver observer;
+    private final PeerSecrets secrets;
 
     VolumeWrites(Ports ports, TenantView view, ProtectionObserver observer) {
         this.ports = ports;
         this.view = view;
         this.observer = observer;
+        this.secrets = new PeerSecrets(ports, observer);
     }
 
     /**
@@ -109,34 +113,33 @@ final class VolumeWrites {
                         .formatted(disk.volume(), cluster));
     }
 
-    /** Sets or clears the cutover. The VM's own cluster goes first, because it is authoritative. */
-    void cutover(Request request, boolean open) {
-        UnaryOperator<DrbdVolumeSpec> change = s -> with(s, s.sourcePVC(), s.role(), open);
-        change(observer.here(request), request, change);
-        unlessUnreachable(() -> change(observer.there(request), request, change));
+    void cutover(Request request, List<Volume> volumes, boolean open) {
+        change(
+                request,
+                volumes,
+                (_, replica) -> VolumeSpecs.cutOver(replica.spec().orElseThrow(), open));
     }
 
-    void adopt(Request request) {
-        change(observer.here(request), request, s -> with(s, null, "Primary", s.isCutOver()));
-        unlessUnreachable(
-                () ->
-                        change(
-                                observer.there(request),
-                                request,
-                                s -> with(s, null, "Secondary", s.isCutOver())));
+    void adopt(Request request, List<Volume> volumes) {
+        change(request, volumes, VolumeSpecs::adopted);
     }
 
-    private static DrbdVolumeSpec with(
-            DrbdVolumeSpec spec, @Nullable String source, String role, boolean cutover) {
-        return new DrbdVolumeSpec(
-                source,
-                spec.sizeBytes(),
-                spec.volumeMode(),
-                spec.storageClassName(),
-                spec.protocol(),
-                role,
-                spec.peer(),
-                cutover);
+    /**
+     * Connects the replicas. Their Secrets are written first, so that no operator misses one.
+     *
+     * @return why that is not possible
+     */
+    Optional<String> pair(Request request, List<Volume> volumes) {
+        for (Volume volume : volumes) {
+            boolean hasEndpoint = volume.replicas().anyMatch(r -> r.status().endpoint() != null);
+            Optional<String> refusal =
+                    hasEndpoint ? secrets.share(request, volume) : Optional.empty();
+            if (refusal.isPresent()) {
+                return refusal;
+            }
+        }
+        change(request, volumes, VolumeSpecs::paired);
+        return Optional.empty();
     }
 
     /** Ignores an unreachable cluster, which may be lost. The write is retried when it recovers. */
@@ -150,33 +153,42 @@ final class VolumeWrites {
         }
     }
 
-    private void change(String cluster, Request request, UnaryOperator<DrbdVolumeSpec> change) {
-        for (Disk disk : ProtectionObserver.disks(request)) {
-            Optional<CustomResourceFact> fact = observer.fact(cluster, request, disk.volume());
-            if (fact.isEmpty()) {
-                continue;
-            }
-            DrbdVolumeSpec before =
-                    ResourceJson.read("spec", fact.get().spec(), DrbdVolumeSpec.class);
-            DrbdVolumeSpec after = change.apply(before);
-            if (!after.equals(before)) {
-                String namespace = request.spec().vmNamespace();
-                JsonPatch patch =
-                        JsonPatch.create()
-                                .testVersion(fact.get().meta().resourceVersion())
-                                .replace("/spec", ResourceJson.write(after));
-                await(
-                        ResponseFacts.storeResponse(
-                                view,
-                                VolumeObjects.key(cluster, namespace, disk.volume()),
-                                ports.cluster(cluster)
-                                        .patch(
-                                                ResourceKind.DRBD_VOLUME,
-                                                namespace,
-                                                disk.volume(),
-                                                patch)));
-            }
+    /** The VM's own cluster goes first, because it is authoritative. */
+    private void change(
+            Request request,
+            List<Volume> volumes,
+            BiFunction<Volume, Replica, DrbdVolumeSpec> change) {
+        for (Volume volume : volumes) {
+            change(request, volume, volume.here(), change);
         }
+        unlessUnreachable(() -> volumes.forEach(v -> change(request, v, v.there(), change)));
+    }
+
+    /** The write fails if the DRBDVolume has changed since the step was decided. */
+    private void change(
+            Request request,
+            Volume volume,
+            Replica replica,
+            BiFunction<Volume, Replica, DrbdVolumeSpec> change) {
+        if (replica.spec().isEmpty()) {
+            return;
+        }
+        DrbdVolumeSpec after = change.apply(volume, replica);
+        if (after.equals(replica.spec().get())) {
+            return;
+        }
+        String namespace = request.spec().vmNamespace();
+        String name = volume.disk().volume();
+        JsonPatch patch =
+                JsonPatch.create()
+                        .testVersion(replica.version())
+                        .replace("/spec", ResourceJson.write(after));
+        await(
+                ResponseFacts.storeResponse(
+                        view,
+                        VolumeObjects.key(replica.cluster(), namespace, name),
+                        ports.cluster(replica.cluster())
+                                .patch(ResourceKind.DRBD_VOLUME, namespace, name, patch)));
     }
 
     void delete(Request request) {

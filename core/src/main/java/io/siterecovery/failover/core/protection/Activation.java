@@ -1,28 +1,24 @@
 package io.siterecovery.failover.core.protection;
 
-import static io.siterecovery.failover.core.protection.ProtectionPolicy.ACTIVATING;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.CUTTING_OVER;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.FAILED;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.MAX_SILENCE;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.MAX_STOP;
-import static io.siterecovery.failover.core.protection.ProtectionPolicy.PROTECTED;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.RECHECK;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.STARTING;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.STOPPING;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.UNDOING;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.UNDONE;
-import static io.siterecovery.failover.core.protection.ProtectionPolicy.disconnected;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.isOver;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.minutes;
-import static io.siterecovery.failover.core.protection.ProtectionPolicy.operatorMessage;
-import static io.siterecovery.failover.core.protection.ProtectionPolicy.protectedMessage;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.report;
+import static io.siterecovery.failover.core.protection.Reports.disconnected;
+import static io.siterecovery.failover.core.protection.Reports.operatorMessage;
 
 import io.siterecovery.failover.core.protection.ProtectionObservation.Machine;
 import io.siterecovery.failover.core.protection.ProtectionObservation.Replica;
 import io.siterecovery.failover.core.protection.ProtectionObservation.Use;
 import io.siterecovery.failover.core.protection.ProtectionObservation.Volume;
-import io.siterecovery.failover.core.protection.ProtectionStep.AdoptFrontends;
 import io.siterecovery.failover.core.protection.ProtectionStep.Disks;
 import io.siterecovery.failover.core.protection.ProtectionStep.Enter;
 import io.siterecovery.failover.core.protection.ProtectionStep.SetCutover;
@@ -42,35 +38,55 @@ import java.util.Optional;
  * Decides how a VM is restarted on its replicated disks.
  *
  * <p>No write is lost: the VM is switched to its frontend PVCs only while it is stopped, and only
- * after the DRBD Operator has copied all earlier writes. The operator's report is valid for one
- * stop, identified by the VM's generation. If the VM has been started since, the step restarts.
+ * after the DRBD Operator has opened them with all earlier writes. The operator's report is valid
+ * for one stop, identified by the VM's generation. If the VM has been started since, the step
+ * restarts.
  */
 final class Activation {
 
     /** How long a stopped VM waits for the connection to the other cluster. */
     private static final Duration MAX_CUT = Duration.ofSeconds(30);
 
+    private static final String SAME_NAMES =
+            "the DRBD Operator must report the same frontendPVC and drbdResource on both clusters";
+
+    /** Stops the VM when it is its turn. The request stays in this phase until the VM is back. */
+    static ProtectionStep begin(
+            ProtectionRequestStatus status, String phase, ProtectionObservation observed) {
+        if (observed.isInPlace() && withFrontends(observed.volumes()).isEmpty()) {
+            return report(status, SAME_NAMES, observed);
+        }
+        if (observed.restartWaits().isPresent()) {
+            return report(
+                    status, "the disks are ready; " + observed.restartWaits().get(), observed);
+        }
+        return new Enter(
+                status.in(phase, STOPPING, "stopping the VM to switch its disks", observed.now()));
+    }
+
     static ProtectionStep next(ProtectionRequestStatus status, ProtectionObservation observed) {
         if (!(observed.vm() instanceof Machine.Seen vm)) {
             return withoutVm(status, observed);
         }
-        return switch (Objects.requireNonNullElse(status.step(), STOPPING)) {
-            case STOPPING -> stopping(status, vm, observed);
-            case CUTTING_OVER -> cuttingOver(status, vm, observed);
+        if (observed.isInPlace() && observed.isSwitched()) {
+            // Safety: the replicas may be connected, so writes to the original PVCs would go
+            // unnoticed. There is no way back to an earlier step.
+            return started(status, vm, observed);
+        }
+        ProtectionObservation needed =
+                observed.isInPlace() ? observed.withoutOtherCluster() : observed;
+        return switch (Objects.requireNonNull(status.step())) {
+            case STOPPING -> stopping(status, vm, needed);
+            case CUTTING_OVER -> cuttingOver(status, vm, needed);
             case STARTING -> starting(status, vm, observed);
-            default -> undoing(status, vm, observed);
+            default -> undoing(status, vm, needed);
         };
     }
 
     private static ProtectionStep withoutVm(
             ProtectionRequestStatus status, ProtectionObservation observed) {
         return observed.vm() instanceof Machine.Gone
-                ? new Enter(
-                        status.in(
-                                FAILED,
-                                UNDONE,
-                                "the VM was deleted; delete this ProtectionRequest",
-                                observed.now()))
+                ? new Enter(status.in(FAILED, UNDONE, Reports.VM_DELETED, observed.now()))
                 : report(status, status.cluster() + " is unreachable", observed);
     }
 
@@ -92,13 +108,11 @@ final class Activation {
         if (!vm.stopped() || !observed.all(Replica::isClosed)) {
             return new Wait(observed.now().plus(RECHECK));
         }
-        return new Enter(
-                status.stoppedAt(vm.generation())
-                        .in(
-                                ACTIVATING,
-                                CUTTING_OVER,
-                                "the VM is stopped; the DRBD Operator is copying its last writes",
-                                observed.now()));
+        return enter(
+                status.stoppedAt(vm.generation()),
+                CUTTING_OVER,
+                "the VM is stopped; the DRBD Operator is opening its replicated disks",
+                observed);
     }
 
     private static ProtectionStep cuttingOver(
@@ -109,7 +123,9 @@ final class Activation {
         if (observed.operatorFault().isPresent()) {
             return undo(status, observed.operatorFault().get(), observed);
         }
-        if (observed.any(Replica::isDisconnected) && isOver(status, MAX_CUT, observed)) {
+        if (!observed.isInPlace()
+                && observed.any(Replica::isDisconnected)
+                && isOver(status, MAX_CUT, observed)) {
             return undo(status, disconnected(observed), observed);
         }
         if (isOver(status, MAX_STOP, observed)) {
@@ -128,18 +144,13 @@ final class Activation {
         }
         Optional<List<Disk>> disks = withFrontends(observed.volumes());
         if (disks.isEmpty()) {
-            return undo(
-                    status,
-                    "the DRBD Operator must report the same frontendPVC and drbdResource on both clusters",
-                    observed);
+            return undo(status, SAME_NAMES, observed);
         }
-        return new Enter(
-                status.withDisks(disks.get())
-                        .in(
-                                ACTIVATING,
-                                STARTING,
-                                "starting the VM on its replicated disks",
-                                observed.now()));
+        return enter(
+                status.withDisks(disks.get()),
+                STARTING,
+                "starting the VM on its replicated disks",
+                observed);
     }
 
     /**
@@ -175,8 +186,14 @@ final class Activation {
                             "the DRBD Operator closed the frontend PVCs unexpectedly",
                             observed);
         }
-        if (!observed.isAdopted()) {
-            return new AdoptFrontends();
+        return started(status, vm, observed);
+    }
+
+    private static ProtectionStep started(
+            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation observed) {
+        Optional<ProtectionStep> upkeep = Replication.upkeep(status, observed);
+        if (upkeep.isPresent()) {
+            return upkeep.get();
         }
         if (vm.meantToRun() && !vm.running()) {
             return report(
@@ -186,13 +203,15 @@ final class Activation {
                             + tainted(status, observed),
                     observed);
         }
-        if (!observed.all(Replica::isOpen)) {
-            return report(
-                    status,
-                    "the VM is running; its last writes are being synced to the other cluster",
-                    observed);
+        if (observed.isInPlace()) {
+            return InitialSync.begin(status, observed);
         }
-        return new Enter(status.in(PROTECTED, null, protectedMessage(status), observed.now()));
+        return observed.all(Replica::isReplicating)
+                ? InitialSync.confirm(status, observed)
+                : report(
+                        status,
+                        "the VM is running; its last writes are being synced to the other cluster",
+                        observed);
     }
 
     private static String tainted(ProtectionRequestStatus status, ProtectionObservation observed) {
@@ -228,22 +247,25 @@ final class Activation {
 
     private static ProtectionStep again(
             ProtectionRequestStatus status, ProtectionObservation observed) {
-        return new Enter(
-                status.in(
-                        ACTIVATING,
-                        STOPPING,
-                        "the VM was started during activation; stopping it again to switch its disks",
-                        observed.now()));
+        return enter(
+                status,
+                STOPPING,
+                "the VM was started during activation; stopping it again to switch its disks",
+                observed);
     }
 
     private static ProtectionStep undo(
             ProtectionRequestStatus status, String why, ProtectionObservation observed) {
+        return enter(status, UNDOING, why + "; rolled back to the VM's original disks", observed);
+    }
+
+    private static ProtectionStep enter(
+            ProtectionRequestStatus status,
+            String step,
+            String words,
+            ProtectionObservation observed) {
         return new Enter(
-                status.in(
-                        ACTIVATING,
-                        UNDOING,
-                        why + "; rolled back to the VM's original disks",
-                        observed.now()));
+                status.in(Objects.requireNonNull(status.phase()), step, words, observed.now()));
     }
 
     private Activation() {}

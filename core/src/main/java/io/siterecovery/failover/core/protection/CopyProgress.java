@@ -1,6 +1,5 @@
 package io.siterecovery.failover.core.protection;
 
-import io.siterecovery.failover.core.protection.ProtectionObservation.Replica;
 import io.siterecovery.failover.core.protection.ProtectionObservation.Volume;
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.DrbdVolumeSpec;
@@ -12,10 +11,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Initial sync progress of a VM's disks, in whole percent to limit status writes. */
+/** Initial sync progress of a VM's disks, rounded to limit status writes. */
 public record CopyProgress(long total, long left) {
 
-    /** If the percentage does not change for this long, users are told to check the connection. */
+    /** If the amount does not change for this long, users are told to check the connection. */
     static final Duration STALLED = Duration.ofMinutes(10);
 
     /** The DRBD Operator may report several times a second, and each update is a status write. */
@@ -35,14 +34,14 @@ public record CopyProgress(long total, long left) {
         return new CopyProgress(total, left);
     }
 
-    /** Before the operator has reported anything, nothing counts as copied. */
+    /** DRBD knows what is left only once the replicas have met; until then, everything is. */
     private static long left(Volume volume, long size) {
-        List<Replica> both = List.of(volume.here(), volume.there());
-        if (both.stream().allMatch(replica -> replica.is("Synced") || replica.is("Ready"))) {
+        if (volume.replicas().allMatch(r -> r.is("Synced") || (r.is("Ready") && !r.isBehind()))) {
             return 0;
         }
-        return both.stream()
+        return volume.replicas()
                 .flatMap(replica -> Stream.ofNullable(replica.status().outOfSyncBytes()))
+                .filter(bytes -> bytes > 0)
                 .max(Long::compare)
                 .orElse(size);
     }
@@ -56,24 +55,25 @@ public record CopyProgress(long total, long left) {
         Condition before = shown(status).orElse(null);
         boolean copying = left > 0;
         String reason = copying ? "Copying" : "Synced";
-        String amount = percent() + " % copied";
+        // One percent of a large disk can take longer than STALLED.
+        String amount =
+                percent()
+                        + " % copied"
+                        + (copying
+                                ? String.format(Locale.ROOT, ", %.1f GiB left", left / GIB)
+                                : "");
         if (before != null
                 && before.reason().equals(reason)
                 && (before.message().startsWith(amount) || isRecent(before, now))) {
             return status;
         }
-        String message =
-                copying
-                        ? amount
-                                + String.format(Locale.ROOT, ", %.1f GiB left", left / GIB)
-                                + rest.map(time -> ", about " + format(time)).orElse("")
-                        : amount;
+        String message = amount + rest.map(time -> ", about " + format(time)).orElse("");
         Condition condition =
                 new Condition(CONDITION, copying ? "True" : "False", reason, message, now, null);
         return status.withConditions(List.of(condition));
     }
 
-    /** Since when the percentage has not changed. */
+    /** Since when the amount has not changed. */
     static Optional<Instant> unchangedSince(ProtectionRequestStatus status) {
         return shown(status).map(Condition::lastTransitionTime);
     }

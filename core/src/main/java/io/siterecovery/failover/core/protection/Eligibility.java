@@ -262,7 +262,9 @@ public final class Eligibility {
                         protocol,
                         "Primary",
                         new DrbdVolumeSpec.Peer(subject.target(), there.replicationEndpoint()),
-                        false),
+                        false,
+                        null,
+                        0),
                 new DrbdVolumeSpec(
                         null,
                         claim.bytes(),
@@ -272,7 +274,9 @@ public final class Eligibility {
                         "Secondary",
                         new DrbdVolumeSpec.Peer(
                                 subject.source().orElseThrow(), here.replicationEndpoint()),
-                        false));
+                        false,
+                        null,
+                        1));
     }
 
     private Eligibility() {}

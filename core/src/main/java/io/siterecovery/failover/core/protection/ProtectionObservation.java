@@ -73,6 +73,7 @@ public record ProtectionObservation(
          * @param running its guest runs
          * @param halted the spec keeps the VM off
          * @param meantToRun the VM is on, or was on until a protection stopped it
+         * @param bypassesDrbd its guest uses a backing PVC directly
          * @param problem KubeVirt's reason why the VM does not start
          * @param elsewhere the other cluster, if the VM runs there and not here
          */
@@ -83,13 +84,39 @@ public record ProtectionObservation(
                 boolean running,
                 boolean halted,
                 boolean meantToRun,
+                boolean bypassesDrbd,
                 Optional<String> problem,
                 Optional<String> elsewhere)
                 implements Machine {}
     }
 
     /** A DRBDVolume on both clusters. */
-    public record Volume(Disk disk, Replica here, Replica there) {}
+    public record Volume(Disk disk, Replica here, Replica there) {
+
+        public Stream<Replica> replicas() {
+            return Stream.of(here, there);
+        }
+
+        /** Whether DRBD goes underneath the VM's original PVC, on the cluster where the VM runs. */
+        public boolean isInPlace() {
+            return here.backing().filter(disk.claim()::equals).isPresent();
+        }
+
+        /** Whether the operator has copied the original PVC, which no replica uses. */
+        boolean isCopied() {
+            return replicas()
+                    .allMatch(
+                            r -> r.backing().filter(pvc -> !pvc.equals(disk.claim())).isPresent());
+        }
+
+        Replica otherThan(Replica replica) {
+            return replica.equals(here) ? there : here;
+        }
+
+        String roleOf(Replica replica) {
+            return replica.equals(here) ? "Primary" : "Secondary";
+        }
+    }
 
     /**
      * A DRBDVolume on one cluster.
@@ -97,13 +124,15 @@ public record ProtectionObservation(
      * @param reachable whether the cluster is reachable
      * @param spec empty if the DRBDVolume does not exist
      * @param settled whether the status belongs to the present spec
+     * @param version the resourceVersion; empty if the DRBDVolume does not exist
      */
     public record Replica(
             String cluster,
             boolean reachable,
             Optional<DrbdVolumeSpec> spec,
             DrbdVolumeStatus status,
-            boolean settled) {
+            boolean settled,
+            String version) {
 
         boolean is(String phase) {
             return spec.isPresent() && settled && phase.equals(status.phase());
@@ -111,11 +140,33 @@ public record ProtectionObservation(
 
         /** Whether the operator has confirmed that no VM can use the frontend PVC. */
         boolean isClosed() {
-            return is("Synced") && !isCutOver();
+            return (is("Prepared") || is("Synced")) && !isCutOver();
         }
 
         boolean isOpen() {
             return is("Ready") && isCutOver();
+        }
+
+        /** Whether it has the whole disk and gets each write. */
+        boolean isReplicating() {
+            return reachable
+                    && isOpen()
+                    && "UpToDate".equals(status.diskState())
+                    && !isDisconnected();
+        }
+
+        boolean isBehind() {
+            return status.diskState() != null && !status.diskState().equals("UpToDate");
+        }
+
+        boolean isMissing() {
+            return reachable && spec.isEmpty();
+        }
+
+        /** The PVC underneath DRBD; empty until the operator has chosen it. */
+        public Optional<String> backing() {
+            return spec.map(DrbdVolumeSpec::backingPVC)
+                    .or(() -> Optional.ofNullable(status.backingPVC()));
         }
 
         /** An unreachable cluster does not block progress; it is updated later. */
@@ -149,7 +200,40 @@ public record ProtectionObservation(
     }
 
     Stream<Replica> replicas() {
-        return volumes.stream().flatMap(volume -> Stream.of(volume.here(), volume.there()));
+        return volumes.stream().flatMap(Volume::replicas);
+    }
+
+    /**
+     * Whether the operator puts DRBD underneath the VM's PVCs. Otherwise it copies them, and the VM
+     * can be switched only after the initial sync.
+     */
+    boolean isInPlace() {
+        return volumes.stream().anyMatch(Volume::isInPlace);
+    }
+
+    /** Whether a DRBDVolume records that the VM has been switched to its frontend PVCs. */
+    boolean isSwitched() {
+        return volumes.stream()
+                .anyMatch(
+                        v ->
+                                v.here()
+                                        .spec()
+                                        .map(spec -> spec.sourcePVC() == null)
+                                        .orElse(v.disk().frontend() != null));
+    }
+
+    /** Whether a replica lacks what the other cluster reports, and both can be written now. */
+    boolean needsPairing() {
+        return all(replica -> replica.reachable() && replica.spec().isPresent())
+                && !volumes.stream().allMatch(VolumeSpecs::isPaired);
+    }
+
+    /** This observation without the other cluster, on which no step in place depends. */
+    ProtectionObservation withoutOtherCluster() {
+        List<Volume> local =
+                volumes.stream().map(v -> new Volume(v.disk(), v.here(), v.here())).toList();
+        return new ProtectionObservation(
+                now, deleting, validation, copyWaits, restartWaits, group, vm, local, timeLeft);
     }
 
     /**
@@ -166,7 +250,7 @@ public record ProtectionObservation(
         return volumes.stream()
                 .flatMap(
                         volume ->
-                                Stream.of(volume.here(), volume.there())
+                                volume.replicas()
                                         .filter(replica -> replica.is("Failed"))
                                         .map(
                                                 replica ->

@@ -16,10 +16,13 @@ public sealed interface ProtectionStep {
     record SetCutover(boolean open) implements ProtectionStep {}
 
     /**
-     * Records that the VM writes to its frontend PVCs, and on which cluster. The DRBD Operator then
-     * stops copying from the original PVCs.
+     * Records that the VM writes to its frontend PVCs, and on which cluster. From then on, only
+     * DRBD knows which replica has the latest data.
      */
     record AdoptFrontends() implements ProtectionStep {}
+
+    /** Gives each replica the other's endpoint and their shared secret, so that they connect. */
+    record PairReplicas() implements ProtectionStep {}
 
     record StopVm() implements ProtectionStep {}
 

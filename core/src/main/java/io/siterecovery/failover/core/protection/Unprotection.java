@@ -27,7 +27,8 @@ import java.util.Objects;
  *
  * <p>If the VM never used its frontend PVCs, its original disks have all the data. Otherwise the
  * backing PVCs do, and the VM is switched to them after it has stopped and the DRBD Operator has
- * closed the frontend PVCs.
+ * closed the frontend PVCs. Where DRBD went underneath the original disks, those are the backing
+ * PVCs.
  */
 final class Unprotection {
 
@@ -55,8 +56,8 @@ final class Unprotection {
             // too.
             case Machine.Seen vm when vm.elsewhere().isPresent() ->
                     new Enter(status.at(vm.elsewhere().get()));
-            case Machine.Seen vm when isChangedBack(status, vm) ->
-                    report(status, ProtectionPolicy.changedBack(status), observed);
+            case Machine.Seen vm when isChangedBack(status, vm, observed) ->
+                    report(status, Reports.changedBack(status, observed), observed);
             case Machine.Seen vm ->
                     switch (vm.use()) {
                         case OWN, MIXED -> backOnOwn(status, vm, observed);
@@ -67,13 +68,15 @@ final class Unprotection {
     }
 
     /**
-     * Whether a user or tool has given the VM its old disks back. The replicated disks then have
-     * later data, and their deletion would lose it.
+     * Whether a user or tool has given the VM other disks than those with its latest data, which
+     * the deletion of the DRBDVolumes could lose.
      */
-    private static boolean isChangedBack(ProtectionRequestStatus status, Machine.Seen vm) {
-        return ProtectionPolicy.PROTECTED.equals(status.phase())
-                && status.step() == null
-                && vm.use() != Use.FRONTEND;
+    private static boolean isChangedBack(
+            ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation observed) {
+        boolean hasAllData =
+                observed.isInPlace() && vm.use() == Use.OWN && observed.group().isEmpty();
+        boolean isReturned = RETURNING.equals(status.step()) || REMOVING.equals(status.step());
+        return observed.isSwitched() && vm.use() != Use.FRONTEND && !isReturned && !hasAllData;
     }
 
     private static ProtectionStep backOnOwn(
@@ -169,7 +172,7 @@ final class Unprotection {
         if (observed.volumes().stream().anyMatch(volume -> volume.here().isCutOver())) {
             return new SetCutover(false);
         }
-        return observed.allHere(r -> r.isClosed() && r.status().backingPVC() != null)
+        return observed.allHere(r -> r.isClosed() && r.backing().isPresent())
                 ? enter(status, RETURNING, "starting the VM on unreplicated disks", observed)
                 : new Wait(observed.now().plus(RECHECK));
     }

@@ -33,6 +33,20 @@ class CopyProgressTest {
                 .isEqualTo("Synced");
     }
 
+    @Test
+    void a_large_disk_makes_progress_within_one_percent() {
+        long size = 20L << 40;
+        Instant later = START.plus(CopyProgress.STALLED);
+        ProtectionRequestStatus status =
+                new CopyProgress(size, size)
+                        .shownOn(ProtectionRequestStatus.NONE, Optional.empty(), START);
+        assertThat(new CopyProgress(size, size).shownOn(status, Optional.empty(), later))
+                .isEqualTo(status);
+        status =
+                new CopyProgress(size, size - (60L << 30)).shownOn(status, Optional.empty(), later);
+        assertThat(CopyProgress.unchangedSince(status)).contains(later);
+    }
+
     private static ProtectionRequestStatus update(
             ProtectionRequestStatus status, int percent, Instant now) {
         return new CopyProgress(100, 100 - percent).shownOn(status, Optional.empty(), now);

@@ -16,9 +16,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 final class ProtectionModel {
 
     static final String CLAIM = "data";
+
+    /** Whether DRBD goes underneath the VM's PVC. Otherwise the operator copies it. */
+    boolean inPlace;
 
     Instant now = Instant.parse("2026-05-01T03:00:00Z");
     ProtectionRequestStatus status = ProtectionRequestStatus.NONE;
@@ -44,14 +51,29 @@ final class ProtectionModel {
     boolean guest = true;
     boolean open;
     long writes;
+    int stops;
+
+    /** The disk that the guest was started on. */
+    Use guestUses = Use.OWN;
+
+    /** Rounds of the operator that the other cluster's replica needs to become UpToDate. */
+    int roundsToSync = 3;
+
+    @Nullable String faultThere;
     final Map<Use, Long> content = new EnumMap<>(Map.of(Use.OWN, 0L, Use.BACKING, -1L));
 
     private int statusVersion;
     private int vmVersion;
     private int vmGeneration = 1;
     @Nullable DrbdVolumeSpec spec;
+    @Nullable DrbdVolumeSpec specThere;
     private int specGeneration;
+    DrbdVolumeStatus toldThere = DrbdVolumeStatus.NONE;
     DrbdVolumeStatus told = DrbdVolumeStatus.NONE;
+
+    ProtectionModel(boolean inPlace) {
+        this.inPlace = inPlace;
+    }
 
     /** A decided step with the versions on which it is based. */
     record Decision(ProtectionStep step, int statusVersion, int vmVersion, int specGeneration) {}
@@ -61,13 +83,22 @@ final class ProtectionModel {
                 ProtectionPolicy.next(status, observe()), statusVersion, vmVersion, specGeneration);
     }
 
+    private Volume volume() {
+        Disk disk =
+                ProtectionPolicy.disks(status).stream()
+                        .findFirst()
+                        .orElse(new Disk(CLAIM, CLAIM, null));
+        return new Volume(
+                disk, replica("cluster1", spec, told), replica("cluster2", specThere, toldThere));
+    }
+
+    private Replica replica(String cluster, @Nullable DrbdVolumeSpec its, DrbdVolumeStatus said) {
+        boolean settled = Objects.equals(said.observedGeneration(), (long) specGeneration);
+        return new Replica(cluster, true, Optional.ofNullable(its), said, settled, "");
+    }
+
     private ProtectionObservation observe() {
         Disk disk = new Disk(CLAIM, CLAIM, null);
-        boolean settled =
-                told.observedGeneration() != null && told.observedGeneration() == specGeneration;
-        Replica replica = new Replica("cluster1", true, Optional.ofNullable(spec), told, settled);
-        Optional<DrbdVolumeSpec> there =
-                Optional.ofNullable(spec).map(s -> spec("Secondary", null, s.isCutOver()));
         return new ProtectionObservation(
                 now,
                 deleting,
@@ -82,13 +113,10 @@ final class ProtectionModel {
                         guest,
                         halted,
                         meantToRun(),
+                        inPlace && guest && guestUses == Use.OWN && use == Use.OWN,
                         Optional.empty(),
                         elsewhere),
-                List.of(
-                        new Volume(
-                                disk,
-                                replica,
-                                new Replica("cluster2", true, there, told, settled))),
+                List.of(volume()),
                 Optional.empty());
     }
 
@@ -103,25 +131,24 @@ final class ProtectionModel {
         switch (decision.step()) {
             case ProtectionStep.Enter(var next) -> {
                 if (decision.statusVersion() == statusVersion) {
+                    assertThat(inPlace && "Protected".equals(next.phase()) && roundsToSync > 0)
+                            .as("Protected before the other cluster is UpToDate")
+                            .isFalse();
                     status = next;
                     statusVersion++;
                 }
             }
             case ProtectionStep.CreateVolumes() -> {
                 if (spec == null) {
-                    write(spec("Primary", CLAIM, false));
+                    spec = spec("Primary", CLAIM);
+                    specThere = spec("Secondary", null);
+                    specGeneration++;
                 }
             }
-            case ProtectionStep.SetCutover(boolean on) -> {
-                if (sameSpec && spec != null) {
-                    write(spec("Primary", spec.sourcePVC(), on));
-                }
-            }
-            case ProtectionStep.AdoptFrontends() -> {
-                if (sameSpec && spec != null) {
-                    write(spec("Primary", null, spec.isCutOver()));
-                }
-            }
+            case ProtectionStep.SetCutover(boolean on) ->
+                    write(sameSpec, (_, r) -> VolumeSpecs.cutOver(r.spec().orElseThrow(), on));
+            case ProtectionStep.AdoptFrontends() -> write(sameSpec, VolumeSpecs::adopted);
+            case ProtectionStep.PairReplicas() -> write(sameSpec, VolumeSpecs::paired);
             case ProtectionStep.StopVm() -> {
                 if (sameVm) {
                     stoppedByUs |= !halted;
@@ -136,7 +163,7 @@ final class ProtectionModel {
             }
             case ProtectionStep.StartOn(Disks disks) -> {
                 if (sameVm) {
-                    use = disks == Disks.FRONTEND ? Use.FRONTEND : Use.BACKING;
+                    use = disks == Disks.FRONTEND ? Use.FRONTEND : backing();
                     halt(!meantToRun());
                     stoppedByUs = false;
                 }
@@ -144,6 +171,8 @@ final class ProtectionModel {
             case ProtectionStep.DeleteVolumes() -> {
                 assertThat(guest && use == Use.FRONTEND).as("removed under a VM").isFalse();
                 spec = null;
+                specThere = null;
+                toldThere = DrbdVolumeStatus.NONE;
                 specGeneration++;
                 told = DrbdVolumeStatus.NONE;
                 open = false;
@@ -153,15 +182,23 @@ final class ProtectionModel {
         }
     }
 
-    private void write(DrbdVolumeSpec next) {
-        if (!next.equals(spec)) {
-            spec = next;
-            specGeneration++;
+    private void write(boolean sameSpec, BiFunction<Volume, Replica, DrbdVolumeSpec> change) {
+        if (sameSpec && spec != null) {
+            Volume volume = volume();
+            DrbdVolumeSpec here = change.apply(volume, volume.here());
+            DrbdVolumeSpec there = change.apply(volume, volume.there());
+            specGeneration += here.equals(spec) && there.equals(specThere) ? 0 : 1;
+            spec = here;
+            specThere = there;
         }
     }
 
-    private static DrbdVolumeSpec spec(String role, @Nullable String source, boolean cutover) {
-        return new DrbdVolumeSpec(source, 1 << 30, "Block", "plain", "C", role, null, cutover);
+    private static DrbdVolumeSpec spec(String role, @Nullable String source) {
+        return new DrbdVolumeSpec(source, 1 << 30, "Block", "plain", "C", role, null, false);
+    }
+
+    Use backing() {
+        return inPlace ? Use.OWN : Use.BACKING;
     }
 
     void halt(boolean off) {
@@ -175,8 +212,10 @@ final class ProtectionModel {
     /** KubeVirt follows the VM's spec, and a closed frontend PVC cannot be attached. */
     void guestFollows() {
         if (halted) {
+            stops += guest ? 1 : 0;
             guest = false;
         } else if (!guest && (use != Use.FRONTEND || open)) {
+            guestUses = use;
             assertThat(content.get(disk()))
                     .as("data of the disk that starts: " + use)
                     .isEqualTo(writes);
@@ -191,7 +230,7 @@ final class ProtectionModel {
     }
 
     private Use disk() {
-        return use == Use.OWN ? Use.OWN : Use.BACKING;
+        return guestUses == Use.OWN ? Use.OWN : backing();
     }
 
     /** The operator reads only the present spec, and never closes PVCs that a VM uses. */
@@ -199,26 +238,64 @@ final class ProtectionModel {
         if (spec == null || !operatorAnswers) {
             return;
         }
-        boolean inUse = guest && use == Use.FRONTEND;
-        boolean copies = !open && spec.sourcePVC() != null;
+        boolean inUse = guest && guestUses == Use.FRONTEND;
+        if (inPlace) {
+            replicateInPlace(spec, Objects.requireNonNull(specThere), inUse);
+        } else {
+            copy(spec, inUse);
+        }
+    }
+
+    private void copy(DrbdVolumeSpec here, boolean inUse) {
+        boolean copies = !open && here.sourcePVC() != null;
         if (copies && connected) {
             content.put(Use.BACKING, content.get(Use.OWN));
         }
         boolean isComplete = connected || !copies;
-        open = inUse || (spec.isCutOver() && isComplete);
-        told =
-                new DrbdVolumeStatus(
-                        (long) specGeneration,
-                        open ? "Ready" : isComplete ? "Synced" : "Syncing",
-                        null,
-                        "drbdvol-1",
-                        CLAIM + "-drbd",
+        open = inUse || (here.isCutOver() && isComplete);
+        String phase = open ? "Ready" : isComplete ? "Synced" : "Syncing";
+        told = tell(phase, CLAIM + "-backing", "UpToDate", connected, null);
+        toldThere = told;
+    }
+
+    private void replicateInPlace(DrbdVolumeSpec here, DrbdVolumeSpec there, boolean inUse) {
+        open = inUse || here.isCutOver();
+        boolean linked =
+                connected
+                        && open
+                        && there.isCutOver()
+                        && here.peer() != null
+                        && there.peer() != null;
+        assertThat(linked && here.sourcePVC() != null).as("connected before the switch").isFalse();
+        if (linked && faultThere == null && roundsToSync > 0) {
+            roundsToSync--;
+        }
+        told = tell(open ? "Ready" : "Prepared", CLAIM, "UpToDate", linked, "10.0.1.1:7001");
+        String phase = !there.isCutOver() ? "Prepared" : roundsToSync > 0 ? "Syncing" : "Ready";
+        toldThere =
+                tell(
+                        faultThere == null ? phase : "Failed",
                         CLAIM + "-backing",
-                        "worker-1",
-                        "Primary",
-                        "UpToDate",
-                        connected ? "Connected" : "Connecting",
-                        0L);
+                        roundsToSync > 0 ? "Inconsistent" : "UpToDate",
+                        linked,
+                        "10.0.2.1:7002");
+    }
+
+    private DrbdVolumeStatus tell(
+            String phase, String backing, String disk, boolean linked, @Nullable String endpoint) {
+        return new DrbdVolumeStatus(
+                (long) specGeneration,
+                phase,
+                phase.equals("Failed") ? faultThere : null,
+                "drbdvol-1",
+                CLAIM + "-drbd",
+                backing,
+                "worker-1",
+                "Primary",
+                disk,
+                linked ? "Connected" : "Connecting",
+                0L,
+                endpoint);
     }
 
     @Override
@@ -227,17 +304,43 @@ final class ProtectionModel {
                 .formatted(status, use, halted, guest, spec, open, content, writes);
     }
 
+    /** One step of each actor, within a second. */
+    private void round() {
+        carryOut(decide());
+        operatorActs();
+        guestFollows();
+        guestWrites();
+        now = now.plusSeconds(1);
+    }
+
+    /** Lets time pass, and returns the messages that were shown. */
+    Set<String> pass(Duration time) {
+        Set<String> shown = new LinkedHashSet<>();
+        for (Instant end = now.plus(time); now.isBefore(end); ) {
+            round();
+            shown.add(String.valueOf(status.message()));
+        }
+        return shown;
+    }
+
+    void until(String stepOrPhase) {
+        for (int i = 0; i < 100; i++) {
+            if (stepOrPhase.equals(status.step()) || stepOrPhase.equals(status.phase())) {
+                return;
+            }
+            round();
+        }
+        throw new AssertionError("never " + stepOrPhase + ": " + status);
+    }
+
     /** Runs without faults until nothing changes any more. */
     List<String> settle() {
         operatorAnswers = true;
         connected = true;
         List<String> phases = new ArrayList<>();
         for (int i = 0; i < 400 && !gone; i++) {
-            carryOut(decide());
-            operatorActs();
-            guestFollows();
-            guestWrites();
-            now = now.plus(Duration.ofSeconds(20));
+            round();
+            now = now.plus(Duration.ofSeconds(19));
             String phase = String.valueOf(status.phase());
             if (phases.isEmpty() || !phases.getLast().equals(phase)) {
                 phases.add(phase);

@@ -5,16 +5,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.siterecovery.failover.core.protection.ProtectionModel.Decision;
 import io.siterecovery.failover.core.protection.ProtectionObservation.Use;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
+/** What holds whether the operator puts DRBD underneath the VM's PVC or copies it. */
+@ParameterizedClass(name = "in place: {0}")
+@ValueSource(booleans = {true, false})
 class ProtectionPolicyTest {
 
-    private final ProtectionModel world = new ProtectionModel();
+    private final ProtectionModel world;
+
+    ProtectionPolicyTest(boolean inPlace) {
+        world = new ProtectionModel(inPlace);
+    }
 
     @Test
     void goes_through_the_documented_phases() {
@@ -28,6 +36,7 @@ class ProtectionPolicyTest {
                         "Activating",
                         "Protected");
         assertThat(world.use).isEqualTo(Use.FRONTEND);
+        assertThat(world.stops).isOne();
         assertThat(world.guest).isTrue();
     }
 
@@ -37,7 +46,7 @@ class ProtectionPolicyTest {
         world.deleting = true;
         world.settle();
         assertThat(world.gone).isTrue();
-        assertThat(world.use).isEqualTo(Use.BACKING);
+        assertThat(world.use).isEqualTo(world.backing());
         assertThat(world.guest).isTrue();
         assertThat(world.spec).isNull();
     }
@@ -55,7 +64,7 @@ class ProtectionPolicyTest {
     @Test
     void
             rolls_back_to_the_original_disks_if_the_operator_stops_reporting_while_the_vm_is_stopped() {
-        until("CuttingOver");
+        world.until("CuttingOver");
         world.operatorAnswers = false;
         for (int i = 0; i < 40; i++) {
             world.carryOut(world.decide());
@@ -73,7 +82,7 @@ class ProtectionPolicyTest {
     /** The copy that the operator reports as Ready lacks the VM's later writes. */
     @Test
     void a_vm_that_was_started_and_stopped_meanwhile_is_taken_over_again() {
-        until("CuttingOver");
+        world.until("CuttingOver");
         world.carryOut(world.decide());
         world.operatorActs();
         world.halt(false);
@@ -88,14 +97,14 @@ class ProtectionPolicyTest {
     }
 
     @Test
-    void a_stalled_sync_reports_what_to_check_and_leaves_the_vm_alone() {
-        until("CreatingDRBD");
+    void a_silent_operator_is_named_and_the_vm_is_left_alone() {
+        world.until("CreatingDRBD");
         world.operatorAnswers = false;
         for (int i = 0; i < 40; i++) {
             world.carryOut(world.decide());
             world.now = world.now.plus(Duration.ofSeconds(20));
         }
-        assertThat(world.status.phase()).isEqualTo("Syncing");
+        assertThat(world.status.phase()).isEqualTo("CreatingDRBD");
         assertThat(world.status.message())
                 .contains("DRBD Operator on cluster1")
                 .contains("is not affected");
@@ -104,9 +113,9 @@ class ProtectionPolicyTest {
 
     @Test
     void a_cut_link_is_named_soon_and_leaves_the_vm_alone() {
-        until("Syncing");
+        world.until("Syncing");
         world.connected = false;
-        pass(Duration.ofSeconds(20));
+        world.pass(Duration.ofSeconds(70));
         assertThat(world.status.phase()).isEqualTo("Syncing");
         assertThat(world.status.message())
                 .contains("check ports 7000 to 7999 between them")
@@ -118,14 +127,15 @@ class ProtectionPolicyTest {
 
     @Test
     void a_vm_is_not_kept_off_while_the_link_is_cut() {
-        until("CuttingOver");
+        world.until("CuttingOver");
         world.connected = false;
-        pass(Duration.ofSeconds(45));
+        world.pass(Duration.ofSeconds(45));
         assertThat(world.guest).isTrue();
-        assertThat(world.use).isEqualTo(Use.OWN);
+        assertThat(world.use).isEqualTo(world.inPlace ? Use.FRONTEND : Use.OWN);
+        world.pass(Duration.ofSeconds(30));
         assertThat(world.status.message())
                 .contains("check ports")
-                .contains("delete and recreate this ProtectionRequest");
+                .contains(world.inPlace ? "stalled" : "delete and recreate this ProtectionRequest");
     }
 
     @Test
@@ -133,7 +143,7 @@ class ProtectionPolicyTest {
         world.settle();
         assertThat(world.status.message()).contains("all writes are replicated");
         world.connected = false;
-        pass(Duration.ofSeconds(3));
+        world.pass(Duration.ofSeconds(3));
         assertThat(world.status.message()).contains("check ports").doesNotContain("all writes");
     }
 
@@ -143,19 +153,9 @@ class ProtectionPolicyTest {
         world.settle();
         world.connected = false;
         world.deleting = true;
-        pass(Duration.ofSeconds(30));
-        assertThat(world.use).isEqualTo(Use.BACKING);
+        world.pass(Duration.ofSeconds(30));
+        assertThat(world.use).isEqualTo(world.backing());
         assertThat(world.guest).isTrue();
-    }
-
-    private void pass(Duration time) {
-        for (Instant end = world.now.plus(time); world.now.isBefore(end); ) {
-            world.carryOut(world.decide());
-            world.operatorActs();
-            world.guestFollows();
-            world.guestWrites();
-            world.now = world.now.plus(Duration.ofSeconds(1));
-        }
     }
 
     /** The group has moved, and the failover has stopped the VM here. */
@@ -179,9 +179,9 @@ class ProtectionPolicyTest {
      */
     @Test
     void no_interruption_loses_a_write() {
-        for (int seed = 0; seed < 3000; seed++) {
+        for (int seed = 0; seed < 1500; seed++) {
             Random random = new Random(seed);
-            ProtectionModel troubled = new ProtectionModel();
+            ProtectionModel troubled = new ProtectionModel(world.inPlace);
             Deque<Decision> late = new ArrayDeque<>();
             try {
                 for (int i = 0; i < 150 && !troubled.gone; i++) {
@@ -238,19 +238,5 @@ class ProtectionPolicyTest {
             }
         }
         world.guestWrites();
-    }
-
-    private void until(String stepOrPhase) {
-        for (int i = 0; i < 100; i++) {
-            if (stepOrPhase.equals(world.status.step())
-                    || stepOrPhase.equals(world.status.phase())) {
-                return;
-            }
-            world.carryOut(world.decide());
-            world.operatorActs();
-            world.guestFollows();
-            world.guestWrites();
-        }
-        throw new AssertionError("never " + stepOrPhase + ": " + world.status);
     }
 }

@@ -1,0 +1,133 @@
+package io.siterecovery.failover.core.protection;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.siterecovery.failover.core.protection.ProtectionObservation.Use;
+import io.siterecovery.model.DrbdVolumeSpec;
+import io.siterecovery.model.DrbdVolumeSpec.Peer;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** What is special about an operator that puts DRBD underneath the VM's PVC. */
+class InPlaceProtectionTest {
+
+    private static final Duration A_WHILE = Duration.ofSeconds(30);
+
+    private final ProtectionModel world = new ProtectionModel(true);
+
+    @Test
+    void the_vm_is_back_before_anything_is_synced() {
+        world.roundsToSync = 500;
+        world.until("Syncing");
+        assertThat(world.guest).isTrue();
+        assertThat(world.guestUses).isEqualTo(Use.FRONTEND);
+        world.pass(Duration.ofSeconds(400));
+        assertThat(world.status.phase()).isEqualTo("Syncing");
+        assertThat(requireNonNull(world.status.conditions()).getFirst().reason())
+                .isEqualTo("Copying");
+        world.settle();
+        assertThat(world.status.phase()).isEqualTo("Protected");
+        assertThat(world.stops).isOne();
+    }
+
+    @Test
+    void each_replica_gets_the_endpoint_of_the_other() {
+        world.settle();
+        DrbdVolumeSpec here = requireNonNull(world.spec);
+        DrbdVolumeSpec there = requireNonNull(world.specThere);
+        assertThat(here.peer())
+                .isEqualTo(new Peer("cluster2", "10.0.2.1:7002", "worker-1", "data-drbd-peer"));
+        assertThat(there.peer())
+                .isEqualTo(new Peer("cluster1", "10.0.1.1:7001", "worker-1", "data-drbd-peer"));
+        assertThat(here.nodeId()).isZero();
+        assertThat(there.nodeId()).isOne();
+        assertThat(here.backingPVC()).isEqualTo("data");
+    }
+
+    @Test
+    void replicas_that_need_some_attempts_to_connect_raise_no_alarm() {
+        world.connected = false;
+        world.until("Syncing");
+        assertThat(world.pass(Duration.ofSeconds(45)))
+                .containsExactly("DRBD initial sync in progress for 1 volume");
+    }
+
+    @Test
+    void users_are_told_to_keep_the_original_pvc() {
+        world.settle();
+        assertThat(world.status.message()).contains("Do not delete the VM's original PVCs");
+    }
+
+    @Test
+    void the_vm_is_not_stopped_while_the_other_cluster_has_no_space() {
+        world.faultThere = "no space left";
+        world.pass(A_WHILE);
+        assertThat(world.status.phase()).isEqualTo("Failed");
+        assertThat(world.status.message()).contains("DRBDVolume data on cluster2: no space left");
+        assertThat(world.stops).isZero();
+        world.faultThere = null;
+        assertThat(world.settle()).startsWith("Failed", "CreatingDRBD").endsWith("Protected");
+    }
+
+    @Test
+    void a_fault_of_the_other_cluster_does_not_cost_a_second_restart() {
+        world.until("StoppingVM");
+        world.faultThere = "no space left";
+        world.pass(A_WHILE);
+        assertThat(world.status.message()).contains("no space left");
+        assertThat(world.guest).isTrue();
+        world.faultThere = null;
+        assertThat(world.settle()).startsWith("Failed", "Syncing").endsWith("Protected");
+        assertThat(world.stops).isOne();
+    }
+
+    @Test
+    void a_disk_that_fills_up_later_is_reported() {
+        world.settle();
+        world.faultThere = "no space left";
+        world.pass(A_WHILE);
+        assertThat(world.status.message())
+                .startsWith("replication is interrupted: DRBDVolume data on cluster2: no space");
+    }
+
+    @Test
+    void a_request_can_be_deleted_during_the_initial_sync() {
+        world.connected = false;
+        world.until("Syncing");
+        world.deleting = true;
+        world.pass(A_WHILE);
+        assertThat(world.gone).isTrue();
+        assertThat(world.guest).isTrue();
+        assertThat(world.guestUses).isEqualTo(Use.OWN);
+    }
+
+    @Test
+    void a_reverted_spec_is_harmless_until_the_vm_restarts() {
+        world.settle();
+        world.use = Use.OWN;
+        world.pass(A_WHILE);
+        assertThat(world.status.message()).contains("without replication", "data-drbd instead of");
+        world.use = Use.FRONTEND;
+        world.pass(A_WHILE);
+        assertThat(world.status.message()).startsWith("all writes are replicated");
+    }
+
+    @Test
+    void a_vm_that_ran_underneath_drbd_is_never_reported_as_protected_again() {
+        world.settle();
+        restartOn(Use.OWN);
+        restartOn(Use.FRONTEND);
+        assertThat(world.status.phase()).isEqualTo("Failed");
+        assertThat(world.status.message()).contains("no longer valid", "Do not fail it over");
+        world.deleting = true;
+        world.pass(A_WHILE);
+        assertThat(world.gone).isTrue();
+    }
+
+    private void restartOn(Use disks) {
+        world.use = disks;
+        world.guest = false;
+        world.pass(A_WHILE);
+    }
+}
