@@ -1,5 +1,6 @@
 package io.siterecovery.sandbox.players;
 
+import io.siterecovery.sandbox.players.DrbdHosts.Output;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -28,17 +29,31 @@ import org.slf4j.LoggerFactory;
  * arguments…}. The response begins with {@code stream} (raw text follows) or {@code once} (lines
  * {@code 1 text} and {@code 2 text} for stdout and stderr, then {@code rc n}).
  */
-final class ControlServer implements AutoCloseable {
+public final class ControlServer implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(ControlServer.class);
 
-    private final DrbdWorld world;
+    /** Runs {@code drbdsetup events2}, the only command that does not answer at once. */
+    public interface Streams {
+
+        /** Writes {@code stream} and the events to {@code out}, or returns an answer instead. */
+        Optional<Output> events2(
+                String node, List<String> arguments, BufferedReader in, BufferedWriter out)
+                throws IOException, InterruptedException;
+
+        /** What drbdsetup says when a stream of the node has ended. */
+        Output end(String node);
+    }
+
+    private final DrbdHosts hosts;
+    private final Streams streams;
     private final String secret = UUID.randomUUID().toString();
     private final ServerSocket server;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
 
-    ControlServer(DrbdWorld world) throws IOException {
-        this.world = world;
+    public ControlServer(DrbdHosts hosts, Streams streams) throws IOException {
+        this.hosts = hosts;
+        this.streams = streams;
         this.server = new ServerSocket(0, 200, InetAddress.getLoopbackAddress());
         Thread.ofVirtual().name("drbd-control").start(this::accept);
     }
@@ -50,10 +65,10 @@ final class ControlServer implements AutoCloseable {
     }
 
     /**
-     * Writes the drbdsetup, drbdadm and linstor of a node. Only this user may read them, because
-     * they contain the secret.
+     * Writes the DRBD tools and linstor of a node. Only this user may read them, because they
+     * contain the secret.
      */
-    Path install(String node, Path dir) {
+    public Path install(String node, Path dir) {
         try (InputStream script =
                 ControlServer.class.getResourceAsStream("/players/drbdsetup.sh")) {
             if (script == null) {
@@ -65,7 +80,7 @@ final class ControlServer implements AutoCloseable {
                             .replace("@SECRET@", secret)
                             .replace("@NODE@", node);
             Path home = Files.createDirectories(dir.resolve(node)).toAbsolutePath();
-            for (String program : List.of("drbdsetup", "drbdadm", "linstor")) {
+            for (String program : List.of("drbdsetup", "drbdadm", "drbdmeta", "linstor")) {
                 // A stand-in of the same node may be starting from the old file now.
                 Path fresh = Files.createTempFile(home, program, ".new");
                 Files.writeString(fresh, text);
@@ -114,9 +129,15 @@ final class ControlServer implements AutoCloseable {
             List<String> arguments = words.subList(5, words.size());
             boolean events = !arguments.isEmpty() && arguments.getFirst().equals("events2");
             if (words.get(4).equals("drbdsetup") && events) {
-                events2(node, arguments.subList(1, arguments.size()), in, out);
+                Optional<Output> answer =
+                        streams.events2(node, arguments.subList(1, arguments.size()), in, out);
+                if (answer.isPresent()) {
+                    once(answer.get(), out);
+                }
+            } else if (words.get(4).equals("how-it-ended")) {
+                once(streams.end(node), out);
             } else {
-                once(DrbdCommand.run(world, node, words.get(4), arguments), out);
+                once(hosts.run(node, words.subList(4, words.size())), out);
             }
         } catch (IOException e) {
             log.atDebug().setCause(e).log("drbdsetup disconnected");
@@ -127,57 +148,7 @@ final class ControlServer implements AutoCloseable {
         }
     }
 
-    private void events2(String node, List<String> arguments, BufferedReader in, BufferedWriter out)
-            throws IOException, InterruptedException {
-        Optional<Events2Options> options = Events2Options.parse(arguments);
-        if (options.isEmpty()) {
-            once(DrbdCommand.usage(arguments), out);
-            return;
-        }
-        Optional<EventStream> stream = world.admin().stream(node, options.get());
-        if (stream.isEmpty()) {
-            once(DrbdCommand.absent(world, node), out);
-            return;
-        }
-        out.write("stream\n");
-        out.flush();
-        EventStream lines = stream.get();
-        Thread reader =
-                Thread.ofVirtual()
-                        .name("drbdsetup-stdin")
-                        .start(() -> readCommands(node, lines, options.get(), in));
-        try {
-            for (List<String> next = lines.nextLines(); !next.isEmpty(); next = lines.nextLines()) {
-                for (String line : next) {
-                    out.write(line);
-                    out.write('\n');
-                }
-                out.flush();
-            }
-        } finally {
-            world.admin().unsubscribe(node, lines);
-            reader.interrupt();
-        }
-    }
-
-    /** {@code n} asks for changes, a newline is nothing, anything else (or the end) ends it. */
-    private void readCommands(
-            String node, EventStream stream, Events2Options options, BufferedReader in) {
-        try {
-            for (int c = in.read(); c >= 0; c = in.read()) {
-                if (c == 'n' && options.poll()) {
-                    world.admin().poll(node, stream, options);
-                } else if (c != '\n') {
-                    break;
-                }
-            }
-        } catch (IOException e) {
-            log.atDebug().setCause(e).log("drbdsetup disconnected");
-        }
-        stream.end();
-    }
-
-    private static void once(DrbdCommand.Output output, BufferedWriter out) throws IOException {
+    private static void once(Output output, BufferedWriter out) throws IOException {
         out.write("once\n");
         for (String line : output.stdout()) {
             out.write("1 " + line + "\n");

@@ -26,7 +26,7 @@ public final class DrbdWorld implements DrbdHosts {
     private volatile boolean shareable = true;
 
     private DrbdWorld() throws IOException {
-        control = new ControlServer(this);
+        control = new ControlServer(this, new SimulatedStreams(this));
     }
 
     /** Opens the control socket on loopback that the stand-ins of drbdsetup connect to. */

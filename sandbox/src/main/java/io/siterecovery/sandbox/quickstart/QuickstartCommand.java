@@ -7,9 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -127,66 +125,19 @@ public final class QuickstartCommand implements Callable<Integer> {
         DrbdBehavior drbd =
                 DrbdBehavior.RECORDED.withPeerTimeout(
                         seconds("--drbd-timeout-seconds", drbdTimeoutSeconds));
-        ProgressPrinter progress = new ProgressPrinter(System.out);
-        CleanupStack cleanup = new CleanupStack();
-        Thread atEnd = new Thread(cleanup::close, "stop");
-        Runtime.getRuntime().addShutdownHook(atEnd);
-        try {
-            boolean completed = run(options, tenants, drbd, progress, cleanup);
-            if (!options.exit()) {
-                progress.line("Ctrl-C stops everything.");
-                new CountDownLatch(1).await();
-            }
-            return completed ? 0 : 1;
-        } catch (QuickstartFailure e) {
-            if (!cleanup.isClosed()) {
-                System.err.println("quickstart: " + e.getMessage());
-            }
-            return 1;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return 1;
-        } finally {
-            cleanup.close();
-        }
-    }
-
-    private boolean run(
-            QuickstartOptions options,
-            TenantLayout tenants,
-            DrbdBehavior drbd,
-            ProgressPrinter progress,
-            CleanupStack cleanup) {
-        StateFolder state = cleanup.hold(StateFolder.take(options.state()));
-        // The setting is read when the first logger is created, so nothing may log before.
-        System.setProperty("site-recovery.log", state.resolve("sandbox.log").toString());
-        try {
-            World world =
-                    World.start(
-                            options,
-                            Replicas.DEFAULT,
-                            tenants.withAgentActions(),
-                            state,
-                            cleanup,
-                            progress,
-                            home());
-            world.drbd().behave(drbd);
-            WebPage page = world.processes().startWebPage();
-            if (storage.equals(OPERATOR)) {
-                return new ProtectionDemonstration(world, page, options, state, cleanup, progress)
-                        .run();
-            }
-            return new Demonstration(world, page, options, state, cleanup, progress).run();
-        } catch (QuickstartFailure e) {
-            throw e;
-        } catch (RuntimeException e) {
-            LoggerFactory.getLogger(QuickstartCommand.class)
-                    .atError()
-                    .setCause(e)
-                    .log("quickstart failed");
-            throw new QuickstartFailure(
-                    "%s (see %s for details)".formatted(e, state.resolve("sandbox.log")), e);
-        }
+        return new Session("quickstart", options, tenants)
+                .run(
+                        (world, state, cleanup, progress) -> {
+                            world.drbd().behave(drbd);
+                            WebPage page = world.processes().startWebPage();
+                            return storage.equals(OPERATOR)
+                                    ? new ProtectionDemonstration(
+                                                    world, page, options, state, cleanup, progress)
+                                            .run()
+                                    : new Demonstration(
+                                                    world, page, options, state, cleanup, progress)
+                                            .run();
+                        });
     }
 
     private TenantLayout tenants(QuickstartOptions options) {
@@ -243,10 +194,5 @@ public final class QuickstartCommand implements Callable<Integer> {
         if (!holds && spec != null) {
             throw new CommandLine.ParameterException(spec.commandLine(), message);
         }
-    }
-
-    /** The project's folder, from {@code bin/sandbox}. */
-    private static Path home() {
-        return Path.of(System.getProperty("site-recovery.home", "")).toAbsolutePath();
     }
 }
