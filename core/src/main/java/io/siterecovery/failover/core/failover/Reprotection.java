@@ -147,10 +147,11 @@ public final class Reprotection {
                 .filter(peer -> !peer.connection().is(CONNECTED))
                 .filter(
                         peer ->
-                                all.stream()
-                                        .filter(r -> r.state().resource().equals(resource))
-                                        .filter(r -> r.isCurrentAt(now, Freshness.REPORT))
-                                        .anyMatch(r -> r.node().equals(peer.name())))
+                                SplitBrainRepair.isDroppedTieBreaker(peer)
+                                        || all.stream()
+                                                .filter(r -> r.state().resource().equals(resource))
+                                                .filter(r -> r.isCurrentAt(now, Freshness.REPORT))
+                                                .anyMatch(r -> r.node().equals(peer.name())))
                 .map(
                         peer ->
                                 new ReplicaIssue.NotConnected(

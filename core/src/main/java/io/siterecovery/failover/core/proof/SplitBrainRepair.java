@@ -110,7 +110,26 @@ public final class SplitBrainRepair {
                     }
                 }
             }
+            if (!losers.contains(replica)) {
+                replica.state().peers().stream()
+                        .filter(SplitBrainRepair::isDroppedTieBreaker)
+                        .filter(
+                                peer ->
+                                        replicas.stream()
+                                                .noneMatch(r -> r.node().equals(peer.name())))
+                        .forEach(peer -> connects.add(DrbdCommand.connect(replica, peer)));
+            }
         }
+    }
+
+    /**
+     * A former Primary also drops a tie-breaker that sees the new one. At a third site it has no
+     * agent, but it has no data that could have diverged either.
+     */
+    public static boolean isDroppedTieBreaker(Peer peer) {
+        return peer.connection().is(STAND_ALONE)
+                && !peer.volumes().isEmpty()
+                && peer.volumes().stream().allMatch(v -> Boolean.TRUE.equals(v.client()));
     }
 
     /**

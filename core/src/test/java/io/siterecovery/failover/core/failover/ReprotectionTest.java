@@ -89,6 +89,25 @@ class ReprotectionTest {
     }
 
     @Test
+    void a_tie_breaker_without_an_agent_is_reconnected_after_the_discard() {
+        loser.to("n3").down(STAND_ALONE).client = true;
+        assertThat(commands()).noneMatch(command -> command.text().endsWith(":n3"));
+
+        loser = new SampleReplica(SOURCE, "n1", "n2");
+        winner = new SampleReplica(TARGET, "n2", "n1");
+        loser.to("n3").down(STAND_ALONE).client = true;
+        loser.to("n4").down(STAND_ALONE);
+        assertThat(judge(PENDING)).isEqualTo(PENDING);
+        assertThat(commands())
+                .as("n4 has a disk, of which nothing is known")
+                .extracting(DrbdCommand::text)
+                .containsExactly("on n1: drbdadm connect pvc-1:n3");
+
+        loser.to("n3").connection = CONNECTING;
+        assertThat(judge(PENDING)).isInstanceOf(Completed.class);
+    }
+
+    @Test
     void nothing_is_discarded_without_an_approval() {
         approved = List.of();
         assertRefused(PENDING, "ApprovalNeeded");
