@@ -1,5 +1,7 @@
 package io.siterecovery.pgctl.cluster;
 
+import java.util.logging.Logger;
+import java.util.logging.Level;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.okhttp.OkHttpClientFactory;
@@ -24,11 +26,18 @@ final class Transport {
     /** The connect timeout. A powered-off host does not refuse connections, so one is needed. */
     private static final Duration CONNECT = Duration.ofSeconds(5);
 
+    /**
+     * OkHttp takes a watch that was closed during a read for a leak, and would say so on the
+     * terminal. The field keeps the logger, and with it the level, from being collected.
+     */
+    private static final Logger OKHTTP_LOG = Logger.getLogger(OkHttpClient.class.getName());
+
     private final Config config;
     private final OkHttpClient shared;
 
     Transport(Config config, Proxy proxy) {
-        this.config = config;
+        OKHTTP_LOG.setLevel(Level.OFF);
+this.config = config;
         config.setUserAgent("pgctl");
         config.setRequestRetryBackoffLimit(0);
         OkHttpClient.Builder client =

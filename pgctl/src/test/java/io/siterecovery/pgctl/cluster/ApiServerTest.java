@@ -1,5 +1,8 @@
 package io.siterecovery.pgctl.cluster;
 
+import okhttp3.OkHttpClient;
+import java.util.logging.Logger;
+import java.util.logging.Level;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -62,6 +65,11 @@ class ApiServerTest {
                 });
         JsonNode order = JsonNodeFactory.instance.objectNode();
         assertThat(api.create("/failovers", order).path("made").asBoolean()).isTrue();
+    }
+
+    @Test
+    void warnings_of_the_http_library_do_not_reach_the_terminal() {
+        assertThat(Logger.getLogger(OkHttpClient.class.getName()).isLoggable(Level.WARNING)).isFalse();
     }
 
     @Test
