@@ -1,7 +1,5 @@
 package io.siterecovery.pgctl.cluster;
 
-import java.util.logging.Logger;
-import java.util.logging.Level;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.okhttp.OkHttpClientFactory;
@@ -11,6 +9,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import okhttp3.ConnectionPool;
 import okhttp3.ConnectionSpec;
 import okhttp3.Dispatcher;
@@ -37,7 +37,7 @@ final class Transport {
 
     Transport(Config config, Proxy proxy) {
         OKHTTP_LOG.setLevel(Level.OFF);
-this.config = config;
+        this.config = config;
         config.setUserAgent("pgctl");
         config.setRequestRetryBackoffLimit(0);
         OkHttpClient.Builder client =

@@ -1,8 +1,5 @@
 package io.siterecovery.pgctl.cluster;
 
-import okhttp3.OkHttpClient;
-import java.util.logging.Logger;
-import java.util.logging.Level;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,6 +21,9 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import okhttp3.OkHttpClient;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -69,7 +69,8 @@ class ApiServerTest {
 
     @Test
     void warnings_of_the_http_library_do_not_reach_the_terminal() {
-        assertThat(Logger.getLogger(OkHttpClient.class.getName()).isLoggable(Level.WARNING)).isFalse();
+        assertThat(Logger.getLogger(OkHttpClient.class.getName()).isLoggable(Level.WARNING))
+                .isFalse();
     }
 
     @Test

@@ -335,6 +335,7 @@ public final class Lab implements DrbdHosts {
         return writers;
     }
 
+    @Override
     public long acknowledgedBytes(String node, String resource) {
         return writers.acknowledgedBytes(node, resource);
     }

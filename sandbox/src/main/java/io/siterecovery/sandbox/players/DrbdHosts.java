@@ -137,6 +137,9 @@ public interface DrbdHosts extends AutoCloseable {
     /** The writes of the guests at both sites. */
     WriteLog writes();
 
+    /** All writes that were acknowledged to guests on a node. */
+    long acknowledgedBytes(String node, String resource);
+
     /** Acknowledged writes that a guest did not find on the disk, or that a resync overwrote. */
     long lostBytes(String resource);
 

@@ -92,6 +92,16 @@ public final class DrbdResources {
         }
     }
 
+    long acknowledgedBytes(String node, String resource) {
+        synchronized (kernels) {
+            kernels.accountWrites();
+            return Optional.ofNullable(kernels.resources.get(resource))
+                    .flatMap(found -> found.on(node))
+                    .map(replica -> replica.acknowledgedKib * 1024)
+                    .orElse(0L);
+        }
+    }
+
     /** Whether a node has ever become Primary only because of {@code --force}. */
     public boolean wasForced(String resource) {
         synchronized (kernels) {

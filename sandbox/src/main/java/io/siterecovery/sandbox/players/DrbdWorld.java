@@ -276,6 +276,11 @@ public final class DrbdWorld implements DrbdHosts {
         return resources.lostBytes(resource);
     }
 
+    @Override
+    public long acknowledgedBytes(String node, String resource) {
+        return resources.acknowledgedBytes(node, resource);
+    }
+
     /** All nodes. */
     List<String> nodes() {
         synchronized (kernels) {

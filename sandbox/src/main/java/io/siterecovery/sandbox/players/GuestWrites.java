@@ -44,6 +44,7 @@ final class GuestWrites {
 
     private void write(Replica writer, int volume, long kib) {
         acknowledgedKib += kib;
+        writer.acknowledgedKib += kib;
         writer.store(volume, kib);
         for (PeerLink link : writer.links) {
             if (!link.peer.diskful) {

@@ -37,6 +37,9 @@ final class Replica {
     /** A diskless node that was added to run the VM. */
     boolean client;
 
+    /** What guests on this node were told is written. */
+    long acknowledgedKib;
+
     boolean primary;
 
     /** Such a Primary stays Primary when its devices are closed. */

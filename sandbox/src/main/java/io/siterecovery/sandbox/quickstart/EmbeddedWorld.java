@@ -284,6 +284,13 @@ public final class EmbeddedWorld implements AutoCloseable {
         world.hardware().powerOn(role(cluster));
     }
 
+    /**
+     * @param virtApiStart how long writes to VMs fail after the API server is back
+     */
+    public void powerOn(String cluster, Duration virtApiStart) {
+        world.hardware().powerOn(role(cluster), virtApiStart);
+    }
+
     /** Takes virt-api down for a time, so that writes to VMs fail. Zero ends an outage. */
     public void interruptVirtApi(String cluster, Duration outage) {
         world.hardware().interruptVirtApi(role(cluster), outage);

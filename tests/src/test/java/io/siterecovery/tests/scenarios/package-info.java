@@ -1,0 +1,4 @@
+@NullMarked
+package io.siterecovery.tests.scenarios;
+
+import org.jspecify.annotations.NullMarked;
