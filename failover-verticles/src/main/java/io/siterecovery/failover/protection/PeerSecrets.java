@@ -6,9 +6,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
-import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.siterecovery.failover.adapter.ResponseFacts;
-import io.siterecovery.failover.core.protection.ProtectionObservation.Volume;
 import io.siterecovery.failover.core.protection.VolumeSpecs;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.model.ResourceKind;
@@ -48,31 +46,32 @@ final class PeerSecrets {
      *
      * @return why the two clusters cannot have the same secret
      */
-    Optional<String> share(Request request, Volume volume) {
+    Optional<String> share(Request request, String volume) {
         String namespace = request.spec().vmNamespace();
         String name = VolumeSpecs.secretName(volume);
         Optional<String> shared = Optional.empty();
         Map<String, String> missing = new LinkedHashMap<>();
         try {
             for (String cluster : List.of(ports.tenant().primary(), ports.tenant().dr())) {
-                String owner =
-                        observer.fact(cluster, request, volume.disk().volume())
-                                .orElseThrow()
-                                .meta()
-                                .uid();
+                Optional<String> owner =
+                        observer.fact(cluster, request, volume).map(fact -> fact.meta().uid());
+                if (owner.isEmpty()) {
+                    return Optional.of(
+                            "DRBDVolume %s was deleted on %s".formatted(volume, cluster));
+                }
                 Optional<JsonNode> found =
                         await(ports.cluster(cluster).get(ResourceKind.SECRET, namespace, name))
                                 .map(KubernetesJson::tree);
                 if (found.isEmpty()) {
-                    missing.put(cluster, owner);
+                    missing.put(cluster, owner.get());
                     continue;
                 }
                 String value = found.get().path("data").path(SECRET_KEY).asText();
-                if (!owner.equals(found.get().at("/metadata/ownerReferences/0/uid").asText())
+                if (!owner.get().equals(found.get().at("/metadata/ownerReferences/0/uid").asText())
                         || !shared.orElse(value).equals(value)) {
                     return Optional.of(
                             "the replicas cannot connect, because Secret %s on %s was not created for DRBDVolume %s; delete or rename that Secret"
-                                    .formatted(name, cluster, volume.disk().volume()));
+                                    .formatted(name, cluster, volume));
                 }
                 shared = Optional.of(value);
             }
@@ -112,7 +111,7 @@ final class PeerSecrets {
     }
 
     private static GenericKubernetesResource secret(
-            String namespace, Volume volume, String owner, String value) {
+            String namespace, String volume, String owner, String value) {
         GenericKubernetesResource secret =
                 ResponseFacts.object(
                         ResourceKind.SECRET,
@@ -120,15 +119,7 @@ final class PeerSecrets {
                         VolumeSpecs.secretName(volume),
                         Map.of(),
                         Map.of("immutable", true, "data", Map.of(SECRET_KEY, value)));
-        secret.getMetadata()
-                .setOwnerReferences(
-                        List.of(
-                                new OwnerReferenceBuilder()
-                                        .withApiVersion(ResourceKind.DRBD_VOLUME.apiVersion())
-                                        .withKind(ResourceKind.DRBD_VOLUME.kind())
-                                        .withName(volume.disk().volume())
-                                        .withUid(owner)
-                                        .build()));
+        VolumeObjects.own(secret, ResourceKind.DRBD_VOLUME, volume, owner);
         return secret;
     }
 }

@@ -38,7 +38,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Builds the observation of a request's VM and its DRBDVolumes. */
@@ -168,6 +167,7 @@ final class ProtectionObserver {
                 vm.get().halted(),
                 !vm.get().halted(),
                 bypassesDrbd(request, use, volumes),
+                false,
                 Optional.ofNullable(vm.get().problem()),
                 elsewhere(request));
     }
@@ -199,7 +199,7 @@ final class ProtectionObserver {
                 .isPresent();
     }
 
-    /** The request's unreachable cluster, or its own cluster if both are reachable again. */
+    /** The request's unreachable cluster, or both while the view does not know which it is. */
     String unreachableCluster(Request request) {
         return Stream.of(here(request), there(request))
                 .filter(
@@ -208,7 +208,7 @@ final class ProtectionObserver {
                                         .filter(ReachabilityFact::reachable)
                                         .isEmpty())
                 .findFirst()
-                .orElse(here(request));
+                .orElse(here(request) + " or " + there(request));
     }
 
     private Optional<VirtualMachineFact> fact(String cluster, Request request) {
@@ -258,40 +258,48 @@ final class ProtectionObserver {
                 vm.fact().halted(),
                 vm.shouldRun(),
                 bypassesDrbd(request, use, volumes),
+                keepsFrontends(request, use, volumes),
                 fact(here(request), request).map(VirtualMachineFact::problem),
                 elsewhere(request));
     }
 
-    /**
-     * Whether the guest uses a PVC underneath DRBD. The VM's spec only says what the next guest
-     * will use, so the VMI is read when that spec has been changed back.
-     */
     private boolean bypassesDrbd(Request request, Use use, List<Volume> volumes) {
-        Set<String> backing =
-                volumes.stream()
-                        .flatMap(v -> v.here().spec().map(DrbdVolumeSpec::backingPVC).stream())
-                        .collect(Collectors.toSet());
-        if (use == Use.FRONTEND
-                || backing.isEmpty()
-                || request.deleting()
-                || request.step().equals("Bypassed")
-                || elsewhere(request).isPresent()) {
+        return use != Use.FRONTEND
+                && !request.deleting()
+                && !request.step().equals("Bypassed")
+                && elsewhere(request).isEmpty()
+                && guestUses(
+                        request,
+                        all(volumes, v -> v.here().spec().map(DrbdVolumeSpec::backingPVC)));
+    }
+
+    private boolean keepsFrontends(Request request, Use use, List<Volume> volumes) {
+        return use == Use.OWN
+                && request.deleting()
+                && volumes.stream().allMatch(Volume::isInPlace)
+                && guestUses(request, all(volumes, ProtectionObserver::frontend));
+    }
+
+    /** Reads the VMI, because the VM's spec only says what the next guest will use. */
+    private boolean guestUses(Request request, List<String> anyOf) {
+        if (anyOf.isEmpty()) {
             return false;
         }
-        Predicate<JsonNode> usesBacking =
+        Predicate<JsonNode> usesOne =
                 vmi ->
                         vmi.at("/metadata/name").asText().equals(request.spec().vmName())
+                                && !RunningVms.isFinal(vmi)
                                 && vmi.at("/spec/volumes")
                                         .valueStream()
                                         .map(DefinitionCopy::claimOf)
-                                        .anyMatch(backing::contains);
+                                        .anyMatch(anyOf::contains);
         return !await(
                         ports.cluster(here(request))
                                 .find(
                                         ResourceKind.VIRTUAL_MACHINE_INSTANCE,
                                         request.spec().vmNamespace(),
                                         null,
-                                        usesBacking))
+                                        usesOne))
                 .isEmpty();
     }
 

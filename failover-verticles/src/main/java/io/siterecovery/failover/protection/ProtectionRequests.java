@@ -92,6 +92,7 @@ public final class ProtectionRequests implements Capability {
                         "replication policies",
                         () -> {
                             reports.report(runtime.now());
+                            new OrphanedVolumes(ports, view, requests, volumes).delete();
                             return Optional.empty();
                         });
     }
@@ -229,8 +230,13 @@ public final class ProtectionRequests implements Capability {
                         machine,
                         disks,
                         pace.timeLeft(name, CopyProgress.of(disks), now));
-        return execute(
-                request, answer, vm, observed, ProtectionPolicy.next(request.status(), observed));
+        ProtectionStep step = ProtectionPolicy.next(request.status(), observed);
+        // A write at a site cannot be guarded by the request's version, and the view may lag.
+        boolean acts =
+                !(step instanceof ProtectionStep.Enter || step instanceof ProtectionStep.Wait);
+        return acts && !requests.isCurrent(request)
+                ? Optional.of(now.plusSeconds(1))
+                : execute(request, answer, vm, observed, step);
     }
 
     /**

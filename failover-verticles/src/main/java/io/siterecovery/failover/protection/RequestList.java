@@ -54,4 +54,17 @@ record RequestList(Ports ports, TenantView view) {
             return Optional.empty();
         }
     }
+
+    /** Whether the API server still has the request as the view shows it. */
+    boolean isCurrent(Request request) {
+        return await(
+                        ports.quorum()
+                                .get(
+                                        ResourceKind.PROTECTION_REQUEST,
+                                        ports.tenant().namespace(),
+                                        request.name()))
+                .map(stored -> stored.getMetadata().getResourceVersion())
+                .filter(request.fact().meta().resourceVersion()::equals)
+                .isPresent();
+    }
 }

@@ -123,6 +123,7 @@ final class VolumeMirror {
         GenericKubernetesResource copy =
                 VolumeObjects.volume(namespace(), name, request, original.spec());
         copy.getMetadata().getAnnotations().put(ApiGroups.COPY_OF, original.meta().uid());
+        VolumeObjects.own(copy, ResourceKind.PROTECTION_REQUEST, request.name(), request.uid());
         return updateView(name, ports.quorum().create(ResourceKind.DRBD_VOLUME, copy));
     }
 

@@ -59,6 +59,9 @@ final class VolumeWrites {
             if (refusal.isPresent()) {
                 return refusal;
             }
+            // A Secret reaches a running pod only after a minute or two, so it is written early.
+            // If that is refused, pairing reports it: operators that copy need no Secret.
+            var _ = secrets.share(request, disk.volume());
         }
         return Optional.empty();
     }
@@ -133,7 +136,7 @@ final class VolumeWrites {
         for (Volume volume : volumes) {
             boolean hasEndpoint = volume.replicas().anyMatch(r -> r.status().endpoint() != null);
             Optional<String> refusal =
-                    hasEndpoint ? secrets.share(request, volume) : Optional.empty();
+                    hasEndpoint ? secrets.share(request, volume.disk().volume()) : Optional.empty();
             if (refusal.isPresent()) {
                 return refusal;
             }
@@ -192,20 +195,17 @@ final class VolumeWrites {
     }
 
     void delete(Request request) {
+        String namespace = request.spec().vmNamespace();
         for (String cluster : List.of(observer.here(request), observer.there(request))) {
             for (Disk disk : ProtectionObserver.disks(request)) {
                 observer.fact(cluster, request, disk.volume())
                         .filter(fact -> !fact.meta().deleting())
-                        .ifPresent(
-                                fact ->
-                                        unlessUnreachable(
-                                                () -> delete(cluster, request, disk, fact)));
+                        .ifPresent(fact -> delete(cluster, namespace, disk.volume(), fact));
             }
         }
     }
 
-    private void delete(String cluster, Request request, Disk disk, CustomResourceFact fact) {
-        String namespace = request.spec().vmNamespace();
+    void delete(String cluster, String namespace, String name, CustomResourceFact fact) {
         try {
             await(
                     new Deletions(ports)
@@ -213,14 +213,15 @@ final class VolumeWrites {
                                     ports.cluster(cluster),
                                     ResourceKind.DRBD_VOLUME,
                                     namespace,
-                                    disk.volume(),
+                                    name,
                                     fact.meta().uid(),
                                     DeletionReason.PROTECTION_REMOVED));
         } catch (KubernetesFailure failure) {
-            if (failure.reason() != Reason.NOT_FOUND) {
+            if (failure.reason() == Reason.NOT_FOUND) {
+                view.notFound(VolumeObjects.key(cluster, namespace, name), fact);
+            } else if (failure.reason() != Reason.UNREACHABLE) {
                 throw failure;
             }
-            view.notFound(VolumeObjects.key(cluster, namespace, disk.volume()), fact);
         }
     }
 

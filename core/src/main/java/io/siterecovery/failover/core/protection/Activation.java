@@ -204,7 +204,7 @@ final class Activation {
                     observed);
         }
         if (observed.isInPlace()) {
-            return InitialSync.begin(status, observed);
+            return connecting(status, observed);
         }
         return observed.all(Replica::isReplicating)
                 ? InitialSync.confirm(status, observed)
@@ -212,6 +212,28 @@ final class Activation {
                         status,
                         "the VM is running; its last writes are being synced to the other cluster",
                         observed);
+    }
+
+    /**
+     * The sync begins, and with it the wait for a connection, when both replicas try to connect.
+     */
+    private static ProtectionStep connecting(
+            ProtectionRequestStatus status, ProtectionObservation observed) {
+        Optional<Replica> idle =
+                observed.replicas()
+                        .filter(
+                                replica ->
+                                        !replica.settled() || replica.status().connection() == null)
+                        .findFirst();
+        if (idle.isEmpty() || observed.operatorFault().isPresent()) {
+            return InitialSync.begin(status, observed);
+        }
+        String waiting =
+                isOver(status, MAX_STOP, observed)
+                        ? "the DRBD Operator on %s has not begun to connect its replicas; check that it is running%s"
+                                .formatted(idle.get().cluster(), operatorMessage(observed))
+                        : "the VM has its replicated disks; connecting the replicas";
+        return report(status, Reports.absent(status, observed).orElse(waiting), observed);
     }
 
     private static String tainted(ProtectionRequestStatus status, ProtectionObservation observed) {

@@ -74,6 +74,7 @@ public record ProtectionObservation(
          * @param halted the spec keeps the VM off
          * @param meantToRun the VM is on, or was on until a protection stopped it
          * @param bypassesDrbd its guest uses a backing PVC directly
+         * @param keepsFrontends its guest still uses frontend PVCs that the spec no longer names
          * @param problem KubeVirt's reason why the VM does not start
          * @param elsewhere the other cluster, if the VM runs there and not here
          */
@@ -85,6 +86,7 @@ public record ProtectionObservation(
                 boolean halted,
                 boolean meantToRun,
                 boolean bypassesDrbd,
+                boolean keepsFrontends,
                 Optional<String> problem,
                 Optional<String> elsewhere)
                 implements Machine {}

@@ -58,6 +58,7 @@ final class Unprotection {
                     new Enter(status.at(vm.elsewhere().get()));
             case Machine.Seen vm when isChangedBack(status, vm, observed) ->
                     report(status, Reports.changedBack(status, observed), observed);
+            case Machine.Seen vm when vm.keepsFrontends() -> release(status, vm, observed);
             case Machine.Seen vm ->
                     switch (vm.use()) {
                         case OWN, MIXED -> backOnOwn(status, vm, observed);
@@ -83,6 +84,12 @@ final class Unprotection {
             ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation observed) {
         if (REMOVING.equals(status.step())) {
             return remove(status, observed);
+        }
+        if (STOPPING.equals(status.step())) {
+            // A halt may still be on its way, and would leave the VM off. Another one voids it.
+            return vm.halted() || isOver(status, MAX_STOP, observed)
+                    ? enter(status, RETURNING, "starting the VM on unreplicated disks", observed)
+                    : new StopVm();
         }
         if (observed.volumes().stream().anyMatch(volume -> volume.here().isCutOver())) {
             return new SetCutover(false);

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 public final class VolumeSpecs {
 
     /** The Secret with which the replicas of a disk authenticate each other, on both clusters. */
-    public static String secretName(Volume volume) {
-        return volume.disk().volume() + "-drbd-peer";
+    public static String secretName(String volume) {
+        return volume + "-drbd-peer";
     }
 
     public static DrbdVolumeSpec cutOver(DrbdVolumeSpec spec, boolean open) {
@@ -63,7 +63,7 @@ public final class VolumeSpecs {
                                         other.cluster(),
                                         endpoint,
                                         other.status().nodeName(),
-                                        secretName(volume)));
+                                        secretName(volume.disk().volume())));
     }
 
     private static DrbdVolumeSpec with(DrbdVolumeSpec spec, @Nullable Peer peer, boolean cutover) {

@@ -48,6 +48,10 @@ class InPlaceProtectionTest {
     @Test
     void replicas_that_need_some_attempts_to_connect_raise_no_alarm() {
         world.connected = false;
+        world.hasSecret = false;
+        world.until("StartingVM");
+        assertThat(world.pass(Duration.ofMinutes(2))).noneMatch(text -> text.contains("check"));
+        world.hasSecret = true;
         world.until("Syncing");
         assertThat(world.pass(Duration.ofSeconds(45)))
                 .containsExactly("DRBD initial sync in progress for 1 volume");
@@ -123,6 +127,17 @@ class InPlaceProtectionTest {
         world.deleting = true;
         world.pass(A_WHILE);
         assertThat(world.gone).isTrue();
+    }
+
+    @Test
+    void a_vm_with_a_reverted_spec_is_restarted_to_remove_drbd() {
+        world.settle();
+        world.use = Use.OWN;
+        world.deleting = true;
+        world.pass(A_WHILE);
+        assertThat(world.gone).isTrue();
+        assertThat(world.guest).isTrue();
+        assertThat(world.guestUses).isEqualTo(Use.OWN);
     }
 
     private void restartOn(Use disks) {

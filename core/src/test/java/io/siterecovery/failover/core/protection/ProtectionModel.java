@@ -60,6 +60,10 @@ final class ProtectionModel {
     int roundsToSync = 3;
 
     @Nullable String faultThere;
+
+    /** Whether the operator has been given the Secret, without which it does not try to connect. */
+    boolean hasSecret = true;
+
     final Map<Use, Long> content = new EnumMap<>(Map.of(Use.OWN, 0L, Use.BACKING, -1L));
 
     private int statusVersion;
@@ -114,6 +118,7 @@ final class ProtectionModel {
                         halted,
                         meantToRun(),
                         inPlace && guest && guestUses == Use.OWN && use == Use.OWN,
+                        inPlace && guest && guestUses == Use.FRONTEND && use == Use.OWN,
                         Optional.empty(),
                         elsewhere),
                 List.of(volume()),
@@ -262,6 +267,7 @@ final class ProtectionModel {
         open = inUse || here.isCutOver();
         boolean linked =
                 connected
+                        && hasSecret
                         && open
                         && there.isCutOver()
                         && here.peer() != null
@@ -293,7 +299,7 @@ final class ProtectionModel {
                 "worker-1",
                 "Primary",
                 disk,
-                linked ? "Connected" : "Connecting",
+                linked ? "Connected" : hasSecret ? "Connecting" : null,
                 0L,
                 endpoint);
     }

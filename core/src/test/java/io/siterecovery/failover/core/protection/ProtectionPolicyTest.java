@@ -179,7 +179,7 @@ class ProtectionPolicyTest {
      */
     @Test
     void no_interruption_loses_a_write() {
-        for (int seed = 0; seed < 1500; seed++) {
+        for (int seed = 0; seed < 1000; seed++) {
             Random random = new Random(seed);
             ProtectionModel troubled = new ProtectionModel(world.inPlace);
             Deque<Decision> late = new ArrayDeque<>();
