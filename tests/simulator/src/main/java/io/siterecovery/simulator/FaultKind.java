@@ -99,7 +99,12 @@ public enum FaultKind {
      */
     REQUESTS,
     /** Users edit VMs at both sites, clone objects with their annotations, and clean up. */
-    CHANGES;
+    CHANGES,
+    /**
+     * A VM is protected and unprotected while the DRBD Operator fails and users interfere. Runs a
+     * separate kind of schedule: {@link ProtectionSchedule}.
+     */
+    PROTECTIONS;
 
     private static final String NONE = "none";
     private static final String MIXED = "mixed";
@@ -159,6 +164,13 @@ public enum FaultKind {
         return faults;
     }
 
+    /** All faults for schedules with a ProtectionRequest. */
+    static Set<FaultKind> ofProtections() {
+        Set<FaultKind> faults = EnumSet.range(CALLS, REPLICATION);
+        faults.add(PROTECTIONS);
+        return faults;
+    }
+
     static Set<FaultKind> all() {
         return EnumSet.range(CALLS, ACTIONS);
     }
@@ -207,6 +219,10 @@ public enum FaultKind {
         }
         if (faults.contains(REQUESTS) && faults.size() > 1) {
             throw new IllegalArgumentException("requests cannot be combined with other faults");
+        }
+        if (faults.contains(PROTECTIONS) && !ofProtections().containsAll(faults)) {
+            throw new IllegalArgumentException(
+                    "with protections, the valid faults are " + write(ofProtections()));
         }
         return faults;
     }

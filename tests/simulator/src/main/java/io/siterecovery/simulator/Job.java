@@ -1,5 +1,7 @@
 package io.siterecovery.simulator;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import io.siterecovery.model.ResourceJson;
 import io.siterecovery.simulator.Interruption.Mode;
 import io.siterecovery.simulator.Interruption.Successor;
 import io.siterecovery.simulator.mutant.Mutants;
@@ -36,6 +38,12 @@ sealed interface Job {
                             Linstor.Fault.valueOf(parts[5]),
                             parts[6],
                             Boolean.parseBoolean(parts[7]));
+            case "protected" ->
+                    new Protected(
+                            Integer.parseInt(parts[1]),
+                            Mode.valueOf(parts[2]),
+                            Successor.valueOf(parts[3]));
+            case "resumed" -> new Resumed(Boolean.parseBoolean(parts[1]), line.split(" ", 3)[2]);
             case "new" ->
                     new Fresh(
                             Integer.parseInt(parts[1]),
@@ -87,6 +95,13 @@ sealed interface Job {
         }
 
         private Outcome run(boolean tell) {
+            if (faults.contains(FaultKind.PROTECTIONS)) {
+                try {
+                    return ProtectionSchedule.seeded(seed, faults, tell);
+                } catch (RuntimeException e) {
+                    return new Outcome(seed, thrown(e).violation(), 0, 0, Map.of(), List.of());
+                }
+            }
             return faults.contains(FaultKind.REQUESTS)
                     ? GuardSchedule.run(seed, Mutants.bugs(mutant), tell)
                     : new Schedule(seed, faults, Mutants.bugs(mutant), tell).run();
@@ -145,6 +160,54 @@ sealed interface Job {
                 return new TestFailoverSchedule(
                                 groups, at, how, who, fault, Mutants.bugs(mutant), traced)
                         .run();
+            } catch (RuntimeException e) {
+                return thrown(e);
+            }
+        }
+    }
+
+    /**
+     * A VM with two disks is protected and unprotected, interrupted once.
+     *
+     * @param at the write to interrupt; 0 for none
+     */
+    record Protected(int at, Mode how, Successor who) implements Job {
+
+        @Override
+        public String written() {
+            return "protected %d %s %s".formatted(at, how, who);
+        }
+
+        @Override
+        public Outcome run() {
+            try {
+                return new ProtectionSchedule(1, 2, true, false).interrupted(at, how, who);
+            } catch (RuntimeException e) {
+                return thrown(e);
+            }
+        }
+    }
+
+    /**
+     * A ProtectionRequest that an earlier release has begun.
+     *
+     * @param inPlace whether the operator puts DRBD underneath the VM's PVCs
+     * @param stored the objects of each cluster, as JSON
+     */
+    record Resumed(boolean inPlace, String stored) implements Job {
+
+        @Override
+        public String written() {
+            return "resumed %s %s".formatted(inPlace, stored);
+        }
+
+        @Override
+        public Outcome run() {
+            try {
+                return new ProtectionSchedule(1, 1, inPlace, false)
+                        .resumed(ResourceJson.mapper().readTree(stored));
+            } catch (JsonProcessingException e) {
+                return thrown(new IllegalArgumentException(e));
             } catch (RuntimeException e) {
                 return thrown(e);
             }

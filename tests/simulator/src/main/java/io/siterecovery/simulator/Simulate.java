@@ -68,7 +68,8 @@ public final class Simulate implements Callable<Integer> {
                 "Must not affect the outcome: tiebreakers, verify.",
                 "Users edit and clone objects: changes.",
                 "Node agents alone, with arbitrary requests: requests.",
-                "Presets: none; mixed (infrastructure, DRBD, permanent site loss, tiebreakers and verify); all (everything except requests and changes)."
+                "A ProtectionRequest, with any of the faults from calls to replication: protections.",
+                "Presets: none; mixed (infrastructure, DRBD, permanent site loss, tiebreakers and verify); all (everything except requests, changes and protections)."
             })
     private @Nullable String faults;
 

@@ -105,7 +105,7 @@ final class TenantProcess {
                                 owners.put(key, volume);
                             }
                         });
-        // The model has no configuration: its VMs refer to nothing. Its disks are LINSTOR's.
+        // The model has no configuration: its VMs refer to nothing.
         List<WatchedKind> kinds =
                 WatchedKind.ofWorkloadCluster().stream()
                         .filter(kind -> !kind.isConfiguration() && isPlayed(kind))
@@ -122,7 +122,8 @@ final class TenantProcess {
 
     private boolean isPlayed(WatchedKind kind) {
         boolean isTest = kind == WatchedKind.of(ResourceKind.TEST_FAILOVER);
-        return !kind.isOfDrbdOperator() && (!isTest || around.world().linstor().isPresent());
+        return (!kind.isOfDrbdOperator() || tenant.usesDrbdOperator())
+                && (!isTest || around.world().linstor().isPresent());
     }
 
     private void follow(String cluster, List<WatchedKind> kinds, @Nullable String namespace) {

@@ -17,12 +17,15 @@ public record Write(ObjectKey key, String verb, JsonNode body) {
                 switch (key.kind().kind()) {
                     case "VirtualMachine" -> virtualMachine();
                     case "GroupOwnership" -> ownership(part("/spec", "spec"));
-                    case "Failover" -> failover(part("/status", "status"));
+                    case "Failover", "ProtectionRequest" -> failover(part("/status", "status"));
                     case "ProtectionGroup" -> group();
                     case "ConfigMap" -> fence();
                     case "Event" ->
                             body.path("reason").asText() + ": " + body.path("message").asText();
-                    case "Lease", "ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding" ->
+                    case "Secret",
+                            "Lease",
+                            "ValidatingAdmissionPolicy",
+                            "ValidatingAdmissionPolicyBinding" ->
                             "";
                     default -> body.toString();
                 };
@@ -57,7 +60,8 @@ public record Write(ObjectKey key, String verb, JsonNode body) {
     private String failover(JsonNode status) {
         return status.isMissingNode()
                 ? body.toString()
-                : status.path("step").asText(status.path("state").asText())
+                : status.path("step")
+                                .asText(status.path("state").asText(status.path("phase").asText()))
                         + ": "
                         + status.path("message").asText();
     }

@@ -134,6 +134,14 @@ public final class ApiServer {
         return store(author, key, null, tree);
     }
 
+    /** Stores an object as it was recorded, with its UID, generation and status. */
+    public void restore(ResourceKind kind, ObjectNode tree) {
+        JsonNode meta = tree.path("metadata");
+        ObjectKey key =
+                new ObjectKey(kind, meta.path("namespace").asText(), meta.path("name").asText());
+        store(Author.SYSTEM, key, objects.get(key), tree);
+    }
+
     /** Applies a JSON Patch whose tests are the guard. */
     public Stored patch(
             Author author, ObjectKey key, JsonNode patch, boolean status, boolean dryRun) {

@@ -451,6 +451,10 @@ public final class World {
                 : events.micros() - Collections.max(unreachedSince.values());
     }
 
+    boolean isReplicationCut() {
+        return replicationCut;
+    }
+
     /** Interrupts or restores the replication network between the sites. */
     public void replicationCut(boolean cut) {
         replicationCut = cut;
