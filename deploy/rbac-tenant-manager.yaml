@@ -55,6 +55,14 @@ rules:
   - apiGroups: [dr.linstor.io]
     resources: [drlinstorprotectiongroups, drlinstorfailovers]
     verbs: [list, patch]
+  # The preflight checks LINSTOR's tie-breakers and looks for its affinity controller.
+  - apiGroups: [piraeus.io]
+    resources: [linstorsatellites]
+    verbs: [list]
+  - apiGroups: [apps]
+    resources: [deployments]
+    resourceNames: [linstor-affinity-controller]
+    verbs: [list]
   # Authenticates and authorizes callers of the onboarding API.
   - apiGroups: [authentication.k8s.io]
     resources: [tokenreviews]

@@ -106,6 +106,10 @@ rules:
   - apiGroups: [dr.linstor.io]
     resources: [drlinstorprotectiongroups/status, drlinstorfailovers/status]
     verbs: [patch]
+  # For the LINSTOR storage model: the preflight checks the satellites' connections and placement properties.
+  - apiGroups: [piraeus.io]
+    resources: [linstorsatellites]
+    verbs: [list]
   # For the DRBD Operator storage model: the desired state of each disk.
   - apiGroups: [drbd.io]
     resources: [drbdvolumes]

@@ -57,6 +57,10 @@ public final class ResourceKind {
     public static final ResourceKind LIMIT_RANGE = core("LimitRange", "limitranges", true);
     public static final ResourceKind EVENT = core("Event", "events", true);
     public static final ResourceKind JOB = new ResourceKind("batch", "v1", "Job", "jobs", true);
+    public static final ResourceKind DEPLOYMENT =
+            new ResourceKind("apps", "v1", "Deployment", "deployments", true);
+    public static final ResourceKind LINSTOR_SATELLITE =
+            new ResourceKind("piraeus.io", "v1", "LinstorSatellite", "linstorsatellites", false);
     public static final ResourceKind NETWORK_POLICY =
             new ResourceKind("networking.k8s.io", "v1", "NetworkPolicy", "networkpolicies", true);
     public static final ResourceKind STORAGE_CLASS =

@@ -4,7 +4,6 @@ import static io.vertx.core.Future.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.FencePolicy;
 import io.siterecovery.model.ResourceKind;
@@ -17,8 +16,6 @@ import io.siterecovery.platform.KubernetesJson;
 import io.siterecovery.platform.Selector;
 import io.siterecovery.platform.kubernetes.kubeconfig.KubeconfigReader;
 import io.siterecovery.tenants.core.InspectionResult;
-import io.siterecovery.tenants.core.InspectionResult.Linstor;
-import io.siterecovery.tenants.core.LinstorPods;
 import io.siterecovery.tenants.core.RequiredPermission;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -30,12 +27,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -49,14 +43,6 @@ public record Inspection(
 
     private static final String ADMISSION = "admissionregistration.k8s.io";
     private static final String AUTHORIZATION = "/apis/authorization.k8s.io/v1/";
-    private static final String LINSTOR = "linstor.csi.linbit.com";
-
-    /** Selects the LINSTOR controller under both current and older Piraeus operator labels. */
-    private static final String LINSTOR_CONTROLLER =
-            "app.kubernetes.io/component in (linstor-controller, piraeus-controller)";
-
-    private static final String LINSTOR_SATELLITE = "app.kubernetes.io/component=linstor-satellite";
-
     private static final String SELF_REVIEW = "/apis/authentication.k8s.io/v1/selfsubjectreviews";
 
     /**
@@ -196,14 +182,8 @@ public record Inspection(
                                                 .map(answer -> resources(answer, ADMISSION))
                                                 .otherwise(Set.of()))
                         .toList();
-        Future<List<GenericKubernetesResource>> classes =
-                cluster.list(ResourceKind.STORAGE_CLASS, null, Selector.ALL).otherwise(List.of());
-        Future<List<String>> controllers =
-                cluster.list(ResourceKind.POD, null, Selector.labels(LINSTOR_CONTROLLER).metadata())
-                        .map(pods -> names(pods.stream()))
-                        .otherwise(List.of());
-        Future<List<GenericKubernetesResource>> satellites =
-                cluster.list(ResourceKind.POD, null, Selector.labels(LINSTOR_SATELLITE))
+        Future<List<JsonNode>> classes =
+                LinstorInspection.list(cluster, ResourceKind.STORAGE_CLASS, Selector.ALL)
                         .otherwise(List.of());
         Instant sentAt = clock.instant();
         Future<Optional<Duration>> ahead =
@@ -211,20 +191,17 @@ public record Inspection(
                         .map(answer -> ahead(answer, sentAt))
                         .otherwise(Optional.empty());
         List<RequiredPermission> denied = denied(cluster);
+        Set<String> apiGroups = groups(await(groups));
         return new InspectionResult.Reachable(
                 uid,
                 await(version).path("gitVersion").asText(),
-                groups(await(groups)),
+                apiGroups,
                 union(await(ours), admission),
                 denied,
                 provisioners(await(classes)),
                 await(ahead),
                 List.of(),
-                new Linstor(
-                        await(controllers),
-                        localOnly(await(classes)),
-                        without(LinstorPods::isInHostNetwork, await(satellites)),
-                        without(LinstorPods::toleratesStartupTaint, await(satellites))));
+                LinstorInspection.ofSite(cluster, apiGroups, await(classes)));
     }
 
     private List<RequiredPermission> denied(KubernetesCluster cluster) {
@@ -292,44 +269,10 @@ public record Inspection(
         return all;
     }
 
-    private static Set<String> provisioners(List<GenericKubernetesResource> classes) {
+    private static Set<String> provisioners(List<JsonNode> classes) {
         Set<String> names = new HashSet<>();
-        classes.forEach(
-                one -> names.add(String.valueOf(one.getAdditionalProperties().get("provisioner"))));
+        classes.forEach(one -> names.add(one.path("provisioner").asText()));
         return names;
-    }
-
-    private static List<String> without(
-            Predicate<JsonNode> property, List<GenericKubernetesResource> pods) {
-        return names(pods.stream().filter(pod -> !property.test(KubernetesJson.tree(pod))));
-    }
-
-    private static List<String> names(Stream<GenericKubernetesResource> objects) {
-        return objects.map(GenericKubernetesResource::getMetadata)
-                .map(meta -> meta.getNamespace() + "/" + meta.getName())
-                .toList();
-    }
-
-    /**
-     * Storage classes whose volumes are attached only to nodes with a replica. LINSTOR ignores the
-     * case of its parameters and accepts them with and without its prefix.
-     */
-    private static List<String> localOnly(List<GenericKubernetesResource> classes) {
-        return classes.stream()
-                .filter(one -> one.get("provisioner") instanceof String p && p.startsWith(LINSTOR))
-                .filter(one -> one.get("parameters") instanceof Map<?, ?> p && restricts(p))
-                .map(one -> one.getMetadata().getName())
-                .toList();
-    }
-
-    private static boolean restricts(Map<?, ?> parameters) {
-        return parameters.entrySet().stream()
-                .anyMatch(
-                        p ->
-                                String.valueOf(p.getKey())
-                                                .toLowerCase(Locale.ROOT)
-                                                .endsWith("allowremotevolumeaccess")
-                                        && "false".equalsIgnoreCase(String.valueOf(p.getValue())));
     }
 
     /**

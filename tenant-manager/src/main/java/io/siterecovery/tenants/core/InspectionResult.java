@@ -74,21 +74,23 @@ public sealed interface InspectionResult {
      * one is lost.
      *
      * @param controllers Pods of LINSTOR's controller, as {@code <namespace>/<name>}
-     * @param localOnly storage classes whose volumes can be attached only to nodes with a replica
+     * @param affinityControllers Pods of LINSTOR's affinity controller
      * @param inPodNetwork satellite Pods that do not use the host network
      * @param lockedOut satellite Pods that do not tolerate the agent's startup taint
+     * @param satellitesUnreadable Piraeus is installed, but its satellites could not be listed
      */
     record Linstor(
             List<String> controllers,
-            List<String> localOnly,
+            List<String> affinityControllers,
             List<String> inPodNetwork,
-            List<String> lockedOut) {
+            List<String> lockedOut,
+            List<LinstorClass> classes,
+            List<LinstorNode> nodes,
+            boolean satellitesUnreadable) {
 
-        public static final Linstor UNKNOWN = new Linstor(List.of(), List.of());
-
-        public Linstor(List<String> controllers, List<String> localOnly) {
-            this(controllers, localOnly, List.of(), List.of());
-        }
+        public static final Linstor UNKNOWN =
+                new Linstor(
+                        List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), false);
     }
 
     /**

@@ -3,13 +3,13 @@ package io.siterecovery.tenants.core;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.tenants.core.InspectionResult.Agent;
-import io.siterecovery.tenants.core.InspectionResult.Linstor;
 import io.siterecovery.tenants.core.InspectionResult.Reachable;
 import io.siterecovery.tenants.core.InspectionResult.Rejected;
 import io.siterecovery.tenants.core.InspectionResult.Unreachable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -31,7 +31,6 @@ public final class Preflight {
     private static final int MAX_SHOWN = 5;
     private static final Pattern VERSION = Pattern.compile("v?(\\d{1,4})\\.(\\d{1,4}).*");
     private static final String DRBD_OPERATOR = "drbd-operator";
-    private static final String LINSTOR_CSI = "linstor.csi.linbit.com";
 
     /** The checks, in the order of the report. */
     public enum Check {
@@ -47,7 +46,12 @@ public final class Preflight {
         DEFINITIONS,
         FENCE,
         AGENTS,
-        CLOCK;
+        CLOCK,
+        NODES,
+        SATELLITES,
+        PLACEMENT,
+        TIEBREAKER,
+        AFFINITY;
 
         public String word() {
             return name().toLowerCase(Locale.ROOT);
@@ -57,7 +61,19 @@ public final class Preflight {
         public boolean isAboutCredential() {
             return switch (this) {
                 case KUBECONFIG, CREDENTIAL, REACHABLE, CLUSTER, RIGHTS -> true;
-                case VERSION, VIRTUALIZATION, STORAGE, LINSTOR, DEFINITIONS, FENCE, AGENTS, CLOCK ->
+                case VERSION,
+                        VIRTUALIZATION,
+                        STORAGE,
+                        LINSTOR,
+                        DEFINITIONS,
+                        FENCE,
+                        AGENTS,
+                        CLOCK,
+                        NODES,
+                        SATELLITES,
+                        PLACEMENT,
+                        TIEBREAKER,
+                        AFFINITY ->
                         false;
             };
         }
@@ -69,6 +85,15 @@ public final class Preflight {
         FAILED,
         UNKNOWN;
 
+        int severity() {
+            return switch (this) {
+                case OK -> 0;
+                case UNKNOWN -> 1;
+                case WARNING -> 2;
+                case FAILED -> 3;
+            };
+        }
+
         public String word() {
             return name().toLowerCase(Locale.ROOT);
         }
@@ -79,7 +104,38 @@ public final class Preflight {
      *
      * @param message what was observed, and what to do unless the outcome is OK
      */
-    public record Finding(Check check, Outcome outcome, String message) {}
+    public record Finding(Check check, Outcome outcome, String message) {
+
+        /** The worst outcome of the parts, with the messages of those that need attention. */
+        static Finding merge(Check check, List<Finding> parts) {
+            List<Finding> worstFirst =
+                    parts.stream()
+                            .sorted(Comparator.comparingInt(part -> -part.outcome.severity()))
+                            .toList();
+            Outcome worst = worstFirst.getFirst().outcome;
+            List<String> messages =
+                    worstFirst.stream()
+                            .filter(part -> worst == Outcome.OK || part.outcome != Outcome.OK)
+                            .map(Finding::message)
+                            .toList();
+            return new Finding(check, worst, some(messages, "; "));
+        }
+
+        Finding atMostWarning() {
+            return outcome == Outcome.FAILED ? new Finding(check, Outcome.WARNING, message) : this;
+        }
+
+        static String some(List<String> names) {
+            return some(names, ", ");
+        }
+
+        private static String some(List<String> items, String separator) {
+            String shown = items.stream().limit(MAX_SHOWN).collect(Collectors.joining(separator));
+            return items.size() > MAX_SHOWN
+                    ? shown + " and " + (items.size() - MAX_SHOWN) + " more"
+                    : shown;
+        }
+    }
 
     /**
      * Runs all checks.
@@ -124,11 +180,15 @@ public final class Preflight {
         findings.add(version(seen.version(), seen.resources().contains(FENCE_POLICIES)));
         boolean operator = storageModel.equals(DRBD_OPERATOR);
         findings.add(
-                rights(seen.denied().stream().filter(r -> operator || !isForOperator(r)).toList()));
+                rights(
+                        seen.denied().stream()
+                                .filter(right -> !isForPreflight(right))
+                                .filter(right -> operator || !isForOperator(right))
+                                .toList()));
         findings.add(virtualization(seen.groups()));
         findings.add(storage(seen, storageModel));
-        if (seen.provisioners().contains(LINSTOR_CSI)) {
-            findings.add(linstor(seen.linstor()));
+        if (seen.provisioners().contains(LinstorClass.PROVISIONER)) {
+            findings.add(LinstorChecks.components(seen.linstor()));
         }
         findings.add(definitions(seen.resources()));
         findings.add(agents(seen.agents(), now));
@@ -208,25 +268,16 @@ public final class Preflight {
                     Outcome.WARNING,
                     "missing permissions: " + lost + "; apply rbac-workload.yaml");
         }
-        String some =
-                denied.stream()
-                        .limit(MAX_SHOWN)
-                        .map(RequiredPermission::toString)
-                        .collect(Collectors.joining(", "));
-        String more =
-                denied.size() > MAX_SHOWN ? " and " + (denied.size() - MAX_SHOWN) + " more" : "";
+        String some = Finding.some(denied.stream().map(RequiredPermission::toString).toList());
         boolean secretsOnly = denied.stream().allMatch(right -> right.resource().equals("secrets"));
         return secretsOnly
                 ? new Finding(
                         Check.RIGHTS,
                         Outcome.WARNING,
-                        "missing permissions: "
-                                + some
-                                + more
-                                + "; Secrets used by VMs will not be synced")
+                        "missing permissions: " + some + "; Secrets used by VMs will not be synced")
                 : failed(
                         Check.RIGHTS,
-                        "missing permissions: " + some + more + "; apply rbac-workload.yaml");
+                        "missing permissions: " + some + "; apply rbac-workload.yaml");
     }
 
     /** What stops working without the permissions that ClusterRoles from older releases lack. */
@@ -243,6 +294,11 @@ public final class Preflight {
         return denied.stream().anyMatch(Preflight::isForRemoval)
                 ? "the fence's admission policies cannot be deleted when the deployment is removed"
                 : "VMs cannot be checked in advance against their namespace's quotas and limit ranges";
+    }
+
+    /** The check that needs this permission reports its absence. */
+    private static boolean isForPreflight(RequiredPermission right) {
+        return right.group().equals(ResourceKind.LINSTOR_SATELLITE.group());
     }
 
     private static boolean isForOperator(RequiredPermission right) {
@@ -328,7 +384,7 @@ public final class Preflight {
     }
 
     private static Finding storage(Reachable seen, String declared) {
-        boolean linstor = seen.provisioners().contains(LINSTOR_CSI);
+        boolean linstor = seen.provisioners().contains(LinstorClass.PROVISIONER);
         boolean operator = seen.groups().contains(ApiGroups.DRBD);
         boolean found = declared.equals(DRBD_OPERATOR) ? operator : linstor;
         if (found) {
@@ -346,42 +402,6 @@ public final class Preflight {
                 declared
                         + " is declared as the storage model but is not installed"
                         + (others.isEmpty() ? "" : "; found: " + String.join(", ", others)));
-    }
-
-    /** LINSTOR's controller attaches volumes at both sites. */
-    private static Finding linstor(Linstor seen) {
-        List<String> warnings = new ArrayList<>();
-        if (!seen.controllers().isEmpty()) {
-            warnings.add(
-                    "the LINSTOR controller runs at this site ("
-                            + String.join(", ", seen.controllers())
-                            + "), so the other site cannot attach volumes if this one is lost: run the controller outside both sites");
-        }
-        if (!seen.localOnly().isEmpty()) {
-            warnings.add(
-                    "storage class "
-                            + String.join(", ", seen.localOnly())
-                            + " prevents VMs from starting on nodes without a replica: set allowRemoteVolumeAccess: \"true\"");
-        }
-        if (!seen.inPodNetwork().isEmpty()) {
-            warnings.add(
-                    "LINSTOR satellites use the pod network ("
-                            + some(seen.inPodNetwork())
-                            + "), so they cannot replicate unless the sites share that network: set hostNetwork: true in a LinstorSatelliteConfiguration");
-        }
-        if (!seen.lockedOut().isEmpty()) {
-            warnings.add(
-                    "LINSTOR satellites do not tolerate the startup taint ("
-                            + some(seen.lockedOut())
-                            + "), so DRBD cannot connect on a tainted node and the taint is never removed: add the toleration {key: siterecovery.trilio.io/not-ready, operator: Exists} to spec.tolerations of the LinstorCluster");
-        }
-        return warnings.isEmpty()
-                ? ok(Check.LINSTOR, "the LINSTOR controller does not run at this site")
-                : new Finding(Check.LINSTOR, Outcome.WARNING, String.join("; ", warnings));
-    }
-
-    private static String some(List<String> names) {
-        return names.stream().limit(MAX_SHOWN).collect(Collectors.joining(", "));
     }
 
     private static Finding definitions(Set<String> resources) {

@@ -15,6 +15,10 @@ public enum Role {
         return value;
     }
 
+    public Role other() {
+        return this == PRIMARY ? DR : PRIMARY;
+    }
+
     /** Name of the Secret with the site's kubeconfig. */
     public String kubeconfigSecret() {
         return value + "-kubeconfig";

@@ -10,22 +10,28 @@ import io.siterecovery.platform.AddressRules.Cidr;
 import io.siterecovery.tenants.adapter.AgentHeartbeats;
 import io.siterecovery.tenants.adapter.CredentialReader;
 import io.siterecovery.tenants.adapter.Inspection;
+import io.siterecovery.tenants.adapter.LinstorInspection;
 import io.siterecovery.tenants.adapter.Quorum;
 import io.siterecovery.tenants.core.AgentActionCheck;
 import io.siterecovery.tenants.core.InspectionResult;
+import io.siterecovery.tenants.core.InspectionResult.Linstor;
 import io.siterecovery.tenants.core.InspectionResult.Reachable;
 import io.siterecovery.tenants.core.InspectionResult.Rejected;
+import io.siterecovery.tenants.core.LinstorChecks;
+import io.siterecovery.tenants.core.LinstorChecks.OnQuorum;
 import io.siterecovery.tenants.core.Manifests;
 import io.siterecovery.tenants.core.Preflight;
 import io.siterecovery.tenants.core.Preflight.Finding;
 import io.siterecovery.tenants.core.Role;
 import io.siterecovery.tenants.core.StartupTaintCheck;
 import io.siterecovery.tenants.core.TenantPolicy;
+import io.siterecovery.tenants.core.ZoneProgress;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -45,6 +51,8 @@ public record ClusterChecks(
         Clock clock,
         Map<String, Map<Role, String>> observedUids) {
 
+    private static final String LINSTOR = "linstor";
+
     public ClusterChecks(
             Quorum quorum,
             Inspection inspection,
@@ -58,6 +66,7 @@ public record ClusterChecks(
     public Map<Role, List<Finding>> preflight(
             String deployment, JsonNode zone, TenantPolicy terms) {
         Map<Role, List<Finding>> findings = new EnumMap<>(Role.class);
+        Map<Role, Linstor> linstor = new EnumMap<>(Role.class);
         for (Role role : Role.values()) {
             JsonNode site = zone.path("spec").path(role.value());
             InspectionResult cluster =
@@ -75,15 +84,38 @@ public record ClusterChecks(
                     .map(life -> life.finding(role, clock.instant()))
                     .ifPresent(found::add);
             if (cluster instanceof Reachable answered) {
+                linstor.put(role, answered.linstor());
                 found.add(fence(deployment, zone, role, terms));
                 StartupTaintCheck.of(answered.agents()).ifPresent(found::add);
                 if (zone.at("/spec/drbdActions").asText().equals(ProtectionZoneSpec.AGENT)) {
                     AgentActionCheck.of(answered.agents()).ifPresent(found::add);
                 }
             }
-            findings.put(role, List.copyOf(found));
+            findings.put(role, found);
+        }
+        if (storageModel(zone).equals(LINSTOR)) {
+            addLinstorChecks(findings, linstor, zone);
         }
         return findings;
+    }
+
+    private void addLinstorChecks(
+            Map<Role, List<Finding>> findings, Map<Role, Linstor> sites, JsonNode zone) {
+        OnQuorum onQuorum =
+                sites.values().stream().allMatch(site -> site.nodes().isEmpty())
+                        ? OnQuorum.NOTHING
+                        : LinstorInspection.ofQuorum(quorum.cluster());
+        boolean active = zone.at("/status/phase").asText().equals(ZoneProgress.ACTIVE);
+        sites.forEach(
+                (role, site) -> {
+                    Linstor other = sites.getOrDefault(role.other(), Linstor.UNKNOWN);
+                    Objects.requireNonNull(findings.get(role))
+                            .addAll(LinstorChecks.evaluate(site, other, onQuorum, active));
+                });
+    }
+
+    private static String storageModel(JsonNode zone) {
+        return zone.at("/spec/storageModel").asText(LINSTOR);
     }
 
     private Finding fence(String deployment, JsonNode zone, Role role, TenantPolicy terms) {
@@ -203,10 +235,7 @@ public record ClusterChecks(
     private List<Finding> evaluate(InspectionResult cluster, JsonNode site, JsonNode zone) {
         String expected = site.path("clusterId").asText("");
         return Preflight.evaluate(
-                cluster,
-                expected.isEmpty() ? null : expected,
-                zone.path("spec").path("storageModel").asText("linstor"),
-                clock.instant());
+                cluster, expected.isEmpty() ? null : expected, storageModel(zone), clock.instant());
     }
 
     private AddressRules rules(TenantPolicy terms) {

@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class PreflightTest {
@@ -180,19 +181,37 @@ class PreflightTest {
     @Test
     void what_keeps_linstor_from_serving_both_sites_is_warned_of() {
         assertThat(outcome(judge(SOUND), Check.LINSTOR)).isEqualTo(Outcome.OK);
-        Finding lost = finding(judge(with(new Linstor(List.of("a/b"), List.of()))), Check.LINSTOR);
+        Finding lost = linstor(List.of("a/b"), List.of(), List.of(), List.of());
         assertThat(lost.outcome()).isEqualTo(Outcome.WARNING);
         assertThat(lost.message())
                 .endsWith("run the controller outside both sites")
                 .contains("(a/b)");
-        Finding local = finding(judge(with(new Linstor(List.of(), List.of("x")))), Check.LINSTOR);
+        LinstorClass x = new LinstorClass("x", 2, new TreeMap<>(), true, true);
+        Finding local = linstor(List.of(), List.of(x), List.of(), List.of());
         assertThat(local.message()).contains("allowRemoteVolumeAccess", "storage class x");
-        Linstor pods = new Linstor(List.of(), List.of(), List.of("a/satellite"), List.of("a/s2"));
-        Finding apart = finding(judge(with(pods)), Check.LINSTOR);
+        Finding apart = linstor(List.of(), List.of(), List.of("a/satellite"), List.of("a/s2"));
         assertThat(apart.outcome()).isEqualTo(Outcome.WARNING);
         assertThat(apart.message())
                 .contains("hostNetwork: true", "a/satellite", "tolerations", "(a/s2)");
         assertThat(Preflight.passed(List.of(lost, local))).isTrue();
+    }
+
+    private static Finding linstor(
+            List<String> controllers,
+            List<LinstorClass> classes,
+            List<String> inPodNetwork,
+            List<String> lockedOut) {
+        Linstor seen =
+                new Linstor(
+                        controllers, List.of(), inPodNetwork, lockedOut, classes, List.of(), false);
+        return finding(judge(with(seen)), Check.LINSTOR);
+    }
+
+    @Test
+    void a_role_from_an_earlier_release_passes_without_access_to_satellites() {
+        RequiredPermission satellites =
+                new RequiredPermission("piraeus.io", "linstorsatellites", "list", "");
+        assertThat(outcome(judge(denied(List.of(satellites))), Check.RIGHTS)).isEqualTo(Outcome.OK);
     }
 
     private static Reachable with(Linstor linstor) {

@@ -47,6 +47,10 @@ class InspectionIT {
                             KubeconfigReader.read(kubeconfig.getBytes(StandardCharsets.UTF_8)),
                             DEADLINE,
                             null)) {
+                TwoSites.apply(
+                        site,
+                        ResourceKind.STORAGE_CLASS,
+                        "{metadata: {name: geo}, provisioner: linstor.csi.linbit.com}");
                 satellite(
                         site,
                         "default",
@@ -57,8 +61,10 @@ class InspectionIT {
                         "hostNetwork: true, tolerations: [{operator: Exists, effect: NoSchedule}]");
             }
             List<String> found = List.of("default/default");
-            assertThat(inspect(vertx, kubeconfig).linstor())
-                    .isEqualTo(new Linstor(List.of(), List.of(), found, found));
+            Linstor seen = inspect(vertx, kubeconfig).linstor();
+            assertThat(seen.inPodNetwork()).isEqualTo(found);
+            assertThat(seen.lockedOut()).isEqualTo(found);
+            assertThat(seen.controllers()).isEmpty();
         } finally {
             get(vertx.close());
         }

@@ -1,0 +1,39 @@
+# For both sites: satellites and a storage pool on every node, registered with the controller on the quorum cluster.
+# Apply primary.yaml or dr.yaml first, so that no node registers without its site.
+apiVersion: piraeus.io/v1
+kind: LinstorSatelliteConfiguration
+metadata:
+  name: host-network
+spec:
+  # The controller and the other clusters' nodes cannot reach this cluster's pod network.
+  podTemplate:
+    spec:
+      hostNetwork: true
+---
+apiVersion: piraeus.io/v1
+kind: LinstorSatelliteConfiguration
+metadata:
+  name: storage-pool
+spec:
+  storagePools:
+    - name: vms
+      # Edit: an LVM thin pool that exists on every node. To have it created on an empty disk, add
+      # source: {hostDevices: [/dev/sdb]}. Test failovers need a pool with snapshots: thin LVM or ZFS.
+      lvmThinPool: {volumeGroup: linstor, thinPool: vms}
+---
+apiVersion: piraeus.io/v1
+kind: LinstorCluster
+metadata:
+  name: linstorcluster
+# If you add spec.properties, use the same list on all three clusters. Each operator deletes those that only the others set.
+spec:
+  # Edit: the address of the Service in controller-service.yaml.
+  externalController:
+    url: http://linstor.example.com:3370
+  # It can recreate another cluster's PersistentVolume here, which then deletes the volume when it is reclaimed.
+  affinityController: {enabled: false}
+  # It opens shared file systems outside any VM, where a failover cannot fence them. ReadWriteMany block volumes do not need it.
+  nfsServer: {enabled: false}
+  # The node agents remove this taint once DRBD is connected, which needs the satellite.
+  tolerations:
+    - {key: siterecovery.trilio.io/not-ready, operator: Exists}

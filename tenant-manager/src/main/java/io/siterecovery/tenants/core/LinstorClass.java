@@ -1,0 +1,89 @@
+package io.siterecovery.tenants.core;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * The parameters of a LINSTOR storage class that decide where replicas go. The CSI driver ignores
+ * their case and accepts them with and without its prefix (linstor-csi pkg/volume/parameter.go).
+ *
+ * @param spreadBy for each placement key, how many replicas may share one of its values
+ * @param localOnly whether volumes can be attached only to nodes with a replica
+ * @param usesQuorum whether LINSTOR may turn on DRBD quorum and add a tie-breaker
+ */
+public record LinstorClass(
+        String name,
+        int replicas,
+        SortedMap<String, Integer> spreadBy,
+        boolean localOnly,
+        boolean usesQuorum) {
+
+    public static final String PROVISIONER = "linstor.csi.linbit.com";
+
+    private static final YAMLMapper YAML = new YAMLMapper();
+
+    /** Leaves out {@code key=value}, which excludes nodes and spreads nothing. */
+    private static final Pattern KEY = Pattern.compile("[\\w./-]{1,320}");
+
+    /** Empty for the class of another provisioner. */
+    public static Optional<LinstorClass> of(JsonNode storageClass) {
+        if (!storageClass.path("provisioner").asText().equals(PROVISIONER)) {
+            return Optional.empty();
+        }
+        Map<String, String> parameters = new HashMap<>();
+        storageClass
+                .path("parameters")
+                .forEachEntry((key, value) -> parameters.put(bare(key), value.asText().strip()));
+        String count =
+                parameters.getOrDefault("placementcount", parameters.getOrDefault("autoplace", ""));
+        return Optional.of(
+                new LinstorClass(
+                        storageClass.at("/metadata/name").asText(),
+                        count.matches("\\d{1,4}") ? Integer.parseInt(count) : 1,
+                        spreadBy(parameters),
+                        "false".equalsIgnoreCase(parameters.get("allowremotevolumeaccess")),
+                        !"off".equals(parameters.get("drbdoptions/resource/quorum"))));
+    }
+
+    /** Whether the class asks LINSTOR to keep its replicas apart. */
+    boolean spreads() {
+        return replicas > 1 && !spreadBy.isEmpty();
+    }
+
+    private static String bare(String key) {
+        return key.toLowerCase(Locale.ROOT)
+                .replaceFirst("^(property\\.)?" + Pattern.quote(PROVISIONER) + "/", "");
+    }
+
+    private static SortedMap<String, Integer> spreadBy(Map<String, String> parameters) {
+        SortedMap<String, Integer> limits = new TreeMap<>();
+        // A list of nodes turns automatic placement off.
+        if (parameters.containsKey("nodelist") || parameters.containsKey("clientlist")) {
+            return limits;
+        }
+        for (String key : parameters.getOrDefault("replicasondifferent", "").split(" ", -1)) {
+            limits.put(key, 1);
+        }
+        yaml(parameters.getOrDefault("xreplicasondifferent", ""))
+                .forEachEntry((key, limit) -> limits.put(key, limit.asInt()));
+        limits.keySet().removeIf(key -> !KEY.matcher(key).matches());
+        return limits;
+    }
+
+    private static JsonNode yaml(String text) {
+        try {
+            return YAML.readTree(text);
+        } catch (JsonProcessingException e) {
+            // The CSI driver creates no volumes of such a class, and reports why on each PVC.
+            return YAML.missingNode();
+        }
+    }
+}
