@@ -9,6 +9,19 @@ quorum_cluster: ""
 # linstor, or drbd-operator for VMs on disks of any storage class.
 deployment_model: linstor
 
+# Set to true to also install the storage: LINSTOR through Piraeus, or the DRBD Operator. Existing storage is never changed.
+install_storage: false
+# File or https URL of the manifest.yaml of a Piraeus release, 2.10 or later. Used on clusters without the Piraeus operator.
+piraeus_manifest: ""
+# two-sites, or tie-breaker for a third DRBD vote on the quorum cluster. See docs/linstor.md.
+linstor_layout: two-sites
+# The storage pool on every node of both sites: an entry of Piraeus' storagePools, without its name.
+linstor_pool: {}
+# CIDR ranges that may reach the LINSTOR controller: the addresses that the sites' nodes and pods connect from.
+linstor_allowed_cidrs: []
+# HOST:PORT at which the sites reach the LINSTOR controller. If empty, the address of its load balancer.
+linstor_endpoint: ""
+
 # The deployment to create and the namespaces it protects. If the list is empty, it covers all namespaces at both sites.
 deployment: prod
 deployment_namespaces: []
@@ -40,7 +53,7 @@ helm_binary: helm
 # Additional chart values.
 site_recovery_values: {}
 drbd_agent_values: {}
-# Seconds to wait for the tenant-manager after installation.
+# Seconds to wait for each component after its installation.
 wait_seconds: 300
 
 # The charts' ClusterRoleBindings, each with its only ServiceAccount.

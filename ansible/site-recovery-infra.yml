@@ -43,11 +43,19 @@
       loop: "{{ clusters | rejectattr('name', 'equalto', '') | list }}"
       loop_control: {loop_var: site, label: "{{ site.name }}"}
 
+    - name: Plan the installation of LINSTOR
+      ansible.builtin.include_tasks: tasks/linstor-plan.yml
+      when: install_storage | bool and deployment_model == 'linstor' and surveys is defined
+
     - name: Check the Kafka settings
       ansible.builtin.include_tasks: tasks/kafka.yml
 
     - name: Stop if a check failed
       ansible.builtin.include_tasks: tasks/stop-on-findings.yml
+
+    - name: Install LINSTOR
+      ansible.builtin.include_tasks: tasks/linstor-install.yml
+      when: installs_linstor | default(false)
 
     - name: Install the control plane
       ansible.builtin.include_tasks: tasks/quorum.yml

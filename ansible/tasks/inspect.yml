@@ -88,6 +88,10 @@
       changed_when: false
       check_mode: false
 
+    - name: "Find existing LINSTOR storage: {{ cluster }}"
+      ansible.builtin.include_tasks: linstor-survey.yml
+      when: install_storage | bool and deployment_model == 'linstor'
+
     - name: "Check the workload cluster prerequisites: {{ cluster }}"
       when: cluster_role != 'quorum'
       block:

@@ -22,6 +22,10 @@
         say: "deployment_model={{ deployment_model }} is not valid: use linstor or drbd-operator"
       - wrong: "{{ drbd_actions not in ['', 'Agent', 'Manual'] }}"
         say: "drbd_actions={{ drbd_actions }} is not valid: use Agent or Manual"
+      - wrong: "{{ install_storage | string | lower not in ['true', 'false', 'yes', 'no'] }}"
+        say: "install_storage={{ install_storage }} is not valid: use true or false"
+      - wrong: "{{ install_storage | bool and target_cluster is defined }}"
+        say: "install_storage needs all clusters: run site-recovery-infra.yml instead"
       - wrong: "{{ storage_classes is not mapping }}"
         say: 'storage_classes must be a map, for example -e ''{"storage_classes": {"fast": "fast-dr"}}'''
       - wrong: "{{ mapped and deployment_model == 'linstor' }}"

@@ -1,0 +1,20 @@
+---
+# Creates the missing objects of manifests in deploy/linstor, in their order. It never changes an object that exists.
+# In: target, files, edits (by object name), kubeconfigs.
+- name: "Create the missing LINSTOR objects: {{ target.name }}"
+  ansible.builtin.command:
+    argv: [kubectl, "--kubeconfig={{ kubeconfigs[target.role] }}", create, --filename=-]
+    stdin: "{{ item | combine(edits[item.metadata.name] | default({}), mark, recursive=true) | to_json }}"
+  vars:
+    mark: {metadata: {annotations: {siterecovery.trilio.io/linstor-layout: "{{ linstor_layout }}"}}}
+    paths: "{{ [playbook_dir ~ '/../deploy/linstor/'] | product(files) | map('join') | list }}"
+  loop: "{{ query('ansible.builtin.file', *paths) | join('\n---\n') | from_yaml_all | list }}"
+  loop_control: {label: "{{ item.kind }} {{ item.metadata.name }}"}
+  register: created
+  # Piraeus validates these objects in a webhook, which starts some time after its installation.
+  until: created is skipped or created.stderr is not search('failed calling webhook|no matches for kind')
+  retries: "{{ (wait_seconds | int / 5) | int }}"
+  delay: 5
+  changed_when: created.rc == 0
+  failed_when: created.rc != 0 and '(AlreadyExists)' not in created.stderr
+  when: not ansible_check_mode
