@@ -6,6 +6,7 @@ export PATH=/bin
 mount -t proc proc /proc
 mount -t sysfs sysfs /sys
 mount -t devtmpfs devtmpfs /dev
+exec </dev/null >/dev/ttyS0 2>&1
 while read -r module options; do
     # shellcheck disable=SC2086
     insmod "/modules/$module.ko" $options || echo "lab: cannot load $module"

@@ -3,7 +3,9 @@ package io.siterecovery.sandbox.lab;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -12,13 +14,15 @@ import java.util.stream.Stream;
  */
 final class KernelView {
 
-    private record Key(String resource, String volume) {}
+    private static final Set<String> OBJECTS = Set.of("resource", "device", "peer-device");
 
-    /** A resource's own line has no volume. */
+    private record Key(String resource, String volume, String peer) {}
+
+    /** A resource's own line has no volume, and a device's no peer. */
     private final Map<Key, Map<String, String>> objects = new ConcurrentHashMap<>();
 
     /** Takes in a line, and returns the resource that it is about. */
-    Optional<String> accept(String line) {
+    synchronized Optional<String> accept(String line) {
         String[] words = line.split(" ", -1);
         Map<String, String> fields = new HashMap<>();
         Stream.of(words)
@@ -26,8 +30,12 @@ final class KernelView {
                 .filter(pair -> pair.length == 2)
                 .forEach(pair -> fields.put(pair[0], pair[1]));
         String resource = fields.get("name");
-        if (resource != null && (words[1].equals("resource") || words[1].equals("device"))) {
-            var key = new Key(resource, fields.getOrDefault("volume", ""));
+        if (resource != null && OBJECTS.contains(words[1])) {
+            var key =
+                    new Key(
+                            resource,
+                            fields.getOrDefault("volume", ""),
+                            fields.getOrDefault("conn-name", ""));
             if (words[0].equals("destroy")) {
                 objects.remove(key);
             } else {
@@ -35,7 +43,26 @@ final class KernelView {
                 objects.put(key, fields);
             }
         }
+        notifyAll();
         return Optional.ofNullable(resource);
+    }
+
+    /** Waits until the first volume of a peer has this value; false if that takes too long. */
+    synchronized boolean await(String resource, String peer, String field, String value) {
+        long end = System.nanoTime() + Shell.PATIENCE.toNanos();
+        try {
+            while (!value.equals(
+                    objects.getOrDefault(new Key(resource, "0", peer), Map.of()).get(field))) {
+                if (System.nanoTime() - end > 0) {
+                    return false;
+                }
+                TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+            }
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 
     boolean hasDisk(String resource) {
@@ -56,6 +83,6 @@ final class KernelView {
 
     private Optional<String> field(String resource, String volume, String name) {
         return Optional.ofNullable(
-                objects.getOrDefault(new Key(resource, volume), Map.of()).get(name));
+                objects.getOrDefault(new Key(resource, volume, ""), Map.of()).get(name));
     }
 }

@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -133,6 +134,11 @@ public final class Lab implements DrbdHosts {
     }
 
     @Override
+    public void addNodes(String site, Collection<String> nodes) {
+        onEach(nodes, node -> addNode(site, node));
+    }
+
+    @Override
     public Optional<String> siteOf(String node) {
         return guests.find(node).map(Node::site);
     }
@@ -238,10 +244,36 @@ public final class Lab implements DrbdHosts {
         created.put(definition.name(), placement);
         String first = placement.nodes().getFirst();
         // A peer that joins during the next step could get a stale view of the disks.
-        powered.stream()
-                .skip(1)
-                .forEach(peer -> require(first, shell(first, placement.awaitConnection(peer))));
+        awaitPeers(placement, powered, "replication", _ -> "Established");
         require(first, shell(first, placement.skipInitialSync()));
+        awaitPeers(
+                placement,
+                powered,
+                "peer-disk",
+                peer -> placement.hasDisk(peer) ? "UpToDate" : "Diskless");
+    }
+
+    /** Waits until each of the nodes shows this value for each other one. */
+    private void awaitPeers(
+            Placement placement, List<String> nodes, String field, UnaryOperator<String> wanted) {
+        String resource = placement.definition().name();
+        for (String node : nodes) {
+            for (String peer : nodes) {
+                if (!peer.equals(node)
+                        && (placement.hasDisk(node) || placement.hasDisk(peer))
+                        && !view(node).await(resource, peer, field, wanted.apply(peer))) {
+                    throw new LabFailure(
+                            "%s on %s did not show %s:%s for %s. See %s"
+                                    .formatted(
+                                            resource,
+                                            node,
+                                            field,
+                                            wanted.apply(peer),
+                                            peer,
+                                            guests.console(node)));
+                }
+            }
+        }
     }
 
     @Override

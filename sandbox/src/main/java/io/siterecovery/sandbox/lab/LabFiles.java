@@ -26,11 +26,11 @@ public record LabFiles(Path kernel, SequencedMap<String, Path> modules, List<Pat
 
     public static final String WHERE_TO_GET =
             """
-            The lab needs a directory with these files for x86-64, which this project does not include:
-              vmlinuz    a Linux kernel, from your distribution's kernel package
-              modules/   that kernel's modules, and drbd.ko and drbd_transport_tcp.ko of DRBD 9 for it,
-                         uncompressed. LINBIT offers DRBD 9 packages at https://linbit.com/drbd/
-              bin/       drbdsetup, drbdmeta and drbdadm from drbd-utils 9.29 or later, and busybox
+            The lab needs a directory with files that this project does not include:
+              vmlinuz    a Linux kernel for x86-64, from your distribution
+              modules/   its modules and those of DRBD 9 for it, uncompressed
+              bin/       busybox, and drbdsetup, drbdmeta and drbdadm 9.29 or later
+            LINBIT offers DRBD 9 and its tools at https://linbit.com/drbd/
             See docs/lab.md.""";
 
     private static final List<String> PROGRAMS =
@@ -38,7 +38,13 @@ public record LabFiles(Path kernel, SequencedMap<String, Path> modules, List<Pat
 
     /** A kernel may have these built in. Modules do not name the algorithms that they need. */
     private static final List<String> DRIVERS =
-            List.of("virtio_pci", "virtio_blk", "virtio_net", "crc32c_generic", "loop");
+            List.of(
+                    "virtio_pci",
+                    "virtio_console",
+                    "virtio_blk",
+                    "virtio_net",
+                    "crc32c_generic",
+                    "loop");
 
     /** Kernels come with DRBD 8.4 under the same name. */
     private static final String DRBD = "drbd";

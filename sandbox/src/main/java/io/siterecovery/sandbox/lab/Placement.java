@@ -92,7 +92,6 @@ record Placement(
     /** On one node with a disk: declares the blank disks equal, once all of them are connected. */
     String skipInitialSync() {
         List<String> commands = new ArrayList<>();
-        definition.diskful().stream().skip(1).forEach(peer -> commands.add(awaitConnection(peer)));
         for (int volume : volumes()) {
             commands.add(
                     "drbdsetup new-current-uuid %d --clear-bitmap=yes"
@@ -104,11 +103,6 @@ record Placement(
                             .formatted(name(), name()));
         }
         return String.join(" && ", commands);
-    }
-
-    String awaitConnection(String peer) {
-        return "drbdsetup wait-connect-connection %s --wfc-timeout=120 --degr-wfc-timeout=120 --outdated-wfc-timeout=120"
-                .formatted(at(peer));
     }
 
     String down() {

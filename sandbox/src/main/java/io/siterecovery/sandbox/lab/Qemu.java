@@ -39,21 +39,24 @@ final class Qemu implements AutoCloseable {
                 """
                 -nodefaults -no-user-config -display none -no-reboot -monitor stdio
                 -machine pc -accel tcg,tb-size=64 -m 320 -kernel vmlinuz -initrd initramfs
-                -chardev file,id=console,append=on,path=%s.console -serial chardev:console
-                -drive if=none,id=disk,format=raw,cache=unsafe,file.locking=off,file=%s
+                -chardev file,id=init,append=on,path=%1$s.console -serial chardev:init
+                -chardev file,id=kernel,append=on,path=%1$s.console
+                -device virtio-serial-pci,max_ports=1 -device virtconsole,chardev=kernel
+                -drive if=none,id=disk,format=raw,cache=unsafe,file.locking=off,file=%2$s
                 -device virtio-blk-pci,drive=disk
                 -netdev user,id=control,restrict=on,ipv6=off,hostfwd=tcp:127.0.0.1:0-:2000
                 -device virtio-net-pci,netdev=control,romfile=
-                -netdev socket,id=replication,connect=127.0.0.1:%d
+                -netdev socket,id=replication,connect=127.0.0.1:%3$d
                 -device virtio-net-pci,netdev=replication,romfile=
-                -device vmgenid,guid=%s
+                -device vmgenid,guid=%4$s
                 """
                         .formatted(name, disk.getFileName(), switchPort, UUID.randomUUID());
         List<String> command = new ArrayList<>(List.of("bash", "-c", LIFELINE, "lab", PROGRAM));
         command.addAll(List.of(arguments.strip().split("\\s+")));
+        // With norandmaps, the emulator translates a program once instead of at each start.
         command.add("-append");
         command.add(
-                "console=ttyS0 quiet panic=-1 oops=panic mitigations=off ipv6.disable=1"
+                "console=hvc0 quiet panic=-1 oops=panic mitigations=off ipv6.disable=1 norandmaps"
                         + " cryptomgr.notests nowatchdog no_timer_check tsc=nowatchdog init_on_alloc=0");
         command.addAll(List.of(more));
         errors = folder.resolve(name + ".log");

@@ -26,6 +26,10 @@ public interface DrbdHosts extends AutoCloseable {
     /** Adds a node that is switched on. Adding it again changes nothing. */
     void addNode(String site, String node);
 
+    default void addNodes(String site, Collection<String> nodes) {
+        nodes.forEach(node -> addNode(site, node));
+    }
+
     /** The site a node was added to; empty when there is no such node. */
     Optional<String> siteOf(String node);
 

@@ -92,7 +92,7 @@ public final class LabCommand {
                             names = "--layout",
                             paramLabel = "[NS/VM=]LAYOUT",
                             description =
-                                    "DRBD replica layout for one VM or for all VMs, as in ./quickstart")
+                                    "DRBD replica layout for one VM or for all VMs, as in the quickstart")
                     @Nullable List<String> layouts,
             @Option(
                             names = "--exit",

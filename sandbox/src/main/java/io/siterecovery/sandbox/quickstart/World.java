@@ -257,7 +257,7 @@ final class World {
         MachineSetup estate = new MachineSetup(api(Role.PRIMARY), api(Role.DR), drbd, replicas);
         estate.prepareClusters(tenants.deployments());
         for (Role role : List.of(Role.PRIMARY, Role.DR)) {
-            role.nodes().forEach(node -> drbd.addNode(role.cluster(), node));
+            drbd.addNodes(role.cluster(), role.nodes());
             startPlayers(clusters, role);
         }
         List<Machine> machines = tenants.machines();
