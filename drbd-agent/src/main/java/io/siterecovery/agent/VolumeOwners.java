@@ -119,7 +119,11 @@ final class VolumeOwners {
         return confirmed.contains(sender);
     }
 
+    /** The DRBD Operator's volumes are local ones, and name their resource in an annotation. */
     static String resourceOf(JsonNode volume) {
+        if (volume.path("spec").has("local")) {
+            return volume.at("/metadata/annotations").path("drbd.io/resource").asText();
+        }
         return volume.at("/spec/csi/volumeHandle").asText().split("/", 2)[0];
     }
 

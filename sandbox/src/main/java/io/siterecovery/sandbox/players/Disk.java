@@ -3,6 +3,7 @@ package io.siterecovery.sandbox.players;
 import io.fabric8.kubernetes.api.model.CSIPersistentVolumeSource;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.siterecovery.operator.core.Placement;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -50,7 +51,9 @@ record Disk(PersistentVolumeClaim claim, PersistentVolume volume) {
     static Optional<DrbdVolume> drbd(PersistentVolume volume) {
         CSIPersistentVolumeSource csi = volume.getSpec().getCsi();
         if (csi == null) {
-            return Optional.empty();
+            return Optional.ofNullable(
+                            volume.getMetadata().getAnnotations().get(Placement.RESOURCE))
+                    .map(DrbdVolume::parse);
         }
         if (DrbdOperator.DRIVER.equals(csi.getDriver())) {
             return Optional.ofNullable(csi.getVolumeAttributes().get(DrbdOperator.RESOURCE))

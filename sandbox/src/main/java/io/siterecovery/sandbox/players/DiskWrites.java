@@ -58,6 +58,12 @@ public final class DiskWrites implements WriteLog {
         }
     }
 
+    /** Two names stand for one disk, which has the writes that were counted under either. */
+    synchronized void merge(String from, String to) {
+        List.copyOf(guests.keySet()).forEach(this::account);
+        content.merge(to, content.getOrDefault(from, 0L), Math::max);
+    }
+
     /** Copies the content of a disk to another one. */
     synchronized void copy(String from, String to) {
         List.copyOf(guests.keySet()).forEach(this::account);

@@ -21,6 +21,9 @@ final class DrbdNodes {
         boolean powered = true;
         boolean loaded = true;
 
+        /** What drbdsetup has configured in this kernel, by resource. */
+        final Map<String, ManualReplica> manual = new LinkedHashMap<>();
+
         private Node(String site, String address) {
             this.site = site;
             this.address = address;
@@ -32,6 +35,7 @@ final class DrbdNodes {
 
         void powerOff() {
             endStreams();
+            manual.clear();
             powered = false;
         }
 

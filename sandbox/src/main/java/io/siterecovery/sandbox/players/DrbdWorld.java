@@ -22,6 +22,7 @@ public final class DrbdWorld implements DrbdHosts {
     private final DrbdResources resources = new DrbdResources(kernels);
     private final DrbdAdmin admin = new DrbdAdmin(kernels);
     private final DiskWrites writes = new DiskWrites(resources::losses);
+    final ManualResources manual = new ManualResources(kernels, writes);
     private final ControlServer control;
     private volatile boolean shareable = true;
 
@@ -108,7 +109,7 @@ public final class DrbdWorld implements DrbdHosts {
             kernels.accountWrites();
             kernel.powered = true;
             kernel.loaded = true;
-            kernels.resources.values().forEach(r -> r.on(node).ifPresent(r::bringUp));
+            kernels.resources.values().forEach(r -> r.on(node).ifPresent(r::boot));
         }
         kernels.listeners.forEach(l -> l.powerChanged(node));
     }
@@ -141,7 +142,7 @@ public final class DrbdWorld implements DrbdHosts {
                 return;
             }
             kernel.loaded = true;
-            kernels.resources.values().forEach(r -> r.on(node).ifPresent(r::bringUp));
+            kernels.resources.values().forEach(r -> r.on(node).ifPresent(r::boot));
         }
     }
 
@@ -244,6 +245,10 @@ public final class DrbdWorld implements DrbdHosts {
 
     @Override
     public Output run(String node, List<String> command) {
+        Optional<Output> configured = manual.run(node, command);
+        if (configured.isPresent()) {
+            return configured.get();
+        }
         var output =
                 DrbdCommand.run(this, node, command.getFirst(), command.subList(1, command.size()));
         return new Output(output.exitCode(), output.stdout(), output.stderr());

@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The DRBD Operator's reads and writes on one cluster. */
+/** The reads and writes of the simulated storage on one cluster. */
 final class OperatorSite implements AutoCloseable {
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String VOLUMES = "/apis/drbd.io/v1alpha1/";
-    private static final String FINALIZER = "drbd.io/operator";
+    static final String FINALIZER = "drbd.io/operator";
 
     final String name;
     final List<String> nodes;
@@ -130,7 +130,7 @@ final class OperatorSite implements AutoCloseable {
         String volume = volumeOf(namespace, claim);
         String size = spec.path("sizeBytes").asText();
         String mode = spec.path("volumeMode").asText("Block");
-        createVolume(namespace, claim, size, mode, storageClass, csi);
+        createVolume(volume, namespace, claim, size, mode, storageClass, csi);
         create(
                 claims(namespace),
                 Map.of(
@@ -162,6 +162,7 @@ final class OperatorSite implements AutoCloseable {
 
     /** A volume that is reserved for a PVC. */
     void createVolume(
+            String volume,
             String namespace,
             String claim,
             String size,
@@ -177,7 +178,7 @@ final class OperatorSite implements AutoCloseable {
                         "kind",
                         "PersistentVolume",
                         "metadata",
-                        Map.of("name", volumeOf(namespace, claim)),
+                        Map.of("name", volume),
                         "spec",
                         Map.of(
                                 "storageClassName",

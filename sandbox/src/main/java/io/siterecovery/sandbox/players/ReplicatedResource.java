@@ -59,6 +59,9 @@ final class ReplicatedResource {
     /** Whether a promotion has ever overridden quorum or the state of a disk. */
     boolean forced;
 
+    /** Configured with drbdsetup alone, so that no satellite brings it up after a reboot. */
+    boolean manual;
+
     ReplicatedResource(
             ResourceDefinition definition,
             int firstMinor,
@@ -99,6 +102,13 @@ final class ReplicatedResource {
         replicas.stream().filter(r -> r.diskful).forEach(r -> r.generations.add(generation));
         running.forEach(this::attach);
         running.forEach(connections::connectAll);
+    }
+
+    /** The replica's node has loaded the module. */
+    void boot(Replica replica) {
+        if (!manual) {
+            bringUp(replica);
+        }
     }
 
     void bringUp(Replica replica) {

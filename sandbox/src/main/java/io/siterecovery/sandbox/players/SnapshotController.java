@@ -217,6 +217,7 @@ final class SnapshotController {
                                 .asText();
                 writes.copy(content, site.name + ":" + volume);
                 site.createVolume(
+                        volume,
                         namespace,
                         of,
                         claim.at("/spec/resources/requests/storage").asText(),

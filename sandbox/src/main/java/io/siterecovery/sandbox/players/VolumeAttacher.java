@@ -49,6 +49,10 @@ final class VolumeAttacher {
             throws IOException, InterruptedException {
         var calls = new HashMap<Disk, CompletableFuture<Response>>();
         for (Disk disk : disks) {
+            if (disk.driver().isEmpty()) {
+                // A local volume has no attachment.
+                continue;
+            }
             Optional<VolumeAttachment> there = attachment(disk, node);
             if (there.isPresent()
                     && !isOf(there.get(), vm)

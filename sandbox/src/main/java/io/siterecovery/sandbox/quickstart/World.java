@@ -15,8 +15,6 @@ import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumMap;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,6 +24,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +54,7 @@ final class World {
     private @Nullable Messaging messaging;
     private @Nullable LinstorRest linstor;
     private @Nullable DrbdOperator operator;
+    private Path home = Path.of("");
     private @Nullable Hardware hardware;
     private @Nullable PlatformAdmin admin;
     private @Nullable ProductProcesses processes;
@@ -145,6 +145,7 @@ final class World {
     }
 
     private void start(Path home) {
+        this.home = home;
         Vertx vertx = Vertx.vertx();
         cleanup.hold(
                 () ->
@@ -199,7 +200,7 @@ final class World {
                 startLinstor(clusters, model);
             }
             if (tenants.deployments().stream().anyMatch(Deployment::usesDrbdOperator)) {
-                startDrbdOperator(clusters, drbd());
+                startDrbdOperator();
             }
             List.of(Role.PRIMARY, Role.DR).forEach(role -> startAgents(home, role));
             progress.log("node agents started on 6 nodes");
@@ -298,14 +299,12 @@ final class World {
         }
     }
 
-    private void startDrbdOperator(Clusters clusters, DrbdWorld drbd) {
-        Map<String, String> kubeconfigs = new LinkedHashMap<>();
-        Map<String, List<String>> nodes = new HashMap<>();
-        for (Role role : List.of(Role.PRIMARY, Role.DR)) {
-            kubeconfigs.put(role.cluster(), clusters.players(role));
-            nodes.put(role.cluster(), role.nodes());
-        }
-        DrbdOperator started = cleanup.hold(DrbdOperator.start(drbd, kubeconfigs, nodes));
+    private void startDrbdOperator() {
+        List<DrbdOperator.Site> sites =
+                Stream.of(Role.PRIMARY, Role.DR)
+                        .map(role -> OperatorAccounts.at(api(role), clusters(), home))
+                        .toList();
+        DrbdOperator started = cleanup.hold(DrbdOperator.start(hosts(), sites));
         operator = started;
         hardware().install(started);
         progress.log("DRBD Operator on cluster1 and cluster2");
@@ -320,7 +319,7 @@ final class World {
         }
         estate.prepareClusters(more.deployments());
         estate.place(more.machines());
-        startDrbdOperator(clusters(), drbd());
+        startDrbdOperator();
         Onboarding onboarding = new Onboarding(clusters(), apis, tenants.agentActions());
         for (Deployment deployment : more.deployments()) {
             messaging().on(kafka()).createTopics(deployment);

@@ -35,11 +35,11 @@ final class PlayersWorld implements AutoCloseable {
     final KubernetesClient human;
     final List<String> nodes;
     private final String site;
-    private final DrbdWorld drbd;
+    private final DrbdHosts drbd;
     private WorkloadPlayers players;
 
     PlayersWorld(
-            Vertx vertx, Path dir, String site, DrbdWorld drbd, Delays delays, List<String> nodes) {
+            Vertx vertx, Path dir, String site, DrbdHosts drbd, Delays delays, List<String> nodes) {
         this.site = site;
         this.drbd = drbd;
         this.nodes = nodes;

@@ -28,6 +28,7 @@ class BordersTest {
     private static final String[] SERVICES = {
         "io.siterecovery.watchers..",
         "io.siterecovery.agent..",
+        "io.siterecovery.operator..",
         "io.siterecovery.failover..",
         "io.siterecovery.tenants..",
         "io.siterecovery.sitemanager.."
@@ -43,6 +44,7 @@ class BordersTest {
                     "platform",
                     "watchers",
                     "agent",
+                    "operator",
                     "failover",
                     "tenants",
                     "sitemanager",
@@ -100,9 +102,14 @@ class BordersTest {
 
     @ArchTest
     static final ArchRule service_modules_are_blind_to_one_another =
-            slices().matching("io.siterecovery.(watchers|agent|failover|tenants|sitemanager)..")
+            slices().matching(
+                            "io.siterecovery.(watchers|agent|operator|failover|tenants|sitemanager)..")
                     .should()
-                    .notDependOnEachOther();
+                    .notDependOnEachOther()
+                    // Both parse the output of drbdsetup.
+                    .ignoreDependency(
+                            JavaClass.Predicates.resideInAPackage("io.siterecovery.operator.core"),
+                            JavaClass.Predicates.resideInAPackage("io.siterecovery.agent.core"));
 
     /**
      * {@code Crd} names the records that its package annotates. Both are public API and cannot

@@ -42,10 +42,10 @@ class KilledProtectionE2E {
             for (String step :
                     List.of(
                             "CreatingDRBD",
-                            "Syncing",
-                            "Activating StoppingVM",
-                            "Activating CuttingOver",
-                            "Activating StartingVM")) {
+                            "CreatingDRBD StoppingVM",
+                            "CreatingDRBD CuttingOver",
+                            "CreatingDRBD StartingVM",
+                            "Syncing")) {
                 killAt(steps, "protect-mail " + step);
             }
         }
@@ -61,7 +61,7 @@ class KilledProtectionE2E {
             }
         }
         in.quorum.ok("wait", "--for=delete", "protect/protect-mail", "-n", HUB, "--timeout=300s");
-        assertThat(claim(in.primary, "mail")).isEqualTo("mail-disk-backing");
+        assertThat(claim(in.primary, "mail")).isEqualTo("mail-disk");
         vms.runs(in.primary, "mail");
         assertThat(vms.lost()).isEmpty();
     }
@@ -108,10 +108,12 @@ class KilledProtectionE2E {
     @Test
     void a_cut_link_is_named_while_the_vm_runs_on() {
         ProtectedVms vms = ProtectedVms.start(in, "chat");
-        String guest = vms.guest("chat");
         in.world.cutReplication();
         try {
             in.quorum.apply(request("chat"));
+            vms.reaches("chat", "Syncing");
+            vms.runs(in.primary, "chat");
+            String guest = vms.guest("chat");
             await().atMost(TIMEOUT)
                     .until(() -> vms.message("chat").contains("check ports 7000 to 7999"));
             assertThat(vms.message("chat")).contains("The VM is not affected");
@@ -128,7 +130,7 @@ class KilledProtectionE2E {
         } finally {
             in.world.healReplication();
         }
-        assertThat(claim(in.primary, "chat")).isEqualTo("chat-disk-backing");
+        assertThat(claim(in.primary, "chat")).isEqualTo("chat-disk");
         vms.runs(in.primary, "chat");
         assertThat(vms.lost()).isEmpty();
     }

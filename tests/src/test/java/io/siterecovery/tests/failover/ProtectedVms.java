@@ -8,7 +8,7 @@ import io.siterecovery.sandbox.players.DrbdOperator;
 import io.siterecovery.sandbox.quickstart.ProtectionManifests;
 import java.util.List;
 
-/** VMs on ordinary disks in the shared world, which the played DRBD Operator can replicate. */
+/** VMs on ordinary disks in the shared world, which the DRBD Operator can replicate. */
 record ProtectedVms(FailoverWorld in, DrbdOperator operator) {
 
     static final String HUB = "dr-operator";

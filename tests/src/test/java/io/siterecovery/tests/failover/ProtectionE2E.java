@@ -63,6 +63,8 @@ class ProtectionE2E {
             in.quorum.apply(request("web-server") + "---\n" + alias(request("database")));
             steps.until(".*CuttingOver", FailoverWorld.TIMEOUT);
             FailoverWorld.signal("KILL", in.world.controlPlanePid());
+            vms.operator().silent(true);
+            vms.operator().silent(false);
         }
         for (String vm : List.of("web-server", "database")) {
             vms.reaches(vm, "Protected");
@@ -82,12 +84,15 @@ class ProtectionE2E {
         }
 
         in.quorum.ok("wait", "--for=delete", "protect/protect-database", "-n", HUB);
-        assertThat(claim(in.primary, "database")).isEqualTo("database-disk-backing");
+        assertThat(claim(in.primary, "database")).isEqualTo("database-disk");
         assertThat(in.dr.ok("get", "drbdvolumes", "-n", NAMESPACE, "-o", "name"))
                 .contains("web-server-disk")
                 .doesNotContain("database-disk");
         in.primary.ok(
                 "wait", "--for=jsonpath={.status.phase}=Running", "vmi/database", "-n", NAMESPACE);
+        assertThat(in.dr.ok("get", "pvc", "-n", NAMESPACE, "-o", "name"))
+                .contains("database-disk-backing")
+                .doesNotContain("database-disk-drbd");
         assertThat(vms.writes().of("ledger/database")).isPositive();
         assertThat(vms.lost()).isEmpty();
     }
@@ -110,6 +115,22 @@ class ProtectionE2E {
         in.dr.ok("delete", "tfo", "validate-ledger", "-n", NAMESPACE, "--timeout=60s");
         assertThat(in.dr.ok("get", "volumesnapshots,volumesnapshotcontents,pvc", "-A"))
                 .doesNotContain("tf-", "dr-test");
+    }
+
+    /** Another vendor's operator, which knows only the contract of the last release. */
+    @Test
+    void volumes_of_an_operator_that_copies_keep_working_beside_ours(FailoverWorld in) {
+        ProtectedVms vms = ProtectedVms.start(in, "archive");
+        vms.operator().copying(true);
+        try {
+            vms.protect("archive");
+        } finally {
+            vms.operator().copying(false);
+        }
+        vms.unprotect("archive");
+        assertThat(claim(in.primary, "archive")).isEqualTo("archive-disk-backing");
+        vms.runs(in.primary, "archive");
+        assertThat(vms.lost()).isEmpty();
     }
 
     /** The status names the missing space, and the VM continues. */

@@ -48,6 +48,8 @@ class ArchiveIT {
         assertThat(run(0, top, "./cmds/pgctl", "version", "--client")).contains("Client Version");
         assertThat(top.resolve("site-manager/target/lib/has-web-page")).exists();
         assertThat(top.resolve("helm/drbd-agent/files/agent/rbac.yaml")).exists();
+        assertThat(top.resolve("helm/drbd-operator/files/operator/rbac-node.yaml")).exists();
+        assertThat(run(2, top, "bin/drbd-operator", "node")).contains("NODE_NAME is not set");
 
         MarkdownLinks links = new MarkdownLinks(top);
         assertThat(links.broken()).as("broken links in the archive").isEmpty();

@@ -26,7 +26,7 @@ class ChartFilesTest {
     private static final String END = "<!-- end of values -->";
 
     @ParameterizedTest
-    @ValueSource(strings = {"site-recovery", "drbd-agent", "site-manager"})
+    @ValueSource(strings = {"site-recovery", "drbd-agent", "drbd-operator", "site-manager"})
     void the_readme_describes_each_value(String chart) throws Exception {
         Path readme = ROOT.resolve("helm").resolve(chart).resolve("README.md");
         String text = Files.readString(readme);

@@ -235,6 +235,23 @@ class ChartsIT {
     }
 
     @Test
+    void the_drbd_operator_adapts_to_the_cluster_and_refuses_wrong_ports() throws Exception {
+        String chart = CHARTS + "drbd-operator";
+        helm.out("lint", "--strict", chart);
+        assertThat(helm.out("template", chart, "-n", "dr", "--kube-version", "1.30.0"))
+                .contains("== 'system:serviceaccount:dr:drbd-operator'")
+                .doesNotContain("namespace: site-recovery\n", "openshift", "secrets");
+        assertThat(helm.out("template", chart, "--kube-version", "1.29.0"))
+                .doesNotContain("kind: ValidatingAdmissionPolicy");
+        assertThat(helm.out("template", chart, "--api-versions", "security.openshift.io/v1"))
+                .contains("system:openshift:scc:privileged")
+                .doesNotContain("runAsUser: 65532");
+        assertThat(helm.err("template", chart, "--set", "ports.first=7500,ports.last=7100"))
+                .contains("swap them");
+        assertThat(helm.err("template", chart, "--set", "ports.first=80")).contains("7000");
+    }
+
+    @Test
     void cilium_lets_pods_call_the_api_server() throws Exception {
         for (String chart : List.of("site-recovery", "drbd-agent", "site-manager")) {
             assertThat(rendered(chart)).doesNotContain("cilium.io/v2");

@@ -14,7 +14,14 @@ class ImageFilesTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
     @ParameterizedTest
-    @ValueSource(strings = {"control-plane", "tenant-manager", "site-manager", "drbd-agent"})
+    @ValueSource(
+            strings = {
+                "control-plane",
+                "tenant-manager",
+                "site-manager",
+                "drbd-agent",
+                "drbd-operator"
+            })
     void image_and_command_run_the_same_class_with_the_same_options(String name) throws Exception {
         String image =
                 Files.readString(ROOT.resolve("images").resolve(name).resolve("Containerfile"));
@@ -31,7 +38,14 @@ class ImageFilesTest {
     /** Docker reports an existing file as missing if its line endings are wrong. */
     @ParameterizedTest
     @ValueSource(
-            strings = {"control-plane", "tenant-manager", "site-manager", "drbd-agent", "pgctl"})
+            strings = {
+                "control-plane",
+                "tenant-manager",
+                "site-manager",
+                "drbd-agent",
+                "drbd-operator",
+                "pgctl"
+            })
     void files_that_an_image_copies_are_not_in_dockerignore(String name) throws Exception {
         List<String> kept = Files.readAllLines(ROOT.resolve(".dockerignore"));
         assertThat(

@@ -166,11 +166,40 @@ final class Router {
                 && request.method().equals("POST")) {
             return Reply.json(201, cluster.tokenRequests().issue(call, Bodies.object(request)));
         }
+        if (info.subresource().equals("binding")
+                && resource.table().equals("pods")
+                && request.method().equals("POST")) {
+            return bind(call, Json.text(Bodies.object(request), "target", "name"));
+        }
         if (!info.subresource().isEmpty()
                 && !(info.subresource().equals("status") && resource.statusSubresource())) {
             throw ApiError.noSuchPath();
         }
         return verbs.handle(request, call);
+    }
+
+    /** Assigns a pod to a node, as the scheduler does. */
+    private Reply bind(Call call, String node) {
+        cluster.writer()
+                .patch(
+                        call,
+                        pod -> {
+                            if (!Json.text(pod, "spec", "nodeName").isEmpty()) {
+                                throw ApiError.conflict(
+                                        call.resource(),
+                                        call.name(),
+                                        "pod is already assigned to a node");
+                            }
+                            Json.child(pod, "spec").put("nodeName", node);
+                            return pod;
+                        });
+        return Reply.json(
+                201,
+                Json.object()
+                        .put("kind", "Status")
+                        .put("apiVersion", "v1")
+                        .put("status", "Success")
+                        .put("code", 201));
     }
 
     private Reply review(Request request, Reviews review, RequestInfo info) {

@@ -1,0 +1,52 @@
+# Permissions of the DRBD Operator's controller. The namespace is an example.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: drbd-operator
+  namespace: site-recovery
+---
+# RBAC cannot limit these rules to the operator's own objects; own-objects.yaml does.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: siterecovery-drbd-operator
+rules:
+  # patch: the finalizer.
+  - apiGroups: [drbd.io]
+    resources: [drbdvolumes]
+    verbs: [get, list, watch, patch]
+  - apiGroups: [drbd.io]
+    resources: [drbdvolumes/status]
+    verbs: [update]
+  # update: the labels of backing PVCs, and the annotations of frontend PVs.
+  - apiGroups: [""]
+    resources: [persistentvolumeclaims]
+    verbs: [get, list, watch, create, update, delete]
+  - apiGroups: [""]
+    resources: [persistentvolumes]
+    verbs: [list, watch, create, update, delete]
+  # Holder pods. list also finds the node where a VM runs.
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [get, list, watch, create, delete]
+  # A node's hostname label, and whether the node still exists.
+  - apiGroups: [""]
+    resources: [nodes]
+    verbs: [get]
+  # Why a PVC gets no volume.
+  - apiGroups: [""]
+    resources: [events]
+    verbs: [list]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: siterecovery-drbd-operator
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: siterecovery-drbd-operator
+subjects:
+  - kind: ServiceAccount
+    name: drbd-operator
+    namespace: site-recovery

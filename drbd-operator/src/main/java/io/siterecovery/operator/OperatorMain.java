@@ -1,0 +1,140 @@
+package io.siterecovery.operator;
+
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.siterecovery.operator.core.ClusterPolicy;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
+
+/** Starts the controller or the node process, with settings from the environment. */
+public final class OperatorMain {
+
+    private static final String USAGE =
+            """
+            Usage: drbd-operator controller|node
+
+            Implements DRBDVolumes. The chart helm/drbd-operator runs both commands.
+
+              controller  Create each volume's PVCs, holder pod and frontend PV
+                            HOLDER_IMAGE           Image of the holder pods
+                            FIRST_PORT, LAST_PORT  Ports for DRBD (default: 7000, 7999)
+              node        Run DRBD on this node; needs root
+                            NODE_NAME              Name of this node
+                            NODE_ADDRESS           IP address for replication
+                            REPLICATION_INTERFACE  Use this interface's address instead
+                            KUBELET_DIR            Default: /var/lib/kubelet
+            """;
+
+    private static final Duration INTERVAL = Duration.ofSeconds(2);
+
+    /** Creating the metadata of a large disk, or a peer's timeout, takes the longest. */
+    private static final Duration MAX_COMMAND = Duration.ofMinutes(2);
+
+    private static final int FIRST_PORT = 7000;
+    private static final int LAST_PORT = 7999;
+
+    public static void main(String[] arguments) {
+        String command = arguments.length == 1 ? arguments[0] : "";
+        try {
+            switch (command) {
+                case "controller" -> {
+                    ClusterPolicy policy = clusterPolicy(System.getenv());
+                    runUntilStopped(command, Controller.start(client(), policy, INTERVAL));
+                }
+                case "node" -> {
+                    NodeDaemon.Settings settings = nodeSettings(System.getenv());
+                    runUntilStopped(
+                            command,
+                            NodeDaemon.start(client(), new LocalCommands(MAX_COMMAND), settings));
+                }
+                case "--help", "-h" -> System.out.print(USAGE);
+                default -> {
+                    System.err.print(USAGE);
+                    System.exit(2);
+                }
+            }
+        } catch (IllegalArgumentException e) {
+            System.err.println("drbd-operator: " + e.getMessage());
+            System.exit(2);
+        }
+    }
+
+    static ClusterPolicy clusterPolicy(Map<String, String> environment) {
+        int first = port(environment, "FIRST_PORT", FIRST_PORT);
+        int last = port(environment, "LAST_PORT", LAST_PORT);
+        if (first > last) {
+            throw new IllegalArgumentException("FIRST_PORT is above LAST_PORT; swap them");
+        }
+        return new ClusterPolicy(required(environment, "HOLDER_IMAGE"), first, last);
+    }
+
+    static NodeDaemon.Settings nodeSettings(Map<String, String> environment) {
+        String nic = environment.getOrDefault("REPLICATION_INTERFACE", "");
+        return new NodeDaemon.Settings(
+                required(environment, "NODE_NAME"),
+                nic.isEmpty() ? required(environment, "NODE_ADDRESS") : addressOf(nic),
+                environment.getOrDefault("KUBELET_DIR", "/var/lib/kubelet"),
+                INTERVAL);
+    }
+
+    /** The same address at each start, also if the interface has several. */
+    private static String addressOf(String nic) {
+        try {
+            return Stream.ofNullable(NetworkInterface.getByName(nic))
+                    .flatMap(NetworkInterface::inetAddresses)
+                    .filter(address -> address.getAddress().length == 4)
+                    .map(InetAddress::getHostAddress)
+                    .min(Comparator.naturalOrder())
+                    .orElseThrow(
+                            () ->
+                                    new IllegalArgumentException(
+                                            "this node has no interface %s with an IPv4 address; correct REPLICATION_INTERFACE"
+                                                    .formatted(nic)));
+        } catch (SocketException e) {
+            throw new IllegalArgumentException("cannot read interface " + nic + ": " + e, e);
+        }
+    }
+
+    private static int port(Map<String, String> environment, String name, int otherwise) {
+        String value = environment.getOrDefault(name, Integer.toString(otherwise));
+        if (!value.matches("7\\d{3}")) {
+            throw new IllegalArgumentException(
+                    "%s is %s; set it to a port from %d to %d"
+                            .formatted(name, value, FIRST_PORT, LAST_PORT));
+        }
+        return Integer.parseInt(value);
+    }
+
+    private static String required(Map<String, String> environment, String name) {
+        String value = environment.getOrDefault(name, "");
+        if (value.isEmpty()) {
+            throw new IllegalArgumentException(name + " is not set; see drbd-operator --help");
+        }
+        return value;
+    }
+
+    private static KubernetesClient client() {
+        return new KubernetesClientBuilder().build();
+    }
+
+    /** The process needs no orderly stop: it continues from any point when it starts again. */
+    private static void runUntilStopped(String command, AutoCloseable running) {
+        LoggerFactory.getLogger(running.getClass())
+                .atInfo()
+                .addKeyValue("command", command)
+                .log("started");
+        try {
+            Thread.currentThread().join();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private OperatorMain() {}
+}

@@ -1,0 +1,131 @@
+package io.siterecovery.operator;
+
+import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
+import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Looks at one key at a time, whenever a watched object changes or the last look asks for it. */
+final class Reconciler implements AutoCloseable {
+
+    interface Work {
+        /** Returns whether to look again after the interval even if nothing changes. */
+        boolean reconcile(String key);
+    }
+
+    private static final Logger log = LoggerFactory.getLogger(Reconciler.class);
+    private static final Duration MAX_STOP = Duration.ofSeconds(10);
+
+    private final ScheduledThreadPoolExecutor thread;
+    private final Duration interval;
+    private final Work work;
+    private final List<SharedIndexInformer<?>> informers = new ArrayList<>();
+
+    /** Each key is queued at most once for now and once for later. */
+    private final Set<String> now = ConcurrentHashMap.newKeySet();
+
+    private final Set<String> later = ConcurrentHashMap.newKeySet();
+
+    Reconciler(String name, Duration interval, Work work) {
+        this.thread = new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().name(name).factory());
+        this.interval = interval;
+        this.work = work;
+    }
+
+    /** Adds an informer, before {@link #start}. */
+    <T> SharedIndexInformer<T> watch(
+            SharedIndexInformer<T> informer, Function<T, Optional<String>> keyOf) {
+        informer.exceptionHandler(
+                (_, failure) -> {
+                    log.atWarn()
+                            .addKeyValue("reason", failure.toString())
+                            .log("cannot watch the API server; retrying");
+                    return true;
+                });
+        informer.addEventHandler(
+                new ResourceEventHandler<T>() {
+                    @Override
+                    public void onAdd(T object) {
+                        keyOf.apply(object).ifPresent(Reconciler.this::look);
+                    }
+
+                    @Override
+                    public void onUpdate(T before, T object) {
+                        onAdd(object);
+                    }
+
+                    @Override
+                    public void onDelete(T object, boolean unknown) {
+                        onAdd(object);
+                    }
+                });
+        informers.add(informer);
+        return informer;
+    }
+
+    void start() {
+        for (SharedIndexInformer<?> informer : informers) {
+            var _ = informer.start();
+        }
+    }
+
+    void look(String key) {
+        queue(key, now, Duration.ZERO);
+    }
+
+    private void queue(String key, Set<String> queued, Duration delay) {
+        if (!queued.add(key)) {
+            return;
+        }
+        Runnable task =
+                () -> {
+                    queued.remove(key);
+                    if (reconcile(key)) {
+                        queue(key, later, interval);
+                    }
+                };
+        try {
+            var _ = thread.schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException closed) {
+            queued.remove(key);
+        }
+    }
+
+    private boolean reconcile(String key) {
+        try {
+            // An incomplete cache would make objects look deleted.
+            return !informers.stream().allMatch(SharedIndexInformer::hasSynced)
+                    || work.reconcile(key);
+        } catch (RuntimeException e) {
+            if (!thread.isShutdown()) {
+                log.atWarn()
+                        .addKeyValue("key", key)
+                        .addKeyValue("reason", e.toString())
+                        .log("reconcile failed; retrying");
+            }
+            return true;
+        }
+    }
+
+    /** Interrupts the work wherever it is. DRBD keeps running without the operator. */
+    @Override
+    public void close() {
+        thread.shutdownNow();
+        informers.forEach(SharedIndexInformer::stop);
+        try {
+            thread.awaitTermination(MAX_STOP.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

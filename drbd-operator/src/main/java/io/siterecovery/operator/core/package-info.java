@@ -1,0 +1,5 @@
+/** The operator's decisions, as pure functions. */
+@NullMarked
+package io.siterecovery.operator.core;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,30 @@
+package io.siterecovery.operator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class OperatorMainTest {
+
+    @Test
+    void a_wrong_setting_is_named_with_its_fix() {
+        assertThatThrownBy(() -> OperatorMain.clusterPolicy(Map.of()))
+                .hasMessageStartingWith("HOLDER_IMAGE is not set");
+        assertThatThrownBy(() -> OperatorMain.clusterPolicy(Map.of("FIRST_PORT", "80")))
+                .hasMessage("FIRST_PORT is 80; set it to a port from 7000 to 7999");
+        assertThatThrownBy(
+                        () ->
+                                OperatorMain.clusterPolicy(
+                                        Map.of("FIRST_PORT", "7500", "LAST_PORT", "7100")))
+                .hasMessageContaining("swap them");
+    }
+
+    @Test
+    void an_ipv6_endpoint_has_brackets() {
+        var settings =
+                OperatorMain.nodeSettings(Map.of("NODE_NAME", "n", "NODE_ADDRESS", "fd00::1"));
+        assertThat(settings.endpoint(7000)).isEqualTo("[fd00::1]:7000");
+    }
+}
