@@ -103,7 +103,8 @@ final class Qemu implements AutoCloseable {
     }
 
     void onExit(Runnable action) {
-        var _ = process.onExit().thenRun(action);
+        // Not in the common pool: an action that waits there keeps close() from seeing an exit.
+        var _ = process.onExit().thenRunAsync(action, Thread::startVirtualThread);
     }
 
     /** Cuts the power. The disk keeps what it has acknowledged. */
