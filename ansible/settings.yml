@@ -53,6 +53,7 @@ helm_binary: helm
 # Additional chart values.
 site_recovery_values: {}
 drbd_agent_values: {}
+drbd_operator_values: {}
 # Seconds to wait for each component after its installation.
 wait_seconds: 300
 

@@ -68,6 +68,12 @@
       loop: "{{ clusters[1:] }}"
       loop_control: {loop_var: site, label: "{{ site.name }}"}
 
+    - name: Install the DRBD Operator
+      ansible.builtin.include_tasks: tasks/drbd-operator.yml
+      loop: "{{ clusters[1:] }}"
+      loop_control: {loop_var: site, label: "{{ site.name }}"}
+      when: install_storage | bool and deployment_model == 'drbd-operator'
+
     - name: Create the deployment
       ansible.builtin.include_tasks: tasks/deployment.yml
 

@@ -135,7 +135,15 @@ class PlaybooksIT {
         HelmCli.of(HelmCli.Release.HELM_3, home, "")
                 .type("helm uninstall other --kubeconfig ~/.kube/config-cluster1 -n elsewhere");
         prepareSites(SERVERS.subList(0, 2), "cluster3");
-        installOperatorModel(SERVERS.get(2));
+        kubectl("cluster2", "create deployment their-drbd-operator --image=theirs");
+        assertThat(installOperatorModel(SERVERS.get(2)))
+                .contains("cluster2 already has a DRBD Operator (Deployment/their-drbd-operator)");
+        assertThat(kubectl("cluster1", "-n site-recovery get daemonset drbd-operator-node -o wide"))
+                .contains("registry.example.com/site-recovery/drbd-operator");
+        assertThat(kubectl("cluster1", "get namespace site-recovery --show-labels"))
+                .contains("pod-security.kubernetes.io/enforce=privileged");
+        assertThat(kubectl("cluster2", "get daemonsets,storageclasses -A"))
+                .doesNotContain("drbd-operator", "drbd-frontend");
         assertThat(kubectl("cluster2", "-n site-recovery get secret ca -o jsonpath={.data}"))
                 .isEqualTo("{\"ca.crt\":\"Q0E=\"}");
         assertThat(kubectl("cluster3", "-n dr-prod get drp,pz -o wide"))
@@ -204,7 +212,8 @@ class PlaybooksIT {
         installOperatorModel(SERVERS.get(4));
         assertThat(kubectl("cluster5", "get deployments,daemonsets -A"))
                 .containsPattern("site-recovery +deployment.apps/control-plane")
-                .containsPattern("site-recovery-agents +daemonset.apps/drbd-agent");
+                .containsPattern("site-recovery-agents +daemonset.apps/drbd-agent")
+                .containsPattern("site-recovery-agents +daemonset.apps/drbd-operator-node");
         assertThat(kubectl("cluster5", "get namespace dr-prod -o yaml"))
                 .contains("siterecovery.trilio.io/platform-site: \"true\"");
         assertThat(installOperatorModel(SERVERS.get(4))).as("once more").contains("changed=0");
