@@ -116,6 +116,22 @@ public final class LabCommand {
                         });
     }
 
+    @Command(
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = {
+                "Protect a writing VM with the DRBD Operator, fail it over and back, and unprotect it, while nodes lose power and the operator is killed.",
+                "Exits with code 0 only if no acknowledged block is missing."
+            })
+    int operator(@Mixin Common common) {
+        return new Session("lab", common.options(true), OperatorDrill.TENANTS)
+                .run(
+                        (world, state, cleanup, progress) -> {
+                            new OperatorDrill(world, state, cleanup, progress).run();
+                            return verdict(world, progress);
+                        });
+    }
+
     /** Prints what the writers found on their disks, and returns whether all is well. */
     private static boolean verdict(World world, ProgressPrinter progress) {
         Lab lab = (Lab) world.hosts();

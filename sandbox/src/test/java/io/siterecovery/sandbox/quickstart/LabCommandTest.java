@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LabCommandTest {
 
     @ParameterizedTest
-    @ValueSource(strings = {"quickstart"})
+    @ValueSource(strings = {"quickstart", "operator"})
     void without_the_files_it_says_where_to_get_them_and_starts_nothing(
             String command, @TempDir Path folder) {
         var errors = new StringWriter();
