@@ -1,4 +1,4 @@
-# Optional addition to policy-orders.yaml, for Kubernetes 1.36 or later. Records the requester on every Failover and TestFailover
+# Optional addition to policy-orders.yaml, for Kubernetes 1.36 or later. Records the requester on every request and decision
 # that has no ordered-by annotation, such as one created with kubectl apply. Apply it to each cluster where users create them.
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingAdmissionPolicy
@@ -13,7 +13,7 @@ spec:
       - apiGroups: [siterecovery.trilio.io]
         apiVersions: ["*"]
         operations: [CREATE]
-        resources: [failovers, testfailovers]
+        resources: [failovers, testfailovers, recoveryruns, recoverydecisions]
       - apiGroups: [dr.linstor.io]
         apiVersions: ["*"]
         operations: [CREATE]

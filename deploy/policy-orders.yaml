@@ -1,4 +1,4 @@
-# For the quorum cluster, Kubernetes 1.30 or later. The ordered-by annotation of a Failover or TestFailover must name the user
+# For the quorum cluster, Kubernetes 1.30 or later. The ordered-by annotation of a request or decision must name the user
 # who creates it, so that the recorded requester can be trusted. Site Recovery has the same policy on workload clusters.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -26,6 +26,16 @@ spec:
         apiVersions: ["*"]
         operations: [CREATE, UPDATE]
         resources: [testfailovers]
+        scope: Namespaced
+      - apiGroups: [siterecovery.trilio.io]
+        apiVersions: ["*"]
+        operations: [CREATE, UPDATE]
+        resources: [recoveryruns]
+        scope: Namespaced
+      - apiGroups: [siterecovery.trilio.io]
+        apiVersions: ["*"]
+        operations: [CREATE, UPDATE]
+        resources: [recoverydecisions]
         scope: Namespaced
   variables:
     - name: named

@@ -1,5 +1,5 @@
-# Roles for users and their tools. Bind viewer, operator and tenant-admin with a RoleBinding in dr-<deployment>, which limits
-# them to that deployment. Bind platform-admin with a ClusterRoleBinding.
+# Roles for users and their tools. Bind viewer, approver, operator and tenant-admin with a RoleBinding in dr-<deployment>, which
+# limits them to that deployment. Bind platform-admin with a ClusterRoleBinding.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -22,6 +22,25 @@ rules:
     verbs: [get, list, watch]
   - apiGroups: [drbd.io]
     resources: [drbdioprotectionrequests, drbdioreplicationpolicies]
+    verbs: [get, list, watch]
+  - apiGroups: [siterecovery.trilio.io]
+    resources: [recoveryplans, recoveryruns, recoverydecisions]
+    verbs: [get, list, watch]
+---
+# Answers recovery runs that are waiting, and cannot start one.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: siterecovery-approver
+rules:
+  - apiGroups: [siterecovery.trilio.io]
+    resources: [recoveryplans, recoveryruns, recoverydecisions]
+    verbs: [get, list, watch]
+  - apiGroups: [siterecovery.trilio.io]
+    resources: [recoverydecisions]
+    verbs: [create]
+  - apiGroups: [siterecovery.trilio.io]
+    resources: [failovers]
     verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -57,6 +76,15 @@ rules:
   - apiGroups: [drbd.io]
     resources: [drbdioprotectionrequests, drbdioreplicationpolicies]
     verbs: [get, list, watch]
+  - apiGroups: [siterecovery.trilio.io]
+    resources: [recoveryplans, recoveryruns, recoverydecisions]
+    verbs: [get, list, watch]
+  - apiGroups: [siterecovery.trilio.io]
+    resources: [recoveryruns]
+    verbs: [create, patch, update, delete]
+  - apiGroups: [siterecovery.trilio.io]
+    resources: [recoverydecisions]
+    verbs: [create]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -95,6 +123,9 @@ rules:
   - apiGroups: [drbd.io]
     resources: [drbdioprotectionrequests, drbdioreplicationpolicies]
     verbs: [get, list, watch, create, patch, update, delete]
+  - apiGroups: [siterecovery.trilio.io]
+    resources: [recoveryplans, recoveryruns, recoverydecisions]
+    verbs: [get, list, watch, create, patch, update, delete]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -109,4 +140,7 @@ rules:
     verbs: [update]
   - apiGroups: [siterecovery.trilio.io]
     resources: [protectiongroups, failovers, testfailovers, groupownerships]
+    verbs: [get, list, watch]
+  - apiGroups: [siterecovery.trilio.io]
+    resources: [recoveryplans, recoveryruns, recoverydecisions]
     verbs: [get, list, watch]

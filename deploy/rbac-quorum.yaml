@@ -51,6 +51,16 @@ rules:
   - apiGroups: [siterecovery.trilio.io]
     resources: [testfailovers/status]
     verbs: [patch]
+  # Recovery plans. patch: the finalizer of a run.
+  - apiGroups: [siterecovery.trilio.io]
+    resources: [recoveryplans, recoverydecisions]
+    verbs: [get, list, watch]
+  - apiGroups: [siterecovery.trilio.io]
+    resources: [recoveryruns]
+    verbs: [get, list, watch, patch]
+  - apiGroups: [siterecovery.trilio.io]
+    resources: [recoveryplans/status, recoveryruns/status, recoverydecisions/status]
+    verbs: [patch]
   # For the DRBD Operator storage model.
   - apiGroups: [siterecovery.trilio.io]
     resources: [protectionrequests, drbdreplicationpolicies]

@@ -130,6 +130,12 @@ spec:
                 x-kubernetes-validations:
                 - rule: self == oldSelf
                   message: "reprotect is immutable: create a new Failover"
+              hold:
+                description: "Stops the VMs and verifies replication, then waits with the Held condition until this field is cleared. The failover is rolled back after OPERATOR_TIMEOUT, and gives way to an emergency failover of the group."
+                type: boolean
+                x-kubernetes-validations:
+                - rule: '!self || oldSelf'
+                  message: "hold can only be cleared: create a new Failover"
             required:
             - protectionGroup
             - targetCluster

@@ -78,7 +78,7 @@ channels:
         bindingVersion: "0.5.0"
   operations:
     address: "dr-{deployment}.operations"
-    description: "Operation steps, site status changes and test failover reports."
+    description: "Operation steps, site status changes, test failover reports and recovery runs."
     parameters:
       deployment:
         description: "Name of the deployment."
@@ -89,6 +89,12 @@ channels:
         $ref: "#/components/messages/io.siterecovery.site.diagnosed.v1"
       io.siterecovery.test-failover.ended.v1:
         $ref: "#/components/messages/io.siterecovery.test-failover.ended.v1"
+      io.siterecovery.recovery-run.step-taken.v1:
+        $ref: "#/components/messages/io.siterecovery.recovery-run.step-taken.v1"
+      io.siterecovery.recovery-run.decided.v1:
+        $ref: "#/components/messages/io.siterecovery.recovery-run.decided.v1"
+      io.siterecovery.recovery-run.ended.v1:
+        $ref: "#/components/messages/io.siterecovery.recovery-run.ended.v1"
     bindings:
       kafka:
         partitions: 1
@@ -501,6 +507,8 @@ components:
               conditions:
                 - type: "LockHeld"
                   status: "True"
+            labels:
+              tier: "web"
     io.siterecovery.cluster.reachability-observed.v1:
       name: "io.siterecovery.cluster.reachability-observed.v1"
       summary: "Whether a cluster's API server is reachable, and whether all its objects have been listed."
@@ -762,6 +770,97 @@ components:
               - name: "shop"
                 state: "Failed"
                 message: "port 80: HTTP status 503"
+    io.siterecovery.recovery-run.step-taken.v1:
+      name: "io.siterecovery.recovery-run.step-taken.v1"
+      summary: "A change in the state of a group or step of a recovery run."
+      headers:
+        allOf:
+          - $ref: "#/components/schemas/headers"
+          - type: "object"
+            properties:
+              ce_type:
+                const: "io.siterecovery.recovery-run.step-taken.v1"
+      payload:
+        $ref: "#/components/schemas/io.siterecovery.recovery-run.step-taken.v1"
+      bindings:
+        kafka:
+          key:
+            type: "string"
+            description: "<deployment's namespace>/<run>"
+            pattern: "^[^/]+/[^/]+$"
+          bindingVersion: "0.5.0"
+      examples:
+        - payload:
+            run: "shop-1"
+            uid: "7c1e52a0-93b4-4f0e-8d55-0a6f1c2b9e47"
+            step: "db/postgres"
+            attempt: 1
+            state: "Succeeded"
+            at: "2027-01-09T02:01:10.250Z"
+            child: "run-7c1e52a093b4-db.postgres-1"
+            message: "all VMs are running on cluster2"
+    io.siterecovery.recovery-run.decided.v1:
+      name: "io.siterecovery.recovery-run.decided.v1"
+      summary: "A decision that a recovery run accepted."
+      headers:
+        allOf:
+          - $ref: "#/components/schemas/headers"
+          - type: "object"
+            properties:
+              ce_type:
+                const: "io.siterecovery.recovery-run.decided.v1"
+      payload:
+        $ref: "#/components/schemas/io.siterecovery.recovery-run.decided.v1"
+      bindings:
+        kafka:
+          key:
+            type: "string"
+            description: "<deployment's namespace>/<run>"
+            pattern: "^[^/]+/[^/]+$"
+          bindingVersion: "0.5.0"
+      examples:
+        - payload:
+            run: "shop-1"
+            uid: "7c1e52a0-93b4-4f0e-8d55-0a6f1c2b9e47"
+            step: "dba"
+            attempt: 1
+            action: "Approve"
+            at: "2027-01-09T02:01:10.250Z"
+            user: "dba-oncall"
+            reason: "ledger checked"
+    io.siterecovery.recovery-run.ended.v1:
+      name: "io.siterecovery.recovery-run.ended.v1"
+      summary: "The outcome of a recovery run."
+      headers:
+        allOf:
+          - $ref: "#/components/schemas/headers"
+          - type: "object"
+            properties:
+              ce_type:
+                const: "io.siterecovery.recovery-run.ended.v1"
+      payload:
+        $ref: "#/components/schemas/io.siterecovery.recovery-run.ended.v1"
+      bindings:
+        kafka:
+          key:
+            type: "string"
+            description: "<deployment's namespace>/<run>"
+            pattern: "^[^/]+/[^/]+$"
+          bindingVersion: "0.5.0"
+      examples:
+        - payload:
+            run: "shop-1"
+            uid: "7c1e52a0-93b4-4f0e-8d55-0a6f1c2b9e47"
+            type: "planned"
+            dryRun: false
+            state: "Completed"
+            result: "Unverified"
+            message: "all groups were recovered on cluster2"
+            at: "2027-01-09T02:01:10.250Z"
+            plan: "shop"
+            planDigest: "sha256:9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08"
+            requestedBy: "prod-operator"
+            rtoSeconds: 184
     asReceived:
       name: "as received"
       summary: "A record that failed schema validation."
@@ -1255,6 +1354,11 @@ components:
         status:
           type: "object"
           description: "As stored; empty if absent"
+        labels:
+          type: "object"
+          description: "metadata.labels; absent if there are none"
+          additionalProperties:
+            type: "string"
     io.siterecovery.cluster.reachability-observed.v1:
       title: "io.siterecovery.cluster.reachability-observed.v1"
       type: "object"
@@ -1852,6 +1956,131 @@ components:
         message:
           type: "string"
           description: "Message for display"
+    io.siterecovery.recovery-run.step-taken.v1:
+      title: "io.siterecovery.recovery-run.step-taken.v1"
+      type: "object"
+      description: "A change in the state of a group or step of a recovery run."
+      required:
+        - "run"
+        - "uid"
+        - "step"
+        - "attempt"
+        - "state"
+        - "at"
+      properties:
+        run:
+          type: "string"
+          description: "Name of the RecoveryRun"
+        uid:
+          type: "string"
+          description: "The RecoveryRun's UID"
+        step:
+          type: "string"
+          description: "Name of the step, or namespace/name of a group"
+        attempt:
+          type: "integer"
+          description: "Number of the attempt"
+        state:
+          type: "string"
+          description: "As in status.steps of the run"
+        at:
+          type: "string"
+          format: "date-time"
+          description: "When it happened"
+        child:
+          type: "string"
+          description: "The Failover of the attempt"
+        message:
+          type: "string"
+          description: "Outcome of the attempt"
+    io.siterecovery.recovery-run.decided.v1:
+      title: "io.siterecovery.recovery-run.decided.v1"
+      type: "object"
+      description: "A decision that a recovery run accepted."
+      required:
+        - "run"
+        - "uid"
+        - "step"
+        - "attempt"
+        - "action"
+        - "at"
+      properties:
+        run:
+          type: "string"
+          description: "Name of the RecoveryRun"
+        uid:
+          type: "string"
+          description: "The RecoveryRun's UID"
+        step:
+          type: "string"
+          description: "Name of the step, or namespace/name of a group"
+        attempt:
+          type: "integer"
+          description: "Number of the attempt"
+        action:
+          type: "string"
+          description: "Approve, Reject, Retry, Skip or Confirm"
+        at:
+          type: "string"
+          format: "date-time"
+          description: "When it happened"
+        user:
+          type: "string"
+          description: "Who decided; absent if unknown"
+        reason:
+          type: "string"
+          description: "The reason that the user gave"
+    io.siterecovery.recovery-run.ended.v1:
+      title: "io.siterecovery.recovery-run.ended.v1"
+      type: "object"
+      description: "The outcome of a recovery run."
+      required:
+        - "run"
+        - "uid"
+        - "type"
+        - "dryRun"
+        - "state"
+        - "result"
+        - "message"
+        - "at"
+      properties:
+        run:
+          type: "string"
+          description: "Name of the RecoveryRun"
+        uid:
+          type: "string"
+          description: "The RecoveryRun's UID"
+        type:
+          type: "string"
+          description: "As in the spec of the run"
+        dryRun:
+          type: "boolean"
+          description: "Whether it was a dry run"
+        state:
+          type: "string"
+          description: "Completed or Failed"
+        result:
+          type: "string"
+          description: "As in the status of the run"
+        message:
+          type: "string"
+          description: "The outcome, for display"
+        at:
+          type: "string"
+          format: "date-time"
+          description: "When it happened"
+        plan:
+          type: "string"
+          description: "Name of the RecoveryPlan; absent for allGroups"
+        planDigest:
+          type: "string"
+          description: "Digest of the resolved plan; absent if there is none"
+        requestedBy:
+          type: "string"
+          description: "Who requested the run; absent if unknown"
+        rtoSeconds:
+          type: "integer"
+          description: "Duration of the outage; absent unless the run completed"
   securitySchemes:
     reader:
       type: "scramSha512"

@@ -18,6 +18,9 @@ import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.RoutedBeats;
 import io.siterecovery.events.drbd.RoutedDrbdState;
 import io.siterecovery.events.operation.OperationStep;
+import io.siterecovery.events.operation.RecoveryRunDecided;
+import io.siterecovery.events.operation.RecoveryRunEnded;
+import io.siterecovery.events.operation.RecoveryRunStep;
 import io.siterecovery.events.operation.SiteDiagnosed;
 import io.siterecovery.events.operation.TestFailoverEnded;
 import java.util.Optional;
@@ -43,7 +46,10 @@ public enum EventType {
     OPERATION_STEP("operation.step-taken", OperationStep.class),
     SITE_DIAGNOSED("site.diagnosed", SiteDiagnosed.class),
     TEST_FAILOVER_ENDED("test-failover.ended", TestFailoverEnded.class),
-    DRBD_ACTION("drbd-action.requested", DrbdActionRequest.class);
+    DRBD_ACTION("drbd-action.requested", DrbdActionRequest.class),
+    RECOVERY_RUN_STEP("recovery-run.step-taken", RecoveryRunStep.class),
+    RECOVERY_RUN_DECIDED("recovery-run.decided", RecoveryRunDecided.class),
+    RECOVERY_RUN_ENDED("recovery-run.ended", RecoveryRunEnded.class);
 
     private final String type;
     private final Class<? extends Record> data;

@@ -46,12 +46,15 @@ public enum TenantTopic {
                     new Carried(EventType.ROUTED_BEATS, CLUSTER))),
     OPERATIONS(
             "operations",
-            "Operation steps, site status changes and test failover reports.",
+            "Operation steps, site status changes, test failover reports and recovery runs.",
             new Keeping.For(Duration.ofDays(30)),
             List.of(
                     new Carried(EventType.OPERATION_STEP, GROUP),
                     new Carried(EventType.SITE_DIAGNOSED, CLUSTER),
-                    new Carried(EventType.TEST_FAILOVER_ENDED, GROUP))),
+                    new Carried(EventType.TEST_FAILOVER_ENDED, GROUP),
+                    new Carried(EventType.RECOVERY_RUN_STEP, KeyShape.RUN),
+                    new Carried(EventType.RECOVERY_RUN_DECIDED, KeyShape.RUN),
+                    new Carried(EventType.RECOVERY_RUN_ENDED, KeyShape.RUN))),
     POISON(
             "poison",
             "Dead-letter topic for records that failed schema validation, stored unmodified. The"
@@ -68,7 +71,8 @@ public enum TenantTopic {
                 "^[^/]+/[^/]+/[^/]*/[^/]+$"),
         CLUSTER("<cluster>", "^[^/]+$"),
         REPLICA("<cluster>/<node>/<resource>", "^[^/]+/[^/]+/[^/]+$"),
-        GROUP("<group's namespace>/<group>", "^[^/]+/[^/]+$");
+        GROUP("<group's namespace>/<group>", "^[^/]+/[^/]+$"),
+        RUN("<deployment's namespace>/<run>", "^[^/]+/[^/]+$");
 
         private final String text;
         private final String pattern;

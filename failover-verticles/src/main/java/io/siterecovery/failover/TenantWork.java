@@ -25,6 +25,8 @@ import io.siterecovery.failover.groups.InvalidGroupReports;
 import io.siterecovery.failover.groups.MemberRemovals;
 import io.siterecovery.failover.groups.ProtectionGroups;
 import io.siterecovery.failover.history.History;
+import io.siterecovery.failover.plans.RecoveryPlans;
+import io.siterecovery.failover.plans.RecoveryRuns;
 import io.siterecovery.failover.protection.ProtectionRequests;
 import io.siterecovery.failover.requests.Requests;
 import io.siterecovery.failover.restores.RestoredClusters;
@@ -149,6 +151,8 @@ public final class TenantWork {
                         new ProtectionRequests(services),
                         new ScheduledTests(services),
                         new InvalidGroupReports(services),
+                        new RecoveryRuns(services),
+                        new RecoveryPlans(services),
                         new History(services),
                         new RestoredClusters(services));
         policyQueue = runtime.queue(_ -> Urgency.NORMAL, this::installPolicies);

@@ -174,7 +174,19 @@ public enum Metric {
             Kind.COUNTER,
             "finished failovers, including removed deployments",
             Label.TYPE,
-            Label.RESULT);
+            Label.RESULT),
+    RUNS(
+            "site_recovery_runs",
+            Kind.COUNTER,
+            "finished recovery runs",
+            Label.TENANT,
+            Label.TYPE,
+            Label.RESULT),
+    RUNS_WAITING(
+            "site_recovery_runs_waiting",
+            Kind.GAUGE,
+            "recovery runs that are waiting for a decision",
+            Label.TENANT);
 
     /** The type of a metric. */
     public enum Kind {
@@ -214,8 +226,8 @@ public enum Metric {
                 "NeverTested",
                 "InvalidSchedule",
                 "none"),
-        TYPE("the type of failover", "planned", "emergency", "dry-run"),
-        RESULT("the failover's final state", "Completed", "Failed"),
+        TYPE("the type of failover or run", "planned", "emergency", "dry-run"),
+        RESULT("the final state of the failover or run", "Completed", "Failed"),
         FALLBACK(
                 "reason of the Event",
                 "QuiesceFailed",

@@ -155,6 +155,9 @@ public final class ApiGroups {
     /** On a scheduled TestFailover: the scheduled time. */
     public static final String SCHEDULED_FOR = PREFIX + "scheduled-for";
 
+    /** On a Failover that a RecoveryRun created: uid of the run. */
+    public static final String RUN_UID = PREFIX + "run-uid";
+
     public static final String FINALIZER = PREFIX + "protected";
 
     /** Name of the ConfigMap that lists, per namespace, the VMs that may not start there. */

@@ -49,7 +49,10 @@ public record CustomKind(ResourceKind resource, Set<Trait> traits) {
                     of(ResourceKind.ALIAS_PROTECTION_REQUEST, ALIAS, DRBD_OPERATOR),
                     of(ResourceKind.ALIAS_DRBD_REPLICATION_POLICY, ALIAS, DRBD_OPERATOR),
                     of(ResourceKind.GROUP_OWNERSHIP, FINALIZER),
-                    of(ResourceKind.PROTECTION_ZONE));
+                    of(ResourceKind.PROTECTION_ZONE),
+                    of(ResourceKind.RECOVERY_PLAN, OPTIONAL),
+                    of(ResourceKind.RECOVERY_RUN, OPTIONAL, FINALIZER, REQUEST),
+                    of(ResourceKind.RECOVERY_DECISION, OPTIONAL, REQUEST));
 
     public CustomKind {
         traits = Set.copyOf(traits);

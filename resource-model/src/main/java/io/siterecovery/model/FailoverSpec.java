@@ -6,7 +6,7 @@ import io.siterecovery.model.crd.Schema;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A request to fail over a group. All fields except {@code cancel} are immutable. */
+/** A request to fail over a group. Only {@code cancel} and {@code hold} can be changed. */
 @Rule(
         value = "self.protectionGroup == oldSelf.protectionGroup",
         message = "protectionGroup is immutable: create a new Failover")
@@ -114,7 +114,15 @@ public record FailoverSpec(
                 @Rule(
                         value = "self == oldSelf",
                         message = "reprotect is immutable: create a new Failover")
-                @Nullable Reprotect reprotect) {
+                @Nullable Reprotect reprotect,
+        @Schema(
+                        "Stops the VMs and verifies replication, then waits with the Held condition "
+                                + "until this field is cleared. The failover is rolled back after "
+                                + "OPERATOR_TIMEOUT, and gives way to an emergency failover of the group.")
+                @Rule(
+                        value = "!self || oldSelf",
+                        message = "hold can only be cleared: create a new Failover")
+                @Nullable Boolean hold) {
 
     /** Approval for repairing replication. */
     public record Reprotect(
@@ -124,6 +132,31 @@ public record FailoverSpec(
                             maxItems = 2048,
                             maxLength = 32)
                     @Nullable List<String> discard) {}
+
+    public FailoverSpec(
+            String protectionGroup,
+            @Nullable String protectionGroupNamespace,
+            String targetCluster,
+            @Nullable String failoverType,
+            @Nullable Boolean force,
+            @Nullable String reason,
+            @Nullable Boolean dryRun,
+            @Nullable Boolean cancel,
+            @Nullable String partial,
+            @Nullable Reprotect reprotect) {
+        this(
+                protectionGroup,
+                protectionGroupNamespace,
+                targetCluster,
+                failoverType,
+                force,
+                reason,
+                dryRun,
+                cancel,
+                partial,
+                reprotect,
+                null);
+    }
 
     public FailoverSpec(
             String protectionGroup,

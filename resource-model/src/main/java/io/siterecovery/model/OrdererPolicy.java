@@ -7,7 +7,7 @@ import io.siterecovery.model.FencePolicy.PolicyObject;
 import java.util.List;
 
 /**
- * The admission policy that authenticates the requester of a Failover or TestFailover. The {@link
+ * The admission policy that authenticates who created a request, such as a Failover. The {@link
  * ApiGroups#ORDERED_BY} annotation is optional, must name the user who creates the object, and is
  * immutable.
  */
@@ -37,7 +37,10 @@ public final class OrdererPolicy {
         ObjectNode policy = FencePolicy.object(ResourceKind.ADMISSION_POLICY, name);
         ObjectNode spec = policy.putObject("spec").put("failurePolicy", "Fail");
         ArrayNode rules = FencePolicy.constraints(spec, namespaces);
-        CustomKind.with(CustomKind.Trait.REQUEST).forEach(kind -> rule(rules, kind));
+        CustomKind.ALL.stream()
+                .filter(kind -> kind.has(CustomKind.Trait.REQUEST))
+                .filter(kind -> name.equals(CENTRAL) || kind.has(CustomKind.Trait.AT_SITES))
+                .forEach(kind -> rule(rules, kind.resource()));
         ArrayNode variables = spec.putArray("variables");
         FencePolicy.variable(variables, "named", annotation("object"));
         FencePolicy.variable(

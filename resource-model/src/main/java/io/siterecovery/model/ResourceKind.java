@@ -11,6 +11,10 @@ public final class ResourceKind {
     public static final ResourceKind GROUP_OWNERSHIP = ours("GroupOwnership", "groupownerships");
     public static final ResourceKind TEST_FAILOVER = ours("TestFailover", "testfailovers");
     public static final ResourceKind PROTECTION_ZONE = ours("ProtectionZone", "protectionzones");
+    public static final ResourceKind RECOVERY_PLAN = ours("RecoveryPlan", "recoveryplans");
+    public static final ResourceKind RECOVERY_RUN = ours("RecoveryRun", "recoveryruns");
+    public static final ResourceKind RECOVERY_DECISION =
+            ours("RecoveryDecision", "recoverydecisions");
     public static final ResourceKind ALIAS_PROTECTION_GROUP =
             new ResourceKind(
                     ApiGroups.ALIAS,

@@ -146,7 +146,8 @@ public final class Projections {
                             meta,
                             orEmpty(object.getMetadata().getFinalizers()),
                             json(tree.at("spec")),
-                            json(tree.at("status")));
+                            json(tree.at("status")),
+                            object.getMetadata().getLabels());
         };
     }
 

@@ -19,6 +19,10 @@ import io.siterecovery.failover.core.group.power.NodeRelease;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.failover.core.plan.Run;
+import io.siterecovery.failover.core.plan.RunDecision;
+import io.siterecovery.failover.core.plan.RunObservation;
+import io.siterecovery.failover.core.plan.RunPolicy;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -46,6 +50,8 @@ public interface Decisions {
             GroupObservation observed, ClusterId cluster, Set<String> unreleased);
 
     AutomaticResponse.Result respond(AutomaticResponse.Observed observed);
+
+    RunDecision run(Run run, RunObservation observed);
 
     /** The decisions of the product. */
     record Core() implements Decisions {
@@ -91,6 +97,11 @@ public interface Decisions {
         @Override
         public AutomaticResponse.Result respond(AutomaticResponse.Observed observed) {
             return AutomaticResponse.evaluate(observed);
+        }
+
+        @Override
+        public RunDecision run(Run run, RunObservation observed) {
+            return RunPolicy.decide(run, observed);
         }
     }
 }

@@ -25,6 +25,12 @@ final class EventSummary {
             case "test-failover.ended.v1" ->
                     "%s %s: %s"
                             .formatted(of(data, "test"), of(data, "result"), of(data, "message"));
+            case "recovery-run.step-taken.v1" ->
+                    words(of(data, "step") + " " + of(data, "state"), of(data, "message"));
+            case "recovery-run.decided.v1" ->
+                    words(of(data, "step") + " " + of(data, "action"), at("by ", data, "user"));
+            case "recovery-run.ended.v1" ->
+                    "%s: %s".formatted(of(data, "state"), of(data, "message"));
             case "cluster.reachability-observed.v1" -> reachability(data);
             case "virtual-machine.observed.v1" ->
                     words(

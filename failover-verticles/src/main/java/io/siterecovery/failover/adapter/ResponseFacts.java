@@ -37,7 +37,8 @@ public final class ResponseFacts {
                 meta(response),
                 Objects.requireNonNullElse(response.getMetadata().getFinalizers(), List.of()),
                 part(response, "spec"),
-                part(response, "status"));
+                part(response, "status"),
+                response.getMetadata().getLabels());
     }
 
     static FenceFact fence(GenericKubernetesResource response) {

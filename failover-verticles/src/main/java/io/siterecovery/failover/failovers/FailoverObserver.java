@@ -54,7 +54,8 @@ public final class FailoverObserver {
                 order.isEmergency() ? Taints.NONE : taints(subject, target, now),
                 stored.limits(),
                 concurrencyLimit(),
-                lockBeingReleased(subject));
+                lockBeingReleased(subject),
+                subject instanceof Subject.Known(var group, _, _) && views.hasHold(group));
     }
 
     /** The group that a Failover has locked, even if its status does not name the group yet. */
@@ -88,12 +89,34 @@ public final class FailoverObserver {
         if (limit.isEmpty()) {
             return Optional.empty();
         }
-        long running = views.groups().stream().filter(views::isInOperation).count();
+        long running =
+                views.groups().stream()
+                        .filter(views::isInOperation)
+                        .filter(group -> !isHeld(group))
+                        .count();
         return running < limit.getAsInt()
                 ? Optional.empty()
                 : Optional.of(
                         "%d failovers are in progress in deployment %s, which allows %d at a time"
                                 .formatted(running, tenant.name(), limit.getAsInt()));
+    }
+
+    /** Held failovers do not count against the limit, or a large plan could never hold them all. */
+    private boolean isHeld(GroupId group) {
+        return views.hasHold(group)
+                && views.lockHolder(group)
+                        .filter(
+                                failover ->
+                                        failover.status()
+                                                .path("conditions")
+                                                .findValuesAsText("type")
+                                                .contains("Held"))
+                        .isPresent();
+    }
+
+    /** Whether a request is for this group. */
+    boolean isFor(FailoverRequest order, GroupId group, Instant now) {
+        return subject(order, now) instanceof Subject.Known(var found, _, _) && found.equals(group);
     }
 
     private Taints taints(Subject subject, Optional<ClusterId> target, Instant now) {
@@ -175,7 +198,11 @@ public final class FailoverObserver {
     }
 
     Observation observe(
-            FailoverPlan plan, GroupObservation group, FailoverMemory memory, boolean cancelled) {
+            FailoverPlan plan,
+            GroupObservation group,
+            FailoverMemory memory,
+            boolean cancelled,
+            Observation.Hold hold) {
         return new Observation(
                 group.now(),
                 instanceId,
@@ -190,7 +217,8 @@ public final class FailoverObserver {
                 cancelled,
                 Taints.observed(group.taints().toRemoveAt(plan.target()))
                         .withCheck(Optional.ofNullable(memory.affectedGroups)),
-                group.frozenBy());
+                group.frozenBy(),
+                hold);
     }
 
     private Side diagnosed(ClusterId cluster, GroupObservation group) {

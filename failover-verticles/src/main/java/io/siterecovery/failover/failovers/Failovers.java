@@ -10,12 +10,14 @@ import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.Decisions;
 import io.siterecovery.failover.core.failover.Decision;
 import io.siterecovery.failover.core.failover.Effect;
+import io.siterecovery.failover.core.failover.FailoverRequest;
 import io.siterecovery.failover.core.failover.FailoverState;
 import io.siterecovery.failover.core.failover.FailoverState.Active;
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
 import io.siterecovery.failover.core.failover.FailoverState.Finished;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.failover.Observation;
+import io.siterecovery.failover.core.failover.Observation.Hold;
 import io.siterecovery.failover.core.failover.Preflight;
 import io.siterecovery.failover.core.failover.Reprotection;
 import io.siterecovery.failover.core.failover.StepScope;
@@ -286,7 +288,7 @@ public final class Failovers implements Capability {
         if (state.plan().forced()) {
             memory.lookUpClient(() -> fieldManagers.of(stored.order().name(), stored.fact()));
         }
-        Observation observed = observe(state, group, memory, stored.order().isCancelled());
+        Observation observed = observe(state, group, memory, stored.order());
         // A step that timed out on stale facts would report them as the cause.
         Decision decision =
                 observer.staleBecause(observed.now()).isPresent()
@@ -327,6 +329,9 @@ public final class Failovers implements Capability {
         }
         steps.moveTo(stored, next, progress.get(), memory);
         memory.enter(next.step());
+        if (next instanceof FailoverState.Proving proving && proving.held()) {
+            enqueueWaiting();
+        }
     }
 
     private List<Future<?>> act(
@@ -346,13 +351,28 @@ public final class Failovers implements Capability {
      * stopped.
      */
     private Observation observe(
-            Active state, GroupObservation group, FailoverMemory memory, boolean cancelled) {
-        Observation observed = observer.observe(state.plan(), group, memory, cancelled);
+            Active state, GroupObservation group, FailoverMemory memory, FailoverRequest order) {
+        boolean cancelled = order.isCancelled();
+        Hold hold =
+                !order.hasHold() ? Hold.NONE : isEmergencyQueued(group) ? Hold.PREEMPTED : Hold.SET;
+        Observation observed = observer.observe(state.plan(), group, memory, cancelled, hold);
         if (memory.inspection == null || StepScope.of(state, observed).source().allStopped()) {
             return observed;
         }
         memory.inspection = null;
-        return observer.observe(state.plan(), group, memory, cancelled);
+        return observer.observe(state.plan(), group, memory, cancelled, hold);
+    }
+
+    private boolean isEmergencyQueued(GroupObservation group) {
+        return open.emergencies(group.group().name()).stream()
+                .flatMap(name -> store.cached(name).map(fact -> records.read(name, fact)).stream())
+                .filter(other -> other.state() instanceof Pending pending && pending.queued())
+                .map(Stored::order)
+                .anyMatch(
+                        order ->
+                                !order.isDryRun()
+                                        && !order.isCancelled()
+                                        && observer.isFor(order, group.group(), group.now()));
     }
 
     /**

@@ -13,6 +13,7 @@ import io.siterecovery.model.ResourceKind;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -33,6 +34,23 @@ final class OpenFailovers {
         this.views = views;
         this.store = store;
         this.namespace = namespace;
+    }
+
+    /** The open emergency failovers of the groups with this name. */
+    List<String> emergencies(String group) {
+        return groups.entrySet().stream()
+                .filter(open -> open.getValue().equals(group))
+                .map(Map.Entry::getKey)
+                .filter(this::isEmergency)
+                .toList();
+    }
+
+    private boolean isEmergency(String name) {
+        return store.cached(name)
+                .filter(
+                        failover ->
+                                failover.spec().path("failoverType").asText().equals("emergency"))
+                .isPresent();
     }
 
     boolean isAny() {
@@ -81,14 +99,29 @@ final class OpenFailovers {
         }
         boolean heartbeats = changes.contains(new Change.HeartbeatsReceived());
         Set<String> names = changed.stream().map(GroupId::name).collect(Collectors.toSet());
+        // A held failover gives way to an emergency failover of its group.
+        Set<String> contested =
+                concerned.stream()
+                        .filter(groups::containsKey)
+                        .filter(this::isEmergency)
+                        .map(groups::get)
+                        .collect(Collectors.toSet());
         groups.forEach(
                 (name, group) -> {
-                    if (heartbeats || names.contains(group)) {
+                    if (heartbeats
+                            || names.contains(group)
+                            || (contested.contains(group) && hasHold(name))) {
                         concerned.add(name);
                     }
                 });
         concerned.removeIf(name -> store.cached(name).isEmpty());
         return concerned;
+    }
+
+    private boolean hasHold(String name) {
+        return store.cached(name)
+                .filter(failover -> failover.spec().path("hold").asBoolean())
+                .isPresent();
     }
 
     private void track(String name, CustomResourceFact failover) {

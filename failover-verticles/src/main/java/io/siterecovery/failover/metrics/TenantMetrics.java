@@ -45,6 +45,7 @@ public final class TenantMetrics {
     private final Map<Key, GroupMetrics> groups = new ConcurrentHashMap<>();
     private final Set<String> rejecting = ConcurrentHashMap.newKeySet();
     private final Set<String> unreachable = ConcurrentHashMap.newKeySet();
+    private final Set<String> waitingRuns = ConcurrentHashMap.newKeySet();
     private final Set<String> counted = new LinkedHashSet<>();
     private final AtomicLong version = new AtomicLong(1);
     private volatile GroupCounts sums = GroupCounts.NONE;
@@ -60,6 +61,7 @@ public final class TenantMetrics {
         gaugesByLabel(Metric.GROUPS_TESTED, Label.PROOF, GroupCounts::testResults);
         gaugesByLabel(Metric.GROUPS_EMERGENCY, Label.READINESS, GroupCounts::readiness);
         gaugesByLabel(Metric.GROUPS_STANDBY_LOSS, Label.OUTCOME, GroupCounts::standbyLoss);
+        meters.gauge(Metric.RUNS_WAITING, Map.of(), waitingRuns::size);
         meters.gauge(Metric.PROOF_AGE, Map.of(), this::lastTestAge);
         meters.gauge(Metric.GROUPS_RISK_UNKNOWN, Map.of(), () -> sums().riskUnknown());
         meters.gauge(
@@ -110,6 +112,13 @@ public final class TenantMetrics {
                 && key.cluster().equals(FactKey.QUORUM)
                 && event.data() instanceof CustomResourceFact failover) {
             failover(failover);
+        } else if (key.kind().equals(ResourceKind.RECOVERY_RUN.qualified())) {
+            if (event.data() instanceof CustomResourceFact run
+                    && run.status().path("phase").asText().equals("Waiting")) {
+                waitingRuns.add(key.name());
+            } else {
+                waitingRuns.remove(key.name());
+            }
         }
     }
 

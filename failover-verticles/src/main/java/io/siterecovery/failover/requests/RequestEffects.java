@@ -93,18 +93,8 @@ public final class RequestEffects {
                                             Finalizers.patch(
                                                     observed.meta().resourceVersion(),
                                                     Finalizers.without(observed.finalizers()))));
-            case Step.Cancel(var at, var version) ->
-                    cluster(at)
-                            .patch(
-                                    at.kind(),
-                                    at.namespace(),
-                                    at.name(),
-                                    JsonPatch.create()
-                                            .testVersion(version)
-                                            .add("/spec/cancel", true))
-                            .onSuccess(response -> updateView(at, response))
-                            .<Void>mapEmpty()
-                            .recover(e -> refreshIfNotFound(at, e));
+            case Step.Cancel(var at, var version) -> setField(at, version, "cancel", true);
+            case Step.Release(var at, var version) -> setField(at, version, "hold", false);
             case Step.Seal(var at, var uid) ->
                     withViewUpdate(
                             at,
@@ -125,6 +115,18 @@ public final class RequestEffects {
                                                 : delete(at, uid, DeletionReason.ALIAS_DELETED);
                                     });
         };
+    }
+
+    private Future<Void> setField(ObjectRef at, String version, String field, boolean value) {
+        return cluster(at)
+                .patch(
+                        at.kind(),
+                        at.namespace(),
+                        at.name(),
+                        JsonPatch.create().testVersion(version).add("/spec/" + field, value))
+                .onSuccess(response -> updateView(at, response))
+                .<Void>mapEmpty()
+                .recover(e -> refreshIfNotFound(at, e));
     }
 
     private Future<Void> delete(ObjectRef at, String uid, DeletionReason reason) {

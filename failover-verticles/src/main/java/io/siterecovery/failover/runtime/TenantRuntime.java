@@ -90,6 +90,11 @@ public final class TenantRuntime {
         closed = true;
     }
 
+    /** Whether this instance has read the ownerships, and still runs the deployment. */
+    public boolean isActive() {
+        return started && !closed;
+    }
+
     public boolean isClosed() {
         return closed;
     }

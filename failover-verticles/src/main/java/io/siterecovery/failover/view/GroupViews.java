@@ -267,6 +267,26 @@ public final class GroupViews {
         return ownership(group).filter(o -> o.ownership().lock().isPresent()).isPresent();
     }
 
+    /** The unfinished Failover that has the group's lock. */
+    public Optional<CustomResourceFact> lockHolder(GroupId group) {
+        return ownership(group)
+                .flatMap(observed -> observed.ownership().lock())
+                .flatMap(this::operation)
+                .filter(failover -> !RequestPolicy.hasEnded(failover));
+    }
+
+    /** Whether that Failover has {@code spec.hold}, and so gives way to an emergency failover. */
+    public boolean hasHold(GroupId group) {
+        return lockHolder(group)
+                .filter(failover -> failover.spec().path("hold").asBoolean())
+                .isPresent();
+    }
+
+    /** The group as its user defined it, on any cluster. */
+    public Optional<Definition> definition(GroupId group) {
+        return register.definition(group);
+    }
+
     /** The lock of an operation that has ended or is gone. */
     public Optional<Ownership.Lock> lockOfEnded(GroupId group) {
         return ownership(group)

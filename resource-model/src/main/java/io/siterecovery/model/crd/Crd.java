@@ -20,6 +20,12 @@ import io.siterecovery.model.ProtectionRequestSpec;
 import io.siterecovery.model.ProtectionRequestStatus;
 import io.siterecovery.model.ProtectionZoneSpec;
 import io.siterecovery.model.ProtectionZoneStatus;
+import io.siterecovery.model.RecoveryDecisionSpec;
+import io.siterecovery.model.RecoveryDecisionStatus;
+import io.siterecovery.model.RecoveryPlanSpec;
+import io.siterecovery.model.RecoveryPlanStatus;
+import io.siterecovery.model.RecoveryRunSpec;
+import io.siterecovery.model.RecoveryRunStatus;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.TestFailoverSpec;
 import io.siterecovery.model.TestFailoverStatus;
@@ -245,6 +251,60 @@ public record Crd(
                     "drbdioreplicationpolicy",
                     "drbddrp");
 
+    public static final Crd RECOVERY_PLAN =
+            new Crd(
+                    "recovery-plan-crd.yaml",
+                    ResourceKind.RECOVERY_PLAN,
+                    "recoveryplan",
+                    List.of("rplan"),
+                    "RecoveryPlan defines the order in which the ProtectionGroups of a service are recovered.",
+                    RecoveryPlanSpec.class,
+                    RecoveryPlanStatus.class,
+                    List.of(
+                            Column.text("Ready", ".status.conditions[?(@.type==\"Ready\")].status"),
+                            Column.number("Groups", ".status.groupCount"),
+                            Column.AGE,
+                            Column.text(
+                                            "Message",
+                                            ".status.conditions[?(@.type==\"Ready\")].message")
+                                    .wide()));
+
+    public static final Crd RECOVERY_RUN =
+            new Crd(
+                    "recovery-run-crd.yaml",
+                    ResourceKind.RECOVERY_RUN,
+                    "recoveryrun",
+                    List.of("rrun"),
+                    "RecoveryRun carries out a RecoveryPlan once.",
+                    RecoveryRunSpec.class,
+                    RecoveryRunStatus.class,
+                    List.of(
+                            Column.text("Plan", ".spec.plan"),
+                            Column.text("Type", ".spec.type"),
+                            Column.text("Target", ".spec.targetCluster"),
+                            Column.text("Phase", ".status.phase"),
+                            Column.text("Result", ".status.result"),
+                            Column.AGE,
+                            Column.text("Requested By", ".status.requestedBy").wide(),
+                            Column.text("Message", ".status.message").wide()));
+
+    public static final Crd RECOVERY_DECISION =
+            new Crd(
+                    "recovery-decision-crd.yaml",
+                    ResourceKind.RECOVERY_DECISION,
+                    "recoverydecision",
+                    List.of("rdec"),
+                    "RecoveryDecision is a user's answer to a RecoveryRun that is waiting.",
+                    RecoveryDecisionSpec.class,
+                    RecoveryDecisionStatus.class,
+                    List.of(
+                            Column.text("Run", ".spec.run"),
+                            Column.text("Step", ".spec.step"),
+                            Column.text("Action", ".spec.action"),
+                            Column.text("State", ".status.state"),
+                            Column.AGE,
+                            Column.text("Message", ".status.message").wide()));
+
     public static final List<Crd> ALL =
             List.of(
                     PROTECTION_GROUP,
@@ -258,7 +318,10 @@ public record Crd(
                     PROTECTION_GROUP_ALIAS,
                     FAILOVER_ALIAS,
                     PROTECTION_REQUEST_ALIAS,
-                    DRBD_REPLICATION_POLICY_ALIAS);
+                    DRBD_REPLICATION_POLICY_ALIAS,
+                    RECOVERY_PLAN,
+                    RECOVERY_RUN,
+                    RECOVERY_DECISION);
 
     private static final YAMLMapper YAML =
             YAMLMapper.builder(

@@ -1,5 +1,9 @@
 package io.siterecovery.model.crd;
 
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 /** Patterns and lengths of Kubernetes names. The lengths also limit the cost of our CEL rules. */
 public final class Names {
 
@@ -26,6 +30,13 @@ public final class Names {
 
     /** Maximum number of VMs in a group. */
     public static final int MEMBERS = 256;
+
+    /** The value of an enum constant in a resource: {@code ROLLED_BACK} is {@code RolledBack}. */
+    public static String camelCase(Enum<?> constant) {
+        return Stream.of(constant.name().split("_"))
+                .map(word -> word.charAt(0) + word.substring(1).toLowerCase(Locale.ROOT))
+                .collect(Collectors.joining());
+    }
 
     private Names() {}
 }

@@ -12,6 +12,7 @@ import java.lang.reflect.Type;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Derives the structural schema of a {@code spec} or {@code status} from its Java record. */
@@ -65,6 +66,12 @@ final class SchemaReader {
         Class<?> plain = (Class<?>) type;
         if (plain.isRecord()) {
             return objectSchema(plain);
+        }
+        if (plain.isEnum()) {
+            ObjectNode schema = node().put("type", "string");
+            ArrayNode words = schema.putArray("enum");
+            Stream.of(plain.getEnumConstants()).forEach(constant -> words.add(constant.toString()));
+            return schema;
         }
         return plain == String.class ? textSchema(says) : scalarSchema(plain, says);
     }

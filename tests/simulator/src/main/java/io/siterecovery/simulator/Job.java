@@ -44,6 +44,14 @@ sealed interface Job {
                             Mode.valueOf(parts[2]),
                             Successor.valueOf(parts[3]));
             case "resumed" -> new Resumed(Boolean.parseBoolean(parts[1]), line.split(" ", 3)[2]);
+            case "planned" ->
+                    new Planned(
+                            PlanSchedule.Course.valueOf(parts[1]),
+                            Integer.parseInt(parts[2]),
+                            Mode.valueOf(parts[3]),
+                            Successor.valueOf(parts[4]),
+                            parts[5],
+                            Boolean.parseBoolean(parts[6]));
             case "new" ->
                     new Fresh(
                             Integer.parseInt(parts[1]),
@@ -208,6 +216,36 @@ sealed interface Job {
                         .resumed(ResourceJson.mapper().readTree(stored));
             } catch (JsonProcessingException e) {
                 return thrown(new IllegalArgumentException(e));
+            } catch (RuntimeException e) {
+                return thrown(e);
+            }
+        }
+    }
+
+    /**
+     * A recovery run, interrupted once.
+     *
+     * @param at the write to interrupt; 0 for none
+     * @param mutant the planted bug; empty for none
+     */
+    record Planned(
+            PlanSchedule.Course course,
+            int at,
+            Mode how,
+            Successor who,
+            String mutant,
+            boolean traced)
+            implements Job {
+
+        @Override
+        public String written() {
+            return "planned %s %d %s %s %s %s".formatted(course, at, how, who, mutant, traced);
+        }
+
+        @Override
+        public Outcome run() {
+            try {
+                return new PlanSchedule(course, at, how, who, Mutants.bugs(mutant), traced).run();
             } catch (RuntimeException e) {
                 return thrown(e);
             }

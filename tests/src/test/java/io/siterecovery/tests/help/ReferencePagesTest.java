@@ -31,7 +31,8 @@ class ReferencePagesTest {
     private static final Pattern USAGE = Pattern.compile("Usage: (pgctl(?: [a-z][a-z-]*)*)");
 
     /** Standard or internal structures, whose fields would only add noise. */
-    private static final Set<String> OPAQUE = Set.of("status.conditions", "status.operation");
+    private static final Set<String> OPAQUE =
+            Set.of("status.conditions", "status.operation", "status.plan.resolved");
 
     @Test
     void the_crd_reference_is_up_to_date() throws IOException {

@@ -60,6 +60,7 @@ public final class BlockingReason {
                             + manualAction(PendingCommands.toStart(s, observed))
                             + VmMessages.hint(AfterTransfer.obstacles(s.plan(), observed));
             case RollingBack _ -> namesOfVmsNot(Power.UP, observed.source());
+            case Proving s when s.held() -> "";
             case Proving s -> {
                 Proving late = new Proving(s.plan(), s.proofFrom(), Instant.MIN);
                 yield late(s, FailoverPolicy.decide(late, observed, deployment).next());

@@ -111,6 +111,13 @@ public final class FailoverPolicy {
                             new WriteOwnership(current, ownership.takenBy(observed.instanceId())))
                     : moveTo(renewed);
         }
+        if (lockedByUs
+                && observed.hold() == Observation.Hold.PREEMPTED
+                && !ownership.owner().isAt(plan.target())) {
+            // A rollback would keep the lock until the VMs run. LockRelease returns the group at
+            // once.
+            return fail(new FailureCause.Preempted(plan.group()));
+        }
         return switch (state) {
             case Proving s when verificationSteps.isGrantedEarly(ownership) ->
                     moveTo(new Granting(plan, s.proofFrom(), Rule.P, s.deadline()));
@@ -218,7 +225,7 @@ public final class FailoverPolicy {
         Instant data = Limits.earlier(observed.now().plus(plan.limits().data()), plan.deadline());
         return switch (state) {
             case Closing _, StoppingVms _, AwaitingOperator _ -> state;
-            case Proving s when observed.isPast(data) -> s;
+            case Proving s when s.held() || observed.isPast(data) -> s;
             case Proving s -> new Proving(plan, s.proofFrom(), data);
             case Granting s when observed.isPast(data) -> s;
             case Granting s -> new Granting(plan, s.proofFrom(), s.by(), s.overridden(), data);

@@ -83,8 +83,13 @@ public record FailoverRequest(
                         spec.dryRun(),
                         true,
                         spec.partial(),
-                        spec.reprotect()),
+                        spec.reprotect(),
+                        spec.hold()),
                 restored);
+    }
+
+    public boolean hasHold() {
+        return Boolean.TRUE.equals(spec.hold());
     }
 
     public boolean isCancelled() {

@@ -112,9 +112,15 @@ public sealed interface FailoverState {
      *
      * @param proofFrom per site id, the offset in {@code site-<id>.drbd} from which records prove
      *     anything
+     * @param held verification has passed, and the failover waits until {@code spec.hold} is
+     *     cleared
      */
-    record Proving(FailoverPlan plan, Map<String, Long> proofFrom, Instant deadline)
-            implements Active {}
+    record Proving(FailoverPlan plan, Map<String, Long> proofFrom, boolean held, Instant deadline)
+            implements Active {
+        public Proving(FailoverPlan plan, Map<String, Long> proofFrom, Instant deadline) {
+            this(plan, proofFrom, false, deadline);
+        }
+    }
 
     /**
      * Everything else is verified, but DRBD commands have to run before a VM may start at the

@@ -47,7 +47,47 @@ public record Observation(
         boolean desiredStateWritten,
         boolean cancelled,
         Taints taints,
-        Optional<String> frozen) {
+        Optional<String> frozen,
+        Hold hold) {
+
+    public Observation(
+            Instant now,
+            String instanceId,
+            Optional<ObservedOwnership> ownership,
+            Side source,
+            Side target,
+            Replication replication,
+            Fence fence,
+            Optional<Map<String, Long>> topicEnds,
+            Optional<SourceInspection> inspection,
+            boolean desiredStateWritten,
+            boolean cancelled,
+            Taints taints,
+            Optional<String> frozen) {
+        this(
+                now,
+                instanceId,
+                ownership,
+                source,
+                target,
+                replication,
+                fence,
+                topicEnds,
+                inspection,
+                desiredStateWritten,
+                cancelled,
+                taints,
+                frozen,
+                Hold.NONE);
+    }
+
+    /** The Failover's {@code spec.hold}. */
+    public enum Hold {
+        NONE,
+        SET,
+        /** It is set, and an emergency failover of the group waits for the lock. */
+        PREEMPTED
+    }
 
     /**
      * The VMs of the group at one site.
@@ -369,7 +409,8 @@ public record Observation(
                         desiredStateWritten,
                         cancelled,
                         taints,
-                        frozen);
+                        frozen,
+                        hold);
     }
 
     /**
@@ -393,7 +434,8 @@ public record Observation(
                         desiredStateWritten,
                         cancelled,
                         taints,
-                        frozen);
+                        frozen,
+                        hold);
     }
 
     Set<String> lostHosts(ClusterId at, ClusterId from) {

@@ -83,6 +83,8 @@ public final class Preflight {
      * @param queueReason why planned failovers are being queued; emergency failovers never are
      * @param withNotRecovered names a finished failover that still holds the group's lock and is
      *     about to release it
+     * @param lockGivesWay the Failover with the group's lock has a hold, so it ends as soon as an
+     *     emergency failover is queued behind it
      */
     public record Observed(
             Instant now,
@@ -93,7 +95,31 @@ public final class Preflight {
             Taints taints,
             Limits limits,
             Optional<String> queueReason,
-            Optional<String> lockReleasePending) {
+            Optional<String> lockReleasePending,
+            boolean lockGivesWay) {
+
+        public Observed(
+                Instant now,
+                boolean allClustersListed,
+                Subject subject,
+                Optional<ClusterId> target,
+                Map<ClusterId, Optional<Diagnosis>> clusters,
+                Taints taints,
+                Limits limits,
+                Optional<String> queueReason,
+                Optional<String> lockReleasePending) {
+            this(
+                    now,
+                    allClustersListed,
+                    subject,
+                    target,
+                    clusters,
+                    taints,
+                    limits,
+                    queueReason,
+                    lockReleasePending,
+                    false);
+        }
 
         public Observed(
                 Instant now,
@@ -126,7 +152,8 @@ public final class Preflight {
                     taints.withCheck(answer),
                     limits,
                     queueReason,
-                    lockReleasePending);
+                    lockReleasePending,
+                    lockGivesWay);
         }
     }
 
@@ -206,6 +233,16 @@ public final class Preflight {
         if (held.isPresent() && observed.lockReleasePending().isPresent()) {
             return pending.queuedAt(observed.now());
         }
+        if (held.isPresent()
+                && observed.lockGivesWay()
+                && request.isEmergency()
+                && !request.isReprotect()) {
+            // Only an emergency failover that would be accepted may end the hold.
+            FailoverState unlocked = byOwner(pending, request, observed, target, known);
+            return unlocked instanceof FailoverState.Active
+                    ? pending.queuedAt(observed.now())
+                    : unlocked;
+        }
         if (held.isPresent()) {
             return request.isEmergency() && endsSoon(at, ownership)
                     ? waitOrFail(pending, observed, held.get())
@@ -215,7 +252,18 @@ public final class Preflight {
             return Reprotection.evaluate(
                     pending, request, known, plan(request, observed, group, target, target));
         }
-        return switch (ownership.owner()) {
+        return byOwner(pending, request, observed, target, known);
+    }
+
+    private static FailoverState byOwner(
+            Pending pending,
+            FailoverRequest request,
+            Observed observed,
+            ClusterId target,
+            Subject.Known known) {
+        GroupId group = known.group();
+        ObservedGroup at = known.observed();
+        return switch (at.ownership().orElseThrow().owner()) {
             case Owner.Unclaimed() ->
                     waitOrFail(
                             pending,

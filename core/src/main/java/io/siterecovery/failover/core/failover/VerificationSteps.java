@@ -62,11 +62,14 @@ final class VerificationSteps {
     }
 
     Decision verify(Proving s, Ownership ownership) {
+        if (s.held()) {
+            return keepHeld(s, proofs(s.proofFrom(), ownership, false).together());
+        }
         boolean over = observed.isPast(s.deadline());
         Verification proofs = proofs(s.proofFrom(), ownership, over);
         Evidence evidence = proofs.together();
         if (evidence.holds()) {
-            return Decision.of(granting(s.proofFrom(), evidence, s.deadline()));
+            return verified(s.proofFrom(), evidence, s.deadline());
         }
         VerificationByVm results = proofs.each();
         // Otherwise a refusal would name the missing inspection as one of its causes.
@@ -114,11 +117,11 @@ final class VerificationSteps {
 
     /**
      * Transfers ownership for the verified VMs only, so that one faulty VM does not block the
-     * others. If no VM is verified, the failover is rolled back.
+     * others. If no VM is verified, or the failover has a hold, it is rolled back.
      */
     private Decision transferVerifiedOrRollBack(
             VerificationByVm results, Map<String, Long> from, Evidence evidence) {
-        return results.anyVerified()
+        return results.anyVerified() && observed.hold() == Observation.Hold.NONE
                 ? Decision.of(
                         new Granting(
                                 plan.withMoreNotRecovered(results.unverified(plan.target())),
@@ -134,8 +137,24 @@ final class VerificationSteps {
                                 DrbdCommands.texts(evidence.commands())));
     }
 
-    private Granting granting(Map<String, Long> from, Evidence evidence, Instant deadline) {
-        return new Granting(plan, from, evidence.rule(), evidence.overridden(), deadline);
+    /** A hold ends at a fixed time, so that losing and regaining the proof cannot extend it. */
+    private Decision verified(Map<String, Long> from, Evidence evidence, Instant deadline) {
+        if (observed.hold() == Observation.Hold.NONE) {
+            return Decision.of(
+                    new Granting(plan, from, evidence.rule(), evidence.overridden(), deadline));
+        }
+        Instant expiry = plan.startedAt().plus(plan.limits().operator());
+        return observed.isPast(expiry)
+                ? rollback.begin(new FailureCause.HoldExpired(plan.limits().operator()))
+                : Decision.of(new Proving(plan, from, true, expiry));
+    }
+
+    /** A held failover that loses its proof has the usual time to regain it. */
+    private Decision keepHeld(Proving s, Evidence evidence) {
+        Instant deadline = observed.now().plus(plan.limits().data());
+        return evidence.holds()
+                ? verified(s.proofFrom(), evidence, deadline)
+                : Decision.of(new Proving(plan, s.proofFrom(), deadline));
     }
 
     /** An emergency failover does not inspect an unreachable source. */
@@ -151,7 +170,7 @@ final class VerificationSteps {
         Evidence evidence = proofs.together();
         if (evidence.holds()) {
             Instant deadline = observed.now().plus(plan.limits().data());
-            return Decision.of(granting(s.proofFrom(), evidence, deadline));
+            return verified(s.proofFrom(), evidence, deadline);
         }
         VerificationByVm results = proofs.each();
         if (observed.isPast(s.deadline())) {

@@ -16,6 +16,13 @@ public final class FailureMessages {
     static Message of(FailureCause cause) {
         return switch (cause) {
             case FailureCause.Cancelled _ -> Message.of(Reason.CANCELLED, "cancelled");
+            case FailureCause.HoldExpired c ->
+                    Message.of(
+                            Reason.HOLD_EXPIRED,
+                            "the hold was not cleared within OPERATOR_TIMEOUT (%s s)",
+                            c.timeout().toSeconds());
+            case FailureCause.Preempted c ->
+                    Message.of(Reason.PREEMPTED, "an emergency failover took over %s", c.group());
             case FailureCause.OwnershipDeleted c ->
                     Message.of(
                                     Reason.OWNERSHIP_GONE,

@@ -13,6 +13,11 @@ public sealed interface FailureCause extends Cause {
 
     record Cancelled() implements FailureCause {}
 
+    record HoldExpired(Duration timeout) implements FailureCause {}
+
+    /** A held failover gave way to an emergency failover. */
+    record Preempted(GroupId group) implements FailureCause {}
+
     record OwnershipDeleted(GroupId group) implements FailureCause {}
 
     record LockLost(GroupId group, Owner owner, String failover) implements FailureCause {}

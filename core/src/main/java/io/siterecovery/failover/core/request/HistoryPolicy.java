@@ -30,10 +30,10 @@ public final class HistoryPolicy {
     /** Time for a client that waits for the result to read it. */
     public static final Duration MIN_AGE = Duration.ofMinutes(1);
 
-    /** The names that pgctl, Site Manager and automatic failovers use once. */
+    /** The names that pgctl, Site Manager, recovery runs and automatic failovers use once. */
     private static final Pattern GENERATED_NAME =
             Pattern.compile(
-                    ".+-(failover|dry-run|reprotect|test)-\\d{6}-\\d{6,9}(-\\d+)?|auto-.+\\..+-\\d+");
+                    ".+-(failover|dry-run|reprotect|test)-\\d{6}-\\d{6,9}(-\\d+)?|auto-.+\\..+-\\d+|run-[0-9a-f]{12}-.+\\..+-\\d+");
 
     /** The field manager of {@code kubectl create}. */
     private static final String KUBECTL_CREATE = "kubectl-create";

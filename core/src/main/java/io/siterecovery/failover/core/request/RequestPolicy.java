@@ -15,8 +15,8 @@ import java.util.Optional;
 /**
  * Keeps a derived object in sync with its original: an operation in {@code dr-<d>} with the
  * Failover on a workload cluster, and a canonical object with its alias. The derived object is
- * created once, and its status is copied back to the original. Only a deletion or {@code cancel} of
- * the original changes a running operation.
+ * created once, and its status is copied back to the original. Only a deletion, {@code cancel} or
+ * the end of a hold changes a running operation.
  */
 public final class RequestPolicy {
 
@@ -63,6 +63,9 @@ public final class RequestPolicy {
 
         /** End the operation as soon as possible. */
         record Cancel(ObjectRef at, String resourceVersion) implements Step {}
+
+        /** Clear the hold of the operation. */
+        record Release(ObjectRef at, String resourceVersion) implements Step {}
     }
 
     /**
@@ -122,7 +125,8 @@ public final class RequestPolicy {
     /**
      * Decides for a Failover on a workload cluster and the operation that was created from it in
      * {@code dr-<d>}. The operation is cancelled if the Failover is deleted or its {@code cancel}
-     * is set; other changes of the Failover have no effect.
+     * is set, and released if its {@code hold} is cleared; other changes of the Failover have no
+     * effect.
      */
     public static Step request(
             ObjectRef requestPlace,
@@ -137,6 +141,9 @@ public final class RequestPolicy {
         boolean runs = ours.filter(o -> !hasEnded(o)).isPresent();
         if (runs && requestsCancel(request) && !ours.get().spec().path("cancel").asBoolean()) {
             return new Step.Cancel(operationPlace, ours.get().meta().resourceVersion());
+        }
+        if (runs && !requestsCancel(request) && hasHold(ours.get()) && !hasHold(request)) {
+            return new Step.Release(operationPlace, ours.get().meta().resourceVersion());
         }
         if (request.meta().deleting()) {
             return hasFinalizer(request) && !runs
@@ -292,6 +299,10 @@ public final class RequestPolicy {
 
     private static boolean requestsCancel(CustomResourceFact request) {
         return request.meta().deleting() || request.spec().path("cancel").asBoolean();
+    }
+
+    private static boolean hasHold(CustomResourceFact failover) {
+        return failover.spec().path("hold").asBoolean();
     }
 
     private static boolean hasFinalizer(CustomResourceFact object) {

@@ -105,6 +105,7 @@ abstract class FailoverScene {
         boolean cancelled;
         Taints taints = Taints.NONE;
         Optional<String> frozen = Optional.empty();
+        Observation.Hold hold = Observation.Hold.NONE;
 
         Observation observe() {
             return new Observation(
@@ -120,7 +121,8 @@ abstract class FailoverScene {
                     shown,
                     cancelled,
                     taints,
-                    frozen);
+                    frozen,
+                    hold);
         }
     }
 }

@@ -74,6 +74,7 @@ abstract class PreflightScene {
     Optional<String> frozen = Optional.empty();
 
     boolean restored;
+    boolean lockGivesWay;
     StopObstacles stuck = StopObstacles.NOTHING;
 
     void tainted(AffectedGroups whom) {
@@ -133,7 +134,8 @@ abstract class PreflightScene {
                         taints,
                         Limits.DEFAULT,
                         crowded,
-                        leaving);
+                        leaving,
+                        lockGivesWay);
         return Preflight.evaluate(pending, order, observed);
     }
 

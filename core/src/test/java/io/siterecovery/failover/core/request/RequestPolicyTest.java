@@ -193,6 +193,15 @@ class RequestPolicyTest {
     }
 
     @Test
+    void clearing_the_hold_of_a_request_releases_its_operation() {
+        CustomResourceFact operation = withHold(operation(RUNNING));
+        assertThat(step(held(request(NONE)), operation))
+                .isEqualTo(new Step.Release(OPERATION, "7"));
+        assertThat(step(withHold(held(request(NONE))), operation))
+                .isNotInstanceOf(Step.Release.class);
+    }
+
+    @Test
     void another_request_of_the_same_name_waits_for_nothing() {
         CustomResourceFact other = fact("another", List.of(), null, NONE, false, Map.of());
         assertThat(step(other, operation(RUNNING)))
@@ -249,6 +258,11 @@ class RequestPolicyTest {
                 REQUEST,
                 Optional.of(fact("twin", List.of(), null, NONE, false, marks)),
                 true);
+    }
+
+    private static CustomResourceFact withHold(CustomResourceFact fact) {
+        return new CustomResourceFact(
+                fact.meta(), fact.finalizers(), json("{\"hold\": true}"), fact.status());
     }
 
     private static CustomResourceFact cancelled(CustomResourceFact fact) {

@@ -38,6 +38,7 @@ final class FailoverConditions {
             "taints were removed by force although these groups have running VMs on the nodes: ";
 
     private static final String OVERRIDDEN = "SafetyOverridden";
+    private static final String HELD = "Held";
     private static final String CONFIRMED = "Confirmed";
 
     private static final String CLIENT_PREFIX = " (requested through ";
@@ -69,7 +70,17 @@ final class FailoverConditions {
         return List.copyOf(conditions.all.values());
     }
 
+    static boolean isHeld(FailoverStatus status) {
+        return status.conditions() != null
+                && status.conditions().stream().anyMatch(c -> c.type().equals(HELD));
+    }
+
     private void update(FailoverState next, Progress progress, String source) {
+        if (next instanceof Proving s && s.held()) {
+            set(HELD, "True", "Verified", "waiting until spec.hold is cleared");
+        } else {
+            all.remove(HELD);
+        }
         switch (next) {
             case Pending _, Closing _, AwaitingOperator _ -> {}
             case StoppingVms s -> {

@@ -111,7 +111,8 @@ public final class FailoverRecords {
                 spec.dryRun(),
                 meta.deleting() || Boolean.TRUE.equals(spec.cancel()),
                 spec.partial(),
-                meta.generation() <= 1 ? spec.reprotect() : null);
+                meta.generation() <= 1 ? spec.reprotect() : null,
+                spec.hold());
     }
 
     private static FailoverState state(
@@ -152,7 +153,8 @@ public final class FailoverRecords {
         return switch (step) {
             case "Closing" -> new Closing(plan, deadline);
             case "StoppingVMs" -> new StoppingVms(plan, deadline);
-            case "Proving" -> new Proving(plan, from(operation), deadline);
+            case "Proving" ->
+                    new Proving(plan, from(operation), FailoverConditions.isHeld(status), deadline);
             case "AwaitingOperator" ->
                     new AwaitingOperator(
                             plan,

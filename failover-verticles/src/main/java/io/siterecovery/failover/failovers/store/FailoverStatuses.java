@@ -233,7 +233,9 @@ final class FailoverStatuses {
                             + recoveredVms(plan);
             case Closing(var plan, _) -> "fencing " + plan.group().name() + " on " + plan.source();
             case StoppingVms(var plan, _) -> "stopping VMs on " + plan.source();
-            case Proving(var plan, _, _) ->
+            case Proving s when s.held() ->
+                    "VMs stopped and replication verified; held until spec.hold is cleared";
+            case Proving(var plan, _, _, _) ->
                     "VMs stopped; verifying replication to " + plan.target();
             case AwaitingOperator(var plan, _, var commands, _) ->
                     commands.isEmpty()

@@ -122,6 +122,13 @@ final class TenantProcess {
 
     private boolean isPlayed(WatchedKind kind) {
         boolean isTest = kind == WatchedKind.of(ResourceKind.TEST_FAILOVER);
+        if (kind.resource().kind().startsWith("Recovery")) {
+            return around.world()
+                    .at(World.QUORUM)
+                    .list(ResourceKind.RECOVERY_PLAN, null)
+                    .findAny()
+                    .isPresent();
+        }
         return (!kind.isOfDrbdOperator() || tenant.usesDrbdOperator())
                 && (!isTest || around.world().linstor().isPresent());
     }

@@ -17,6 +17,9 @@ import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.failover.core.plan.Run;
+import io.siterecovery.failover.core.plan.RunDecision;
+import io.siterecovery.failover.core.plan.RunObservation;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -36,6 +39,11 @@ public class AlteredDecisions implements Decisions {
     public FailoverState preflight(
             Pending pending, FailoverRequest order, Preflight.Observed observed) {
         return sound.preflight(pending, order, observed);
+    }
+
+    @Override
+    public RunDecision run(Run run, RunObservation observed) {
+        return sound.run(run, observed);
     }
 
     @Override

@@ -37,6 +37,9 @@ public final class Mutants {
     /** Bugs detected by the test failover runs. Seeded schedules have no test failovers. */
     public static final List<Mutant> OF_TEST_FAILOVERS = TestFailoverMutants.all();
 
+    /** Bugs detected by the recovery runs. Seeded schedules have no plans. */
+    public static final List<Mutant> OF_PLANS = PlanMutants.all();
+
     public static final List<Mutant> ALL =
             Stream.of(
                             OF_PLANNED_ONES,
@@ -63,7 +66,8 @@ public final class Mutants {
             case "" -> Bugs.NONE;
 
             default ->
-                    Stream.concat(ALL.stream(), OF_TEST_FAILOVERS.stream())
+                    Stream.of(ALL, OF_TEST_FAILOVERS, OF_PLANS)
+                            .flatMap(List::stream)
                             .filter(mutant -> mutant.name().equals(name))
                             .findFirst()
                             .orElseThrow()

@@ -25,6 +25,7 @@ final class UserActions {
     private final World world;
     private final LongSupplier now;
     private final Map<String, Stored> confirmations = new HashMap<>();
+    private final Set<String> forcedRuns = new HashSet<>();
     private final Set<String> madeByControlPlane = new HashSet<>();
     private final Set<Machine> unlisted = new HashSet<>();
     private final Set<Machine> unmarked = new HashSet<>();
@@ -39,7 +40,10 @@ final class UserActions {
         this.now = now;
     }
 
-    /** The Failover, if a user created it as an emergency with {@code force: true}. */
+    /**
+     * The Failover, if a user created it, or its RecoveryRun, as an emergency with {@code force:
+     * true}.
+     */
     Optional<Stored> confirmation(String failoverUid) {
         return Optional.ofNullable(confirmations.get(failoverUid));
     }
@@ -86,9 +90,18 @@ final class UserActions {
         Stored after = change.now();
         if (change.author().ours() && change.before() == null && after != null) {
             madeByControlPlane.add(after.uid());
+            if (forcedRuns.contains(after.annotation(ApiGroups.RUN_UID))
+                    && after.at("spec", "force").asBoolean()) {
+                confirmations.put(after.uid(), after);
+            }
         }
         if (!change.author().human()) {
             return;
+        }
+        if (change.key().kind().equals(ResourceKind.RECOVERY_RUN)
+                && after != null
+                && after.at("spec", "force").asBoolean()) {
+            forcedRuns.add(after.uid());
         }
         if (change.key().kind().equals(ResourceKind.FAILOVER)) {
             if (after != null

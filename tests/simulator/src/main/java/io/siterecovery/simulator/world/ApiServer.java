@@ -27,7 +27,13 @@ public final class ApiServer {
 
     /** Kinds whose status is a subresource. */
     private static final Set<String> WITH_STATUS =
-            Set.of("ProtectionGroup", "Failover", "VirtualMachine");
+            Set.of(
+                    "ProtectionGroup",
+                    "Failover",
+                    "VirtualMachine",
+                    "RecoveryPlan",
+                    "RecoveryRun",
+                    "RecoveryDecision");
 
     /**
      * An object was stored or removed.

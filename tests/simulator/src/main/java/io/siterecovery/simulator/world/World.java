@@ -55,7 +55,7 @@ public final class World {
         this.broker = new Broker(events);
         server(EAST, layout.eastPolicies());
         server(WEST, layout.westPolicies());
-        server(QUORUM, false);
+        server(QUORUM, true);
         layout.groups().forEach(g -> g.machines().forEach(m -> disks(m, random.fork())));
         for (String site : List.of(EAST, WEST)) {
             site(site, random);

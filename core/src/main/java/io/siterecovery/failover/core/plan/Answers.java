@@ -1,0 +1,174 @@
+package io.siterecovery.failover.core.plan;
+
+import io.siterecovery.failover.core.plan.RunObservation.Answer;
+import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.RecoveryDecisionSpec;
+import io.siterecovery.model.RecoveryDecisionSpec.Action;
+import io.siterecovery.model.RecoveryDecisionStatus;
+import io.siterecovery.model.RecoveryRunStatus;
+import io.siterecovery.model.RecoveryRunStatus.Decision;
+import io.siterecovery.model.RecoveryRunStatus.Force;
+import io.siterecovery.model.RecoveryRunStatus.Step;
+import io.siterecovery.model.RecoveryRunStatus.StepState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Applies RecoveryDecisions. One counts only for the attempt that it names, and only while the run
+ * waits for that attempt.
+ */
+public final class Answers {
+
+    private static final RecoveryDecisionStatus ACCEPTED =
+            new RecoveryDecisionStatus(RecoveryDecisionStatus.ACCEPTED, null);
+
+    private final RunDraft draft;
+    private final ActionSteps actions;
+
+    Answers(RunDraft draft, ActionSteps actions) {
+        this.draft = draft;
+        this.actions = actions;
+    }
+
+    /** The status of a decision whose run does not exist, has not started, or has ended. */
+    public static RecoveryDecisionStatus withoutOpenRun(Answer answer, Optional<Run> run) {
+        return run.filter(ended -> isRecorded(answer, ended.decisions())).isPresent()
+                ? ACCEPTED
+                : ignored(
+                        "spec.run: no RecoveryRun %s is waiting. To list the runs, run: kubectl get recoveryruns"
+                                .formatted(answer.spec().run()));
+    }
+
+    RecoveryDecisionStatus apply(Answer answer) {
+        if (isRecorded(answer, draft.decisions)) {
+            return ACCEPTED;
+        }
+        Optional<String> objection = objection(answer);
+        if (objection.isPresent()) {
+            return ignored(objection.get());
+        }
+        RecoveryDecisionSpec spec = answer.spec();
+        Step step = draft.step(spec.step());
+        String by = answer.user().orElse("an unknown user");
+        switch (spec.action()) {
+            case APPROVE -> draft.finish(step, StepState.SUCCEEDED, "approved by " + by);
+            case REJECT -> draft.fail(step, true, "rejected by " + by);
+            case SKIP -> draft.skip(step, "skipped by " + by);
+            case RETRY -> draft.reset(step);
+            case CONFIRM -> {
+                draft.force = Force.CONFIRMED;
+                draft.reset(step);
+            }
+        }
+        draft.decisions.add(
+                new Decision(
+                        answer.name(),
+                        answer.uid(),
+                        spec.step(),
+                        spec.attempt(),
+                        spec.action(),
+                        answer.user().orElse(null),
+                        spec.reason(),
+                        draft.now));
+        return ACCEPTED;
+    }
+
+    /** What the run needs for a step that awaits a decision. */
+    String request(Step step) {
+        String what =
+                step.state() == StepState.WAITING
+                        ? "%s is waiting for %s".formatted(step.name(), approvers(step))
+                        : "%s failed: %s".formatted(step.name(), step.message());
+        return "%s. Create a RecoveryDecision with step: %s, attempt: %d and action: %s"
+                .formatted(what, step.name(), step.attempt(), choices(step));
+    }
+
+    private Optional<String> objection(Answer answer) {
+        RecoveryDecisionSpec spec = answer.spec();
+        if (!spec.runUid().equals(draft.run.meta().uid())) {
+            return Optional.of(
+                    "spec.runUid: RecoveryRun %s has the UID %s. Create a decision with that UID"
+                            .formatted(spec.run(), draft.run.meta().uid()));
+        }
+        Step step = draft.find(spec.step()).filter(Step::awaitsDecision).orElse(null);
+        if (step == null) {
+            return Optional.of(
+                    "spec.step: the run is not waiting for a decision about this step. See status.message of the run");
+        }
+        if (step.attempt() != spec.attempt()) {
+            return Optional.of(
+                    "spec.attempt: the run is waiting for attempt %d. Create a decision for that attempt"
+                            .formatted(step.attempt()));
+        }
+        if (!allowed(step).contains(spec.action())) {
+            return Optional.of(
+                    "spec.action: %s does not apply to this step now. Use %s"
+                            .formatted(spec.action(), choices(step)));
+        }
+        if (draft.decisions.size() >= RecoveryRunStatus.MAX_DECISIONS) {
+            return Optional.of(
+                    "the run has reached its limit of %d decisions. Cancel it, and create a new run"
+                            .formatted(RecoveryRunStatus.MAX_DECISIONS));
+        }
+        return actions.approvers(step).flatMap(users -> objectionToUser(answer, step, users));
+    }
+
+    private Optional<String> objectionToUser(Answer answer, Step step, List<String> users) {
+        return switch (answer.spec().action()) {
+            case APPROVE, REJECT ->
+                    answer.user().isEmpty()
+                            ? Optional.of(
+                                    "the API server has not verified who decided. Create a decision with your user name in the annotation "
+                                            + ApiGroups.ORDERED_BY)
+                            : answer.user()
+                                    .filter(user -> !users.contains(user))
+                                    .map(
+                                            user ->
+                                                    "%s may not answer this approval. It is waiting for %s"
+                                                            .formatted(user, approvers(step)));
+            case SKIP ->
+                    Objects.requireNonNullElse(answer.spec().reason(), "").isBlank()
+                            ? Optional.of(
+                                    "spec.reason: skipping an approval requires a reason. Create a decision with one")
+                            : Optional.empty();
+            case RETRY, CONFIRM -> Optional.empty();
+        };
+    }
+
+    private List<Action> allowed(Step step) {
+        List<Action> allowed =
+                new ArrayList<>(
+                        step.state() == StepState.WAITING
+                                ? List.of(Action.APPROVE, Action.REJECT)
+                                : List.of(Action.RETRY));
+        if (step.isGroup() && draft.force == Force.LAPSED) {
+            allowed.add(Action.CONFIRM);
+        }
+        if (actions.approvers(step).isEmpty() || draft.run.isEmergency()) {
+            allowed.add(Action.SKIP);
+        }
+        return allowed;
+    }
+
+    private String choices(Step step) {
+        return allowed(step).stream().map(Action::toString).collect(Collectors.joining(" or "));
+    }
+
+    private String approvers(Step step) {
+        return actions.approvers(step)
+                .filter(users -> !users.isEmpty())
+                .map(users -> String.join(" or ", users))
+                .orElse("an approval that nobody can give, because of notRequester");
+    }
+
+    private static boolean isRecorded(Answer answer, List<Decision> decisions) {
+        return decisions.stream().anyMatch(decision -> decision.uid().equals(answer.uid()));
+    }
+
+    private static RecoveryDecisionStatus ignored(String why) {
+        return new RecoveryDecisionStatus(RecoveryDecisionStatus.IGNORED, why);
+    }
+}

@@ -1,0 +1,273 @@
+package io.siterecovery.failover.core.plan;
+
+import io.siterecovery.failover.core.failover.Limits;
+import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.plan.RunObservation.GroupState;
+import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.FailoverSpec;
+import io.siterecovery.model.RecoveryPlanSpec;
+import io.siterecovery.model.RecoveryPlanSpec.Stage;
+import io.siterecovery.model.RecoveryRunStatus.Force;
+import io.siterecovery.model.RecoveryRunStatus.Step;
+import io.siterecovery.model.RecoveryRunStatus.StepState;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Moves the groups of a run, each with one Failover per attempt. The methods that take a stage
+ * return whether the run may go on to the next one.
+ */
+final class GroupSteps {
+
+    /** The attempt that is a dry run. */
+    private static final int CHECK = 0;
+
+    private final RunDraft draft;
+    private final Run run;
+    private final RunObservation observed;
+
+    GroupSteps(RunDraft draft, RunObservation observed) {
+        this.draft = draft;
+        this.run = draft.run;
+        this.observed = observed;
+    }
+
+    /** Copies the progress of the Failovers into their steps. */
+    void observe() {
+        for (Step step : draft.groups()) {
+            if (isActive(step)) {
+                Optional<ChildFailover> child = child(step);
+                if (child.isPresent()) {
+                    observe(step, child.get());
+                } else if (step.childUid() != null) {
+                    fail(step, "its Failover %s was deleted".formatted(step.child()));
+                } else if (observed.rejected().containsKey(step.child())) {
+                    fail(
+                            step,
+                            "its Failover cannot be created: "
+                                    + observed.rejected().get(step.child()));
+                }
+            }
+        }
+    }
+
+    private void observe(Step step, ChildFailover child) {
+        if (!child.belongsTo(run)
+                || (step.childUid() != null && !step.childUid().equals(child.uid()))) {
+            fail(step, "Failover %s was not created by this run".formatted(step.child()));
+            return;
+        }
+        boolean holding = isHolding(step);
+        if (holding && (!child.hasHold() || child.isGranted())) {
+            draft.abort(
+                    "Failover %s was not held until the commit. Unless a user cleared its hold, upgrade the CRDs and the control plane"
+                            .formatted(step.child()));
+        } else if (holding && child.isRollingBack()) {
+            draft.abort("%s: %s".formatted(step.name(), child.message()));
+        }
+        StepState state =
+                !holding || step.state() == StepState.ROLLING_BACK
+                        ? step.state()
+                        : child.isHeld() ? StepState.HELD : StepState.RUNNING;
+        draft.proceed(step, state, child.uid());
+        if (child.hasEnded()) {
+            child.dataLoss().ifPresent(loss -> draft.recordLoss(draft.step(step.name()), loss));
+            ended(draft.step(step.name()), child);
+        }
+    }
+
+    private void ended(Step step, ChildFailover child) {
+        if (child.hasSucceeded()) {
+            draft.finish(step, StepState.SUCCEEDED, child.message());
+        } else if (step.state() == StepState.ROLLING_BACK && hasReturned(step)) {
+            draft.finish(step, StepState.ROLLED_BACK, child.message());
+        } else {
+            fail(step, child.message());
+        }
+    }
+
+    private void fail(Step step, String why) {
+        if (isHolding(step)) {
+            draft.abort("%s: %s".formatted(step.name(), why));
+        }
+        draft.fail(step, draft.committedAt != null && pausesOnFailure(step), why);
+    }
+
+    /** After {@code force} has lapsed, the run waits so that a user can confirm it again. */
+    private boolean pausesOnFailure(Step step) {
+        return draft.force == Force.LAPSED
+                || run.plan().stages().stream()
+                        .filter(stage -> stage.name().equals(step.stage()))
+                        .findFirst()
+                        .map(Stage::onFailure)
+                        .map(RecoveryPlanSpec.PAUSE::equals)
+                        .orElse(!run.isEmergency());
+    }
+
+    /** Dry-runs all groups at once, and returns whether all results are in. */
+    boolean check() {
+        for (Step step : draft.groups()) {
+            if (step.state() == StepState.PENDING) {
+                startUnlessRecovered(step, CHECK);
+            }
+        }
+        return draft.groups().stream().allMatch(RunDraft::isDone);
+    }
+
+    /** Stops and verifies the groups. Those that the target owns have nothing to stop. */
+    boolean stop(Stage stage) {
+        for (Step step : draft.groups(stage)) {
+            if (step.state() == StepState.PENDING && !group(step).isAt(run.target())) {
+                start(step, step.attempt() + 1);
+            }
+        }
+        return draft.groups(stage).stream().noneMatch(step -> step.state() == StepState.RUNNING);
+    }
+
+    /** Releases the groups that are held, and fails over the others. */
+    boolean recover(Stage stage) {
+        for (Step step : draft.groups(stage)) {
+            if (step.state() == StepState.HELD) {
+                draft.proceed(step, StepState.RUNNING, step.childUid());
+            } else if (step.state() == StepState.PENDING) {
+                recover(step);
+            }
+        }
+        return draft.groups(stage).stream().allMatch(RunDraft::isDone);
+    }
+
+    private void recover(Step step) {
+        if (draft.failure != null && !group(step).runsAt(run.target())) {
+            draft.skip(step, "the run ended early");
+        } else if (draft.failure != null || !group(step).busy()) {
+            // A busy group would refuse the Failover. The other one may be recovering it.
+            startUnlessRecovered(step, step.attempt() + 1);
+        }
+    }
+
+    boolean rollBack(Stage stage) {
+        draft.groups(stage).stream().filter(GroupSteps::isActive).forEach(this::cancel);
+        return draft.groups(stage).stream().noneMatch(GroupSteps::isActive);
+    }
+
+    void cancel(Step step) {
+        draft.proceed(step, StepState.ROLLING_BACK, step.childUid());
+    }
+
+    /** The groups that the run has touched, and that do not run at the source again. */
+    List<Step> notReturned() {
+        return draft.groups().stream()
+                .filter(step -> step.attempt() > CHECK && !hasReturned(step))
+                .toList();
+    }
+
+    /** While a new instance lists the source, only the ownership is known. */
+    private boolean hasReturned(Step step) {
+        return observed.source() instanceof RunObservation.Source.Unknown
+                ? group(step).isAt(run.source())
+                : group(step).runsAt(run.source());
+    }
+
+    /** The groups that were not recovered, or have left the target since. */
+    List<Step> notRecovered() {
+        return draft.groups().stream()
+                .filter(
+                        step ->
+                                step.state() != StepState.SUCCEEDED
+                                        || !group(step).isAt(run.target()))
+                .toList();
+    }
+
+    private void startUnlessRecovered(Step step, int attempt) {
+        if (group(step).runsAt(run.target())) {
+            draft.finish(step, StepState.SUCCEEDED, "already at " + run.target());
+        } else {
+            start(step, attempt);
+        }
+    }
+
+    private void start(Step step, int attempt) {
+        draft.begin(
+                step,
+                StepState.RUNNING,
+                attempt,
+                run.childName(GroupId.parse(step.name()), attempt));
+    }
+
+    /** The writes that make the Failovers match their steps. */
+    List<RunEffect> effects() {
+        return draft.groups().stream()
+                .filter(GroupSteps::isActive)
+                .flatMap(step -> effect(step).stream())
+                .toList();
+    }
+
+    private Optional<RunEffect> effect(Step step) {
+        String name = Objects.requireNonNull(step.child());
+        ChildFailover child = child(step).orElse(null);
+        if (child == null) {
+            return Optional.of(new RunEffect.CreateFailover(name, spec(step), annotations()));
+        }
+        if (step.state() == StepState.ROLLING_BACK && !child.isCancelled()) {
+            return Optional.of(new RunEffect.CancelFailover(name, child.uid()));
+        }
+        return step.state() == StepState.RUNNING && draft.committedAt != null && child.hasHold()
+                ? Optional.of(new RunEffect.ReleaseFailover(name, child.uid()))
+                : Optional.empty();
+    }
+
+    /**
+     * An attempt that is rolled back before its Failover exists still gets one, already cancelled.
+     * It takes the name, so that a paused instance cannot stop the group after the run has ended.
+     */
+    private FailoverSpec spec(Step step) {
+        GroupId group = GroupId.parse(step.name());
+        String reason =
+                "RecoveryRun "
+                        + run.name()
+                        + (run.spec().reason() == null ? "" : ": " + run.spec().reason());
+        return new FailoverSpec(
+                group.name(),
+                group.namespace(),
+                run.target().name(),
+                run.type(),
+                draft.force != null && draft.force != Force.LAPSED,
+                reason,
+                step.attempt() == CHECK,
+                step.state() == StepState.ROLLING_BACK,
+                null,
+                null,
+                isHolding(step) ? true : null);
+    }
+
+    /** The Failovers inherit the run's timeouts. */
+    private Map<String, String> annotations() {
+        Map<String, String> annotations = new TreeMap<>(run.meta().annotations());
+        annotations
+                .keySet()
+                .retainAll(Limits.NAMES.stream().map(ApiGroups.PREFIX::concat).toList());
+        annotations.put(ApiGroups.RUN_UID, run.meta().uid());
+        return annotations;
+    }
+
+    private boolean isHolding(Step step) {
+        return draft.committedAt == null && step.attempt() > CHECK;
+    }
+
+    private static boolean isActive(Step step) {
+        return step.child() != null && step.state() != StepState.FAILED && !RunDraft.isDone(step);
+    }
+
+    private Optional<ChildFailover> child(Step step) {
+        return Optional.ofNullable(step.child())
+                .flatMap(observed.failovers())
+                .map(ChildFailover::new);
+    }
+
+    private GroupState group(Step step) {
+        return observed.groups().apply(GroupId.parse(step.name()));
+    }
+}

@@ -1,0 +1,38 @@
+package io.siterecovery.failover.core.plan;
+
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.GroupId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * The groups and sites of a deployment, against which a plan is resolved.
+ *
+ * @param complete whether a group that is not listed here is known not to exist
+ * @param siteOf resolves a cluster's name, alias or role
+ */
+public record Inventory(
+        List<Group> groups,
+        boolean complete,
+        List<ClusterId> sites,
+        Function<String, Optional<ClusterId>> siteOf) {
+
+    /**
+     * @param sites where the group has VMs: its active site, and the one with VMs that were not
+     *     recovered
+     */
+    public record Group(
+            GroupId id, Map<String, String> labels, int priority, Set<ClusterId> sites) {}
+
+    ClusterId otherThan(ClusterId site) {
+        return sites.stream().filter(other -> !other.equals(site)).findFirst().orElseThrow();
+    }
+
+    String unknownSite(String field, String name) {
+        return "%s: the deployment has no cluster \"%s\". Use %s, %s, primary or dr"
+                .formatted(field, name, sites.getFirst(), sites.getLast());
+    }
+}

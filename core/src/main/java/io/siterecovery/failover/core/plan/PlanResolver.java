@@ -1,0 +1,214 @@
+package io.siterecovery.failover.core.plan;
+
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.model.RecoveryPlanSpec;
+import io.siterecovery.model.RecoveryPlanSpec.GroupRef;
+import io.siterecovery.model.RecoveryPlanSpec.Selector;
+import io.siterecovery.model.RecoveryPlanSpec.Stage;
+import io.siterecovery.model.RecoveryPlanSpec.Step;
+import io.siterecovery.model.RecoveryPlanSpec.When;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Validates a plan, and replaces its selectors with the groups that they select. */
+public final class PlanResolver {
+
+    /**
+     * @param problems each names a field and its fix; the plan is valid only if there are none
+     */
+    public record Resolution(RecoveryPlanSpec plan, List<String> problems) {
+
+        public int groupCount() {
+            return plan.stages().stream().mapToInt(stage -> stage.namedGroups().size()).sum();
+        }
+
+        public String message() {
+            return Lists.first(problems, "; ");
+        }
+    }
+
+    private final Inventory inventory;
+    private final Set<GroupId> existing;
+    private final List<String> problems = new ArrayList<>();
+    private final Set<GroupId> placed = new HashSet<>();
+
+    /** The field that first names each group or step. */
+    private final Map<String, String> namedAt = new HashMap<>();
+
+    private PlanResolver(Inventory inventory) {
+        this.inventory = inventory;
+        this.existing =
+                inventory.groups().stream().map(Inventory.Group::id).collect(Collectors.toSet());
+    }
+
+    /**
+     * @param applies the steps to keep; all steps are validated
+     */
+    public static Resolution resolve(
+            RecoveryPlanSpec plan, Inventory inventory, Predicate<Step> applies) {
+        return new PlanResolver(inventory).resolve(plan, applies);
+    }
+
+    /** The plan of a run with {@code allGroups}: one stage for each priority. */
+    static Resolution allGroups(ClusterId from, Inventory inventory) {
+        Map<Integer, List<GroupRef>> byPriority = new TreeMap<>();
+        inventory.groups().stream()
+                .filter(group -> group.sites().contains(from))
+                .sorted(Comparator.comparing(group -> group.id().toString()))
+                .forEach(
+                        group ->
+                                byPriority
+                                        .computeIfAbsent(group.priority(), _ -> new ArrayList<>())
+                                        .add(ref(group.id())));
+        List<Stage> stages = new ArrayList<>();
+        byPriority.forEach(
+                (priority, groups) ->
+                        stages.add(
+                                new Stage("priority-" + priority, groups, null, null, null, null)));
+        Resolution all = new Resolution(new RecoveryPlanSpec(stages), List.of());
+        if (stages.isEmpty()) {
+            return new Resolution(
+                    all.plan(),
+                    List.of(
+                            "spec.allGroups.from: no group has VMs on %s. To see each group's active site, run: pgctl status"
+                                    .formatted(from)));
+        }
+        return all.groupCount() <= RecoveryPlanSpec.MAX_GROUPS
+                ? all
+                : new Resolution(
+                        all.plan(),
+                        List.of(
+                                "spec.allGroups: %s has %d groups, and the limit of a run is %d. Split them into plans"
+                                        .formatted(
+                                                from,
+                                                all.groupCount(),
+                                                RecoveryPlanSpec.MAX_GROUPS)));
+    }
+
+    /** Whether a run of this type and target includes a step. */
+    static Predicate<Step> appliesTo(String type, ClusterId target, Inventory inventory) {
+        return step -> {
+            When when = step.when();
+            return when == null
+                    || ((when.types() == null || when.types().contains(type))
+                            && (when.targets() == null
+                                    || when.targets().stream()
+                                            .map(inventory.siteOf())
+                                            .anyMatch(Optional.of(target)::equals)));
+        };
+    }
+
+    private Resolution resolve(RecoveryPlanSpec plan, Predicate<Step> applies) {
+        List<Stage> stages = new ArrayList<>();
+        for (Stage stage : plan.stages()) {
+            String field = "spec.stages[%d]".formatted(stages.size());
+            stages.add(
+                    new Stage(
+                            stage.name(),
+                            groups(field, stage),
+                            null,
+                            steps(field + ".before", stage.stepsBefore(), applies),
+                            steps(field + ".after", stage.stepsAfter(), applies),
+                            stage.onFailure()));
+        }
+        checkLimit("groups", placed.size(), RecoveryPlanSpec.MAX_GROUPS);
+        checkLimit(
+                "steps",
+                plan.stages().stream().flatMap(Stage::steps).count(),
+                RecoveryPlanSpec.MAX_STEPS);
+        if (placed.isEmpty() && problems.isEmpty()) {
+            problems.add(
+                    "spec.stages: the plan has no groups. Add groups or a selector to a stage");
+        }
+        return new Resolution(new RecoveryPlanSpec(stages), List.copyOf(problems));
+    }
+
+    private List<GroupRef> groups(String field, Stage stage) {
+        List<GroupId> members = new ArrayList<>();
+        for (GroupRef named : stage.namedGroups()) {
+            String at = "%s.groups[%d]".formatted(field, members.size());
+            GroupId group = new GroupId(named.namespace(), named.name());
+            members.add(group);
+            String earlier = namedAt.putIfAbsent(group.toString(), at);
+            if (earlier != null) {
+                problems.add(
+                        "%s: %s is already named in %s. Remove one of them"
+                                .formatted(at, group, earlier));
+            } else if (!existing.contains(group)) {
+                problems.add(
+                        "%s: the deployment has no ProtectionGroup %s. Create it, or correct the name"
+                                .formatted(at, group));
+            }
+        }
+        if (stage.selector() != null) {
+            members.addAll(selected(field + ".selector", stage.selector()));
+        }
+        members.removeIf(Set.copyOf(placed)::contains);
+        placed.addAll(members);
+        return members.stream().distinct().map(PlanResolver::ref).toList();
+    }
+
+    private List<GroupId> selected(String field, Selector selector) {
+        Map<String, String> wanted = Objects.requireNonNullElse(selector.matchLabels(), Map.of());
+        List<GroupId> selected =
+                inventory.groups().stream()
+                        .filter(group -> selector.namespaces().contains(group.id().namespace()))
+                        .filter(group -> group.labels().entrySet().containsAll(wanted.entrySet()))
+                        .map(Inventory.Group::id)
+                        .sorted(Comparator.comparing(GroupId::toString))
+                        .toList();
+        if (selected.isEmpty()) {
+            problems.add(
+                    field
+                            + ": no ProtectionGroup matches. Label the groups, or correct the selector");
+        }
+        return selected;
+    }
+
+    private List<Step> steps(String field, List<Step> steps, Predicate<Step> applies) {
+        for (int i = 0; i < steps.size(); i++) {
+            check("%s[%d]".formatted(field, i), steps.get(i));
+        }
+        return steps.stream().filter(applies).toList();
+    }
+
+    private void check(String field, Step step) {
+        String earlier = namedAt.putIfAbsent(step.name(), field);
+        if (earlier != null) {
+            problems.add(
+                    "%s.name: %s is already the name of %s. Rename one of them"
+                            .formatted(field, step.name(), earlier));
+        }
+        if (step.approval() == null) {
+            problems.add(
+                    field + ": the step has no action that this release supports. Set approval");
+        }
+        Optional.ofNullable(step.when()).map(When::targets).orElse(List.of()).stream()
+                .filter(site -> inventory.siteOf().apply(site).isEmpty())
+                .forEach(
+                        site -> problems.add(inventory.unknownSite(field + ".when.targets", site)));
+    }
+
+    private void checkLimit(String what, long count, int limit) {
+        if (count > limit) {
+            problems.add(
+                    "spec.stages: the plan has %d %s, and the limit is %d. Split it into several plans"
+                            .formatted(count, what, limit));
+        }
+    }
+
+    private static GroupRef ref(GroupId group) {
+        return new GroupRef(group.namespace(), group.name());
+    }
+}

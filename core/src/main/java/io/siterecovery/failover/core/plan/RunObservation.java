@@ -1,0 +1,62 @@
+package io.siterecovery.failover.core.plan;
+
+import io.siterecovery.events.cluster.CustomResourceFact;
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.model.RecoveryDecisionSpec;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * The facts that a decision about a started run may depend on.
+ *
+ * @param failovers the Failovers in {@code dr-<d>}, by name
+ * @param rejected why the API server refused to create a Failover, by its name
+ * @param otherRuns those that have started and not ended
+ * @param answers the RecoveryDecisions for this run that have no status yet, oldest first
+ */
+public record RunObservation(
+        Instant now,
+        Function<String, Optional<CustomResourceFact>> failovers,
+        Map<String, String> rejected,
+        Function<GroupId, GroupState> groups,
+        Source source,
+        List<Run> otherRuns,
+        List<Answer> answers) {
+
+    /**
+     * @param activeSite empty while the group is between sites, or unknown
+     * @param settled all its VMs run at the active site, except those that are meant to be off
+     * @param busy an unfinished Failover that does not give way has the group's lock
+     */
+    public record GroupState(Optional<ClusterId> activeSite, boolean settled, boolean busy) {
+
+        boolean isAt(ClusterId site) {
+            return activeSite.filter(site::equals).isPresent();
+        }
+
+        boolean runsAt(ClusterId site) {
+            return settled && isAt(site);
+        }
+    }
+
+    /** Whether the run's source site is reachable. */
+    public sealed interface Source {
+        record Reachable() implements Source {}
+
+        record Unreachable(Instant since) implements Source {}
+
+        record Unknown() implements Source {}
+    }
+
+    /**
+     * A RecoveryDecision.
+     *
+     * @param user empty unless the API server verified the name
+     */
+    public record Answer(
+            String name, String uid, RecoveryDecisionSpec spec, Optional<String> user) {}
+}

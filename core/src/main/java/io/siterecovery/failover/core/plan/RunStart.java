@@ -1,0 +1,194 @@
+package io.siterecovery.failover.core.plan;
+
+import io.siterecovery.events.cluster.CustomResourceFact;
+import io.siterecovery.failover.core.failover.Limits;
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.plan.PlanResolver.Resolution;
+import io.siterecovery.model.RecoveryPlanSpec;
+import io.siterecovery.model.RecoveryPlanSpec.Stage;
+import io.siterecovery.model.RecoveryRunSpec;
+import io.siterecovery.model.RecoveryRunStatus;
+import io.siterecovery.model.RecoveryRunStatus.Force;
+import io.siterecovery.model.RecoveryRunStatus.Phase;
+import io.siterecovery.model.ResourceJson;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.Optional;
+
+/**
+ * Accepts or refuses a new run, and resolves its plan. Nothing is changed before that is stored.
+ */
+public final class RunStart {
+
+    /** How long a new run waits until the deployment's groups are listed. */
+    public static final Duration LIST_TIMEOUT = Duration.ofSeconds(30);
+
+    /** A request that no control plane read for this long may no longer be wanted. */
+    private static final Duration MAX_AGE = Limits.DEFAULT.failover();
+
+    /**
+     * @param plan the RecoveryPlan that the run names, if it exists
+     * @param restored the run is a copy, from a backup, of one that was already accepted
+     * @param approversVerified the API server rejects decisions that name another user
+     */
+    public record Observed(
+            Instant now,
+            Optional<CustomResourceFact> plan,
+            Inventory inventory,
+            Optional<String> requester,
+            boolean restored,
+            boolean approversVerified) {}
+
+    private final Run run;
+    private final Observed observed;
+    private final Inventory inventory;
+    private final RunDraft draft;
+
+    private RunStart(Run run, Observed observed) {
+        this.run = run;
+        this.observed = observed;
+        this.inventory = observed.inventory();
+        this.draft = new RunDraft(run, observed.now());
+    }
+
+    /** The run's first status; empty while it has to wait for the list of groups. */
+    public static Optional<RecoveryRunStatus> decide(Run run, Observed observed) {
+        return new RunStart(run, observed).decide();
+    }
+
+    private Optional<RecoveryRunStatus> decide() {
+        draft.requestedBy = observed.requester().orElse(null);
+        Optional<String> refusal = checkRequest();
+        if (refusal.isPresent()) {
+            return refuse(refusal.get());
+        }
+        ClusterId target = inventory.siteOf().apply(run.spec().targetCluster()).orElseThrow();
+        ClusterId source = inventory.otherThan(target);
+        Optional<RecoveryPlanSpec> plan =
+                observed.plan()
+                        .map(
+                                fact ->
+                                        ResourceJson.read(
+                                                "spec", fact.spec(), RecoveryPlanSpec.class));
+        Resolution resolved =
+                plan.map(
+                                spec ->
+                                        PlanResolver.resolve(
+                                                spec,
+                                                inventory,
+                                                PlanResolver.appliesTo(
+                                                        run.type(), target, inventory)))
+                        .orElseGet(() -> PlanResolver.allGroups(source, inventory));
+        boolean namesAll =
+                plan.filter(
+                                spec ->
+                                        spec.stages().stream()
+                                                .allMatch(stage -> stage.selector() == null))
+                        .isPresent();
+        if (!inventory.complete() && !(namesAll && resolved.problems().isEmpty())) {
+            if (observed.now().isBefore(run.meta().createdAt().plus(LIST_TIMEOUT))) {
+                return Optional.empty();
+            }
+            // An emergency recovers the groups that are known, rather than none.
+            if (!run.isEmergency()) {
+                return refuse(
+                        "the deployment's groups cannot be listed. To check the sites, run: pgctl status");
+            }
+        }
+        if (!resolved.problems().isEmpty()) {
+            return refuse(
+                    plan.isPresent()
+                            ? "RecoveryPlan %s is invalid: %s"
+                                    .formatted(run.spec().plan(), resolved.message())
+                            : resolved.message());
+        }
+        return checkApprovals(resolved.plan())
+                .flatMap(this::refuse)
+                .or(() -> accept(resolved.plan(), source, target));
+    }
+
+    private Optional<String> checkRequest() {
+        RecoveryRunSpec spec = run.spec();
+        if (observed.restored()) {
+            return Optional.of(
+                    "this run was restored from a backup, and is not repeated. To recover the service, create a new RecoveryRun");
+        }
+        if (run.meta().createdAt().plus(MAX_AGE).isBefore(observed.now())) {
+            return Optional.of(
+                    "no control plane read this run within %d minutes. If it is still needed, create a new RecoveryRun"
+                            .formatted(MAX_AGE.toMinutes()));
+        }
+        Optional<ClusterId> target = inventory.siteOf().apply(spec.targetCluster());
+        if (target.isEmpty()) {
+            return Optional.of(inventory.unknownSite("spec.targetCluster", spec.targetCluster()));
+        }
+        if (spec.allGroups() == null) {
+            return observed.plan().isPresent()
+                    ? Optional.empty()
+                    : Optional.of(
+                            "spec.plan: this namespace has no RecoveryPlan %s. Create it, or correct the name"
+                                    .formatted(spec.plan()));
+        }
+        Optional<ClusterId> from = inventory.siteOf().apply(spec.allGroups().from());
+        if (from.isEmpty()) {
+            return Optional.of(
+                    inventory.unknownSite("spec.allGroups.from", spec.allGroups().from()));
+        }
+        return from.filter(target.get()::equals)
+                .map(
+                        site ->
+                                "spec.allGroups.from: %s is also the target. Set targetCluster to %s"
+                                        .formatted(site, inventory.otherThan(site)));
+    }
+
+    /** A planned run must not stop the service for an approval that nobody can give. */
+    private Optional<String> checkApprovals(RecoveryPlanSpec plan) {
+        return plan.stages().stream()
+                .filter(_ -> !run.isEmergency())
+                .flatMap(Stage::steps)
+                .flatMap(
+                        step ->
+                                Approvals.obstacle(
+                                        step, observed.requester(), observed.approversVerified())
+                                        .stream())
+                .findFirst();
+    }
+
+    private Optional<RecoveryRunStatus> accept(
+            RecoveryPlanSpec plan, ClusterId source, ClusterId target) {
+        draft.plan =
+                new RecoveryRunStatus.Plan(
+                        observed.plan().map(fact -> fact.meta().generation()).orElse(null),
+                        digest(plan),
+                        plan);
+        draft.source = source.name();
+        draft.target = target.name();
+        draft.force = Boolean.TRUE.equals(run.spec().force()) ? Force.CONFIRMED : null;
+        for (Stage stage : plan.stages()) {
+            stage.stepsBefore().forEach(step -> draft.add(step.name(), stage.name()));
+            stage.namedGroups().forEach(group -> draft.add(RunDraft.stepName(group), stage.name()));
+            stage.stepsAfter().forEach(step -> draft.add(step.name(), stage.name()));
+        }
+        draft.enter(Phase.CHECKING, "checking the plan");
+        return Optional.of(draft.status());
+    }
+
+    private Optional<RecoveryRunStatus> refuse(String why) {
+        draft.refuse(why);
+        return Optional.of(draft.status());
+    }
+
+    private static String digest(RecoveryPlanSpec plan) {
+        try {
+            byte[] json = ResourceJson.write(plan).toString().getBytes(StandardCharsets.UTF_8);
+            return "sha256:"
+                    + HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(json));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java runtime has SHA-256", e);
+        }
+    }
+}

@@ -1,0 +1,211 @@
+package io.siterecovery.failover.core.plan;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.events.cluster.CustomResourceFact;
+import io.siterecovery.events.cluster.ObjectMeta;
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.plan.RunObservation.Answer;
+import io.siterecovery.failover.core.plan.RunObservation.GroupState;
+import io.siterecovery.failover.core.plan.RunObservation.Source;
+import io.siterecovery.model.RecoveryDecisionSpec;
+import io.siterecovery.model.RecoveryDecisionSpec.Action;
+import io.siterecovery.model.RecoveryDecisionStatus;
+import io.siterecovery.model.RecoveryRunStatus;
+import io.siterecovery.model.ResourceJson;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A run from east to west, whose Failovers do what a test says. */
+abstract class RunScene {
+
+    static final Instant NOW = Instant.parse("2027-01-09T02:00:00Z");
+    static final ClusterId EAST = new ClusterId("east");
+    static final ClusterId WEST = new ClusterId("west");
+    static final String DB = "shop/db";
+    static final String WEB = "shop/web";
+    static final String DATA = "{'name':'data','groups':[{'namespace':'shop','name':'db'}]";
+    static final String APPROVAL =
+            ",'after':[{'name':'dba','approval':{'users':['dba','alice'],'notRequester':true}}]";
+    static final String FRONT =
+            "{'name':'web','selector':{'namespaces':['shop'],'matchLabels':{'tier':'web'}}}";
+
+    String stages = DATA + "}," + FRONT;
+    final List<Inventory.Group> inventory =
+            new ArrayList<>(
+                    List.of(
+                            group(DB, Map.of(), 1),
+                            group(WEB, Map.of("tier", "web"), 3),
+                            group("stranger/web", Map.of("tier", "web"), 3)));
+    boolean listed = true;
+    boolean restored;
+    boolean approversVerified = true;
+    Optional<String> requester = Optional.of("alice");
+    Instant now = NOW;
+    Source source = new Source.Reachable();
+    final Map<String, CustomResourceFact> failovers = new HashMap<>();
+    final Map<String, String> rejected = new HashMap<>();
+    final Map<String, GroupState> groups = new HashMap<>();
+    final List<Run> others = new ArrayList<>();
+    Run run = newRun("run", "'plan':'shop'");
+
+    static Inventory.Group group(String id, Map<String, String> labels, int priority) {
+        return new Inventory.Group(GroupId.parse(id), labels, priority, Set.of(EAST));
+    }
+
+    static Run newRun(String name, String spec) {
+        return Run.of(name, fact(name, Map.of(), json("{'targetCluster':'west'," + spec + "}")));
+    }
+
+    Optional<RecoveryRunStatus> accept(Run request) {
+        Inventory all =
+                new Inventory(
+                        inventory,
+                        listed,
+                        List.of(EAST, WEST),
+                        name ->
+                                Stream.of(EAST, WEST)
+                                        .filter(site -> site.name().equals(name))
+                                        .findFirst());
+        Optional<CustomResourceFact> plan =
+                Optional.ofNullable(request.spec().plan())
+                        .filter("shop"::equals)
+                        .map(name -> fact(name, Map.of(), json("{'stages':[" + stages + "]}")));
+        return RunStart.decide(
+                request,
+                new RunStart.Observed(now, plan, all, requester, restored, approversVerified));
+    }
+
+    void start(String spec) {
+        run = newRun("run", "'plan':'shop'," + spec);
+        run = run.with(accept(run).orElseThrow());
+        reconcile();
+    }
+
+    /** Starts a planned run and passes its dry runs. */
+    void startPlanned() {
+        start("'type':'planned'");
+        end(DB, "Completed");
+        end(WEB, "Completed");
+    }
+
+    RunDecision decide(Answer... answers) {
+        RunDecision decision =
+                RunPolicy.decide(
+                        run,
+                        new RunObservation(
+                                now,
+                                name -> Optional.ofNullable(failovers.get(name)),
+                                rejected,
+                                group ->
+                                        groups.getOrDefault(
+                                                group.toString(),
+                                                new GroupState(Optional.of(EAST), true, false)),
+                                source,
+                                others,
+                                List.of(answers)));
+        run = run.with(decision.next());
+        return decision;
+    }
+
+    /** Decides and acts until nothing is left to do. */
+    void reconcile() {
+        for (List<RunEffect> effects = decide().effects();
+                !effects.isEmpty();
+                effects = decide().effects()) {
+            effects.forEach(this::execute);
+        }
+    }
+
+    private void execute(RunEffect effect) {
+        switch (effect) {
+            case RunEffect.CreateFailover(var name, var spec, var annotations) ->
+                    failovers.put(name, fact(name, annotations, ResourceJson.write(spec)));
+            case RunEffect.ReleaseFailover(var name, _) ->
+                    ((ObjectNode) failover(name).spec()).put("hold", false);
+            case RunEffect.CancelFailover(var name, _) ->
+                    ((ObjectNode) failover(name).spec()).put("cancel", true);
+        }
+    }
+
+    void hold(String group) {
+        report(group, "{'conditions':[{'type':'Held','status':'True'}]}");
+    }
+
+    void end(String group, String state) {
+        if (state.equals("Completed") && !spec(group).path("dryRun").asBoolean()) {
+            groups.put(group, new GroupState(Optional.of(WEST), true, false));
+        }
+        report(group, "{'state':'%s','message':'it has ended'}".formatted(state));
+    }
+
+    void report(String group, String status) {
+        ((ObjectNode) failover(child(group)).status()).setAll(json(status));
+        reconcile();
+    }
+
+    /** Returns the state and message of the decision. */
+    String answer(@Nullable String user, String step, int attempt, Action action) {
+        Answer answer =
+                new Answer(
+                        "answer",
+                        "uid-" + run.decisions().size(),
+                        new RecoveryDecisionSpec("run", "run", step, attempt, action, "why"),
+                        Optional.ofNullable(user));
+        RecoveryDecisionStatus status =
+                Objects.requireNonNull(decide(answer).answered().get("answer"));
+        reconcile();
+        return status.state() + " " + status.message();
+    }
+
+    ObjectNode spec(String group) {
+        return (ObjectNode) failover(child(group)).spec();
+    }
+
+    String child(String group) {
+        return run.steps().stream()
+                .filter(step -> step.name().equals(group))
+                .findFirst()
+                .map(RecoveryRunStatus.Step::child)
+                .orElseThrow();
+    }
+
+    /** The phase, the result if there is one, and the state of each step. */
+    String progress() {
+        return run.status().phase()
+                + (run.hasEnded() ? " " + run.status().result() : "")
+                + ": "
+                + run.steps().stream()
+                        .map(step -> step.state().toString())
+                        .collect(Collectors.joining(" "));
+    }
+
+    private CustomResourceFact failover(String name) {
+        return Objects.requireNonNull(failovers.get(name));
+    }
+
+    private static CustomResourceFact fact(
+            String uid, Map<String, String> annotations, JsonNode spec) {
+        return new CustomResourceFact(
+                new ObjectMeta(uid, "1", 1, NOW, null, annotations), List.of(), spec, json("{}"));
+    }
+
+    private static ObjectNode json(String text) {
+        try {
+            return (ObjectNode) ResourceJson.mapper().readTree(text.replace('\'', '"'));
+        } catch (JsonProcessingException e) {
+            throw new IllegalArgumentException(text, e);
+        }
+    }
+}

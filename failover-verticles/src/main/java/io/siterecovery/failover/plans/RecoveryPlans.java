@@ -1,0 +1,98 @@
+package io.siterecovery.failover.plans;
+
+import io.siterecovery.events.cluster.CustomResourceFact;
+import io.siterecovery.failover.capability.Capability;
+import io.siterecovery.failover.capability.ChangeBatch;
+import io.siterecovery.failover.capability.DeploymentServices;
+import io.siterecovery.failover.core.plan.Inventory;
+import io.siterecovery.failover.core.plan.PlanReadiness;
+import io.siterecovery.failover.runtime.ReconcileQueue;
+import io.siterecovery.failover.runtime.TenantExecutor;
+import io.siterecovery.failover.runtime.TenantRuntime;
+import io.siterecovery.failover.view.facts.Change;
+import io.siterecovery.model.RecoveryPlanSpec;
+import io.siterecovery.model.RecoveryPlanStatus;
+import io.siterecovery.model.ResourceJson;
+import io.siterecovery.model.ResourceKind;
+import io.siterecovery.platform.Urgency;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps the {@code Ready} condition of each plan up to date. No run depends on it. */
+public final class RecoveryPlans implements Capability {
+
+    /** Groups change in bursts, and one pass after a burst is enough. */
+    private static final Duration DELAY = Duration.ofSeconds(1);
+
+    private final TenantRuntime runtime;
+    private final PlanObjects objects;
+    private final RunObserver observer;
+    private final ReconcileQueue<String> queue;
+    private TenantExecutor.@Nullable Timer timer;
+
+    public RecoveryPlans(DeploymentServices services) {
+        this.runtime = services.runtime();
+        this.objects = new PlanObjects(services);
+        this.observer = new RunObserver(services, objects);
+        this.queue = runtime.queue(_ -> Urgency.TELLS, this::reconcile);
+    }
+
+    @Override
+    public void changed(ChangeBatch batch) {
+        boolean groupsChanged = batch.everything();
+        for (Change change : batch.changes()) {
+            if (change instanceof Change.Resource plan && plan.is(ResourceKind.RECOVERY_PLAN)) {
+                queue.enqueue(plan.object().name());
+            }
+            groupsChanged |=
+                    change instanceof Change.GroupSpec
+                            || change instanceof Change.GroupStatus
+                            || change instanceof Change.Group;
+        }
+        if (groupsChanged
+                && timer == null
+                && !objects.cached(ResourceKind.RECOVERY_PLAN).isEmpty()) {
+            timer = runtime.executor().after(DELAY, this::enqueueAll);
+        }
+    }
+
+    private void enqueueAll() {
+        timer = null;
+        objects.cached(ResourceKind.RECOVERY_PLAN).keySet().forEach(queue::enqueue);
+    }
+
+    @Override
+    public void close() {
+        if (timer != null) {
+            timer.cancel();
+        }
+        queue.close();
+    }
+
+    private Optional<Instant> reconcile(String name) {
+        CustomResourceFact plan = objects.cached(ResourceKind.RECOVERY_PLAN, name).orElse(null);
+        if (plan == null) {
+            return Optional.empty();
+        }
+        Instant now = runtime.now();
+        Inventory inventory = observer.inventory(now);
+        if (!inventory.complete()) {
+            return observer.nextInventory(now);
+        }
+        RecoveryPlanStatus before =
+                ResourceJson.read("status", plan.status(), RecoveryPlanStatus.class);
+        RecoveryPlanStatus status =
+                PlanReadiness.of(
+                        ResourceJson.read("spec", plan.spec(), RecoveryPlanSpec.class),
+                        plan.meta().generation(),
+                        before,
+                        inventory,
+                        now);
+        if (!status.equals(before)) {
+            objects.writeStatus(ResourceKind.RECOVERY_PLAN, name, plan, status);
+        }
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,157 @@
+package io.siterecovery.failover.plans;
+
+import io.siterecovery.events.cluster.CustomResourceFact;
+import io.siterecovery.events.cluster.FactKey;
+import io.siterecovery.failover.capability.DeploymentServices;
+import io.siterecovery.failover.core.diagnosis.Diagnosis;
+import io.siterecovery.failover.core.failover.Observation.Side;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
+import io.siterecovery.failover.core.group.power.Sides;
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
+import io.siterecovery.failover.core.ownership.Owner;
+import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.failover.core.ownership.Ownership.DesiredPower;
+import io.siterecovery.failover.core.plan.Inventory;
+import io.siterecovery.failover.core.plan.Run;
+import io.siterecovery.failover.core.plan.RunObservation;
+import io.siterecovery.failover.core.plan.RunObservation.Answer;
+import io.siterecovery.failover.core.plan.RunObservation.GroupState;
+import io.siterecovery.failover.core.plan.RunObservation.Source;
+import io.siterecovery.failover.core.request.RequestPolicy;
+import io.siterecovery.failover.view.GroupViews;
+import io.siterecovery.model.ResourceKind;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/** Builds the observations for plans and runs from the view. */
+final class RunObserver {
+
+    private static final int DEFAULT_PRIORITY = 3;
+
+    private final DeploymentServices services;
+    private final GroupViews views;
+    private final PlanObjects objects;
+
+    RunObserver(DeploymentServices services, PlanObjects objects) {
+        this.services = services;
+        this.views = services.views();
+        this.objects = objects;
+    }
+
+    Inventory inventory(Instant now) {
+        return new Inventory(
+                views.groups().stream()
+                        .flatMap(
+                                group -> views.definition(group).map(d -> entry(group, d)).stream())
+                        .toList(),
+                views.absenceCounts(now),
+                views.sites(),
+                name -> services.tenant().siteOf(name).map(ClusterId::new));
+    }
+
+    /** When the inventory becomes complete without a new fact: a site is confirmed unreachable. */
+    Optional<Instant> nextInventory(Instant now) {
+        return views.sites().stream()
+                .flatMap(site -> services.view().reachability(site.name()).stream())
+                .map(site -> site.since().plus(Diagnosis.TO_CONFIRM).plusMillis(2))
+                .filter(now::isBefore)
+                .min(Instant::compareTo);
+    }
+
+    private Inventory.Group entry(GroupId group, Definition definition) {
+        Map<String, String> labels =
+                services.view()
+                        .get(
+                                CustomResourceFact.class,
+                                definition.at().map(ClusterId::name).orElse(FactKey.QUORUM),
+                                ResourceKind.PROTECTION_GROUP,
+                                definition.at().isPresent()
+                                        ? group.namespace()
+                                        : services.tenant().namespace(),
+                                group.name())
+                        .map(CustomResourceFact::labels)
+                        .orElse(Map.of());
+        Set<ClusterId> sites =
+                views.ownership(group)
+                        .map(ObservedOwnership::ownership)
+                        .map(
+                                ownership ->
+                                        ownership.notRecovered().isEmpty()
+                                                ? ownership.owner().home().stream().toList()
+                                                : views.sites())
+                        .map(Set::copyOf)
+                        .orElse(Set.of());
+        return new Inventory.Group(
+                group,
+                labels,
+                Objects.requireNonNullElse(definition.spec().priority(), DEFAULT_PRIORITY),
+                sites);
+    }
+
+    RunObservation observe(
+            Run run, List<Answer> answers, Map<String, String> rejected, Instant now) {
+        List<Run> others = new ArrayList<>();
+        objects.cached(ResourceKind.RECOVERY_RUN)
+                .forEach(
+                        (name, fact) -> {
+                            if (!name.equals(run.name())
+                                    && fact.status().has("plan")
+                                    && !RequestPolicy.hasEnded(fact)) {
+                                others.add(Run.of(name, fact));
+                            }
+                        });
+        return new RunObservation(
+                now,
+                name -> objects.cached(ResourceKind.FAILOVER, name),
+                rejected,
+                group -> state(group, now),
+                source(run.source()),
+                others,
+                answers);
+    }
+
+    private Source source(ClusterId site) {
+        return services.view()
+                .reachability(site.name())
+                .filter(reach -> !reach.reachable())
+                .<Source>map(reach -> new Source.Unreachable(reach.since()))
+                .orElseGet(() -> views.known(site) ? new Source.Reachable() : new Source.Unknown());
+    }
+
+    private GroupState state(GroupId group, Instant now) {
+        boolean busy = views.lockHolder(group).isPresent() && !views.hasHold(group);
+        Ownership ownership =
+                views.ownership(group)
+                        .map(ObservedOwnership::ownership)
+                        .orElseGet(Ownership::unclaimed);
+        if (!(ownership.owner() instanceof Owner.At(var site))) {
+            return new GroupState(Optional.empty(), false, busy);
+        }
+        GroupObservation observed = views.observe(group, services.runtime().instanceId(), now);
+        boolean settled =
+                observed.site(site)
+                        .map(new Sides(observed)::of)
+                        .filter(side -> side.allRunning() || isSwitchedOff(side, ownership, busy))
+                        .isPresent();
+        return new GroupState(
+                Optional.of(site), settled && ownership.notRecovered().isEmpty(), busy);
+    }
+
+    /**
+     * A group also says {@code stopped} at a site until a failover has written its desired state.
+     */
+    private static boolean isSwitchedOff(Side side, Ownership ownership, boolean busy) {
+        return side.reachable()
+                && side.desired() == DesiredPower.STOPPED
+                && !busy
+                && !ownership.hasPendingState(DesiredPower.RUNNING);
+    }
+}

@@ -1,0 +1,186 @@
+package io.siterecovery.model;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonValue;
+import io.siterecovery.model.crd.Names;
+import io.siterecovery.model.crd.Schema;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The durable state of a run. It is stored before any of its effects are carried out. */
+public record RecoveryRunStatus(
+        @Schema("The metadata.generation that this status is based on.")
+                @Nullable Long observedGeneration,
+        @Schema("Current phase. Waiting means that a RecoveryDecision is required.")
+                @Nullable Phase phase,
+        @Schema(
+                        value =
+                                "Final state, unset until the run finishes. Scripts should wait "
+                                        + "for this field.",
+                        words = {"Completed", "Failed"})
+                @Nullable String state,
+        @Schema(
+                        "Outcome of a finished run. Unverified: all groups were recovered, and "
+                                + "the service itself was not checked. Partial: only some groups "
+                                + "were recovered or rolled back. RolledBack: all groups are at the "
+                                + "source again. Refused: nothing was changed. Ready: the dry run "
+                                + "passed.")
+                @Nullable Result result,
+        @Schema(value = "Human-readable status, including the next step.", maxLength = 32768)
+                @Nullable String message,
+        @Schema(value = "Why the run was refused, or is ending early.", maxLength = 32768)
+                @Nullable String failure,
+        @Schema(
+                        value =
+                                "User who requested the run, as authenticated by the API server. "
+                                        + "Unset if the name could not be verified.",
+                        maxLength = 1024)
+                @Nullable String requestedBy,
+        @Schema("The plan as it was when the run started. Later edits do not affect the run.")
+                @Nullable Plan plan,
+        @Schema(value = "Name of the source cluster.", maxLength = Names.SUBDOMAIN_LENGTH)
+                @Nullable String sourceCluster,
+        @Schema(value = "Name of the target cluster.", maxLength = Names.SUBDOMAIN_LENGTH)
+                @Nullable String targetCluster,
+        @Schema(
+                        "State of spec.force. It has Lapsed if the source was unreachable and "
+                                + "became reachable again; a Confirm decision renews it.")
+                @Nullable Force force,
+        @Schema("Time when the run started.") @Nullable Instant startedAt,
+        @Schema("Time when the run began to stop VMs, or when the source became unreachable.")
+                @Nullable Instant outageSince,
+        @Schema("Time from which the run can no longer be rolled back.")
+                @Nullable Instant committedAt,
+        @Schema("Time when the run finished.") @Nullable Instant finishedAt,
+        @Schema("Seconds from outageSince until the run completed, including waits for decisions.")
+                @Nullable Long rtoSeconds,
+        @Schema(
+                        value = "Progress of each group and step, in start order.",
+                        maxItems = RecoveryPlanSpec.MAX_GROUPS + RecoveryPlanSpec.MAX_STEPS)
+                @Nullable List<Step> steps,
+        @Schema(value = "Decisions that the run accepted, oldest first.", maxItems = MAX_DECISIONS)
+                @Nullable List<Decision> decisions) {
+
+    public static final int MAX_DECISIONS = 256;
+    public static final int MAX_STEP_MESSAGE = 1024;
+
+    public enum Phase {
+        CHECKING,
+        STOPPING,
+        RECOVERING,
+        WAITING,
+        ROLLING_BACK,
+        COMPLETED,
+        DRY_RUN_COMPLETED,
+        FAILED;
+
+        @JsonValue
+        @Override
+        public String toString() {
+            return Names.camelCase(this);
+        }
+    }
+
+    public enum Result {
+        UNVERIFIED,
+        PARTIAL,
+        ROLLED_BACK,
+        REFUSED,
+        READY;
+
+        @JsonValue
+        @Override
+        public String toString() {
+            return Names.camelCase(this);
+        }
+    }
+
+    public enum Force {
+        CONFIRMED,
+        SOURCE_UNREACHABLE,
+        LAPSED;
+
+        @JsonValue
+        @Override
+        public String toString() {
+            return Names.camelCase(this);
+        }
+    }
+
+    public enum StepState {
+        PENDING,
+        RUNNING,
+        HELD,
+        WAITING,
+        ROLLING_BACK,
+        SUCCEEDED,
+        FAILED,
+        ROLLED_BACK,
+        SKIPPED;
+
+        @JsonValue
+        @Override
+        public String toString() {
+            return Names.camelCase(this);
+        }
+    }
+
+    public record Plan(
+            @Schema("The metadata.generation of the RecoveryPlan. Unset for allGroups.")
+                    @Nullable Long generation,
+            @Schema(value = "SHA-256 digest of the resolved plan.", maxLength = 80) String digest,
+            @Schema("The plan with the groups that it selected, and the steps that apply.")
+                    RecoveryPlanSpec resolved) {}
+
+    /** The progress of a group, or of a step of the plan. */
+    public record Step(
+            @Schema(value = "Name of the step, or <namespace>/<name> of a group.", maxLength = 256)
+                    String name,
+            @Schema(value = "Name of the stage.", maxLength = Names.LABEL_LENGTH)
+                    @Nullable String stage,
+            @Schema(
+                            "State of the step. Held: the group is stopped and verified. Waiting: "
+                                    + "an approval is required.")
+                    StepState state,
+            @Schema(value = "Number of the attempt, from 1. The dry run of a group is 0.", min = 0)
+                    int attempt,
+            @Schema("True if the step failed, and the run waits for a decision about it.")
+                    @Nullable Boolean paused,
+            @Schema(value = "Name of the attempt's Failover.", maxLength = Names.SUBDOMAIN_LENGTH)
+                    @Nullable String child,
+            @Schema(value = "UID of that object, once it exists.", maxLength = 64)
+                    @Nullable String childUid,
+            @Schema("Time when the attempt started.") @Nullable Instant startedAt,
+            @Schema("Duration of the finished attempt, in seconds.") @Nullable Double seconds,
+            @Schema(
+                            value = "Whether writes of the group may be missing at the target.",
+                            words = {"NoLoss", "Lossy", "Unknown"})
+                    @Nullable String dataLoss,
+            @Schema(value = "Outcome of the attempt.", maxLength = MAX_STEP_MESSAGE)
+                    @Nullable String message) {
+
+        @JsonIgnore
+        public boolean isGroup() {
+            return name.contains("/");
+        }
+
+        public boolean awaitsDecision() {
+            return state == StepState.WAITING || Boolean.TRUE.equals(paused);
+        }
+    }
+
+    public record Decision(
+            @Schema(value = "Name of the RecoveryDecision.", maxLength = Names.SUBDOMAIN_LENGTH)
+                    String name,
+            @Schema(value = "UID of the RecoveryDecision.", maxLength = 64) String uid,
+            @Schema(value = "Step that it decided.", maxLength = 256) String step,
+            @Schema("Attempt that it decided.") int attempt,
+            @Schema("What was decided.") RecoveryDecisionSpec.Action action,
+            @Schema(
+                            value = "User who decided. Unset if the name could not be verified.",
+                            maxLength = 1024)
+                    @Nullable String user,
+            @Schema(value = "Reason that the user gave.", maxLength = 512) @Nullable String reason,
+            @Schema("Time when the run accepted the decision.") Instant at) {}
+}

@@ -1,0 +1,334 @@
+package io.siterecovery.simulator;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.OrdererPolicy;
+import io.siterecovery.model.RecoveryPlanSpec;
+import io.siterecovery.model.ResourceJson;
+import io.siterecovery.model.ResourceKind;
+import io.siterecovery.simulator.Interruption.Mode;
+import io.siterecovery.simulator.Interruption.Successor;
+import io.siterecovery.simulator.control.Bugs;
+import io.siterecovery.simulator.control.ControlPlane;
+import io.siterecovery.simulator.control.Network;
+import io.siterecovery.simulator.control.ProcessEnvironment;
+import io.siterecovery.simulator.engine.EventQueue;
+import io.siterecovery.simulator.engine.RandomSource;
+import io.siterecovery.simulator.engine.RunTrace;
+import io.siterecovery.simulator.oracle.Oracle;
+import io.siterecovery.simulator.oracle.PlanRules;
+import io.siterecovery.simulator.world.ApiServer;
+import io.siterecovery.simulator.world.Author;
+import io.siterecovery.simulator.world.Layout;
+import io.siterecovery.simulator.world.ObjectKey;
+import io.siterecovery.simulator.world.Objects;
+import io.siterecovery.simulator.world.Stored;
+import io.siterecovery.simulator.world.World;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Carries out a plan of two stages, interrupted at one write at most. The first stage has one group
+ * and an approval, the second has two groups.
+ */
+final class PlanSchedule {
+
+    /** What users and the world do during the run. */
+    enum Course {
+        /** A stranger approves first, then the approver. */
+        APPROVED,
+        /** The run is cancelled while the second stage is held. */
+        CANCELLED,
+        /** Replication fails while the first stage stops. */
+        UNVERIFIABLE,
+        /** The approval is rejected and retried. Then the run is cancelled. */
+        REJECTED,
+        /** The approval comes only after the holds have expired. */
+        EXPIRED,
+        /** A plain emergency Failover takes a held group. */
+        PREEMPTED,
+        /** The source is lost before an emergency run. */
+        EMERGENCY,
+        /** The source is lost while the first stage stops, and an emergency run takes over. */
+        SUPERSEDED
+    }
+
+    private static final String HOME = "dr-prod";
+    private static final long SECOND = EventQueue.SECOND;
+    private static final long TIMEOUT = 900 * SECOND;
+    private static final long QUIET = 10 * SECOND;
+    private static final long SEED = 1;
+
+    private final Course course;
+    private final EventQueue events = new EventQueue();
+    private final Layout layout = Layout.of(3);
+    private final RunTrace trace;
+    private final World world;
+    private final ApiServer quorum;
+    private final Network network;
+    private final Oracle oracle;
+    private final PlanRules rules;
+    private final ControlPlane control;
+    private final Interruption interruption;
+    private boolean disturbed;
+    private long steps;
+
+    PlanSchedule(Course course, int at, Mode how, Successor who, Bugs bugs, boolean tell) {
+        this.course = course;
+        RandomSource random = new RandomSource(SEED);
+        trace = new RunTrace(events, tell);
+        world = new World(layout, events, random.fork(), trace);
+        quorum = world.at(World.QUORUM);
+        oracle = new Oracle(world, events, trace);
+        rules = new PlanRules(world, events, oracle::found);
+        network = new Network(random.fork());
+        interruption = new Interruption(events, at, how, who);
+        control =
+                new ControlPlane(
+                        events,
+                        random.fork(),
+                        trace,
+                        new ProcessEnvironment(
+                                world,
+                                network,
+                                interruption,
+                                bugs,
+                                () -> 0,
+                                () -> 0,
+                                oracle::called,
+                                oracle.isolation()::published));
+        quorum.listen(this::disturb);
+    }
+
+    /** The outcome holds the final state, and the writes as the trace. */
+    Outcome run() {
+        world.letAgentsAct("prod");
+        OrdererPolicy.of(OrdererPolicy.CENTRAL, List.of())
+                .forEach(policy -> quorum.create(Author.SYSTEM, policy.kind(), policy.object()));
+        createPlan();
+        control.start();
+        until(8 * SECOND);
+        interruption.begin(control);
+        if (course == Course.EMERGENCY) {
+            loseSource();
+        }
+        createRun("first", course == Course.EMERGENCY);
+        long deadline = events.micros() + TIMEOUT;
+        while (oracle.violation().isEmpty() && events.micros() < deadline && !isOver()) {
+            until(events.micros() + SECOND);
+            quorum.list(ResourceKind.RECOVERY_RUN, HOME).forEach(this::answer);
+            rules.checkSecond();
+        }
+        rules.checkEnd();
+        return new Outcome(
+                interruption.writes().size(),
+                oracle.violation(),
+                steps,
+                events.micros() / 1e6,
+                Map.of(end(), 1),
+                trace.lines().isEmpty() ? List.copyOf(interruption.writes()) : trace.lines());
+    }
+
+    private boolean isOver() {
+        return quorum.list(ResourceKind.RECOVERY_RUN, HOME)
+                        .allMatch(run -> !run.text("status", "state").isEmpty())
+                && oracle.end().open().isEmpty()
+                && events.micros() - oracle.lastWrite() > QUIET;
+    }
+
+    private void until(long micros) {
+        while (oracle.violation().isEmpty() && events.step(micros)) {
+            oracle.checkStep();
+            steps++;
+        }
+    }
+
+    /** Acts when the first stage is fenced, which is when the second one is held. */
+    private void disturb(ApiServer.Change change) {
+        Stored now = change.now();
+        if (disturbed
+                || now == null
+                || !change.key().name().equals(layout.groups().getFirst().ownershipName())
+                || !now.at("spec", "holder").has("moving")) {
+            return;
+        }
+        disturbed = true;
+        switch (course) {
+            case CANCELLED -> events.after(1, this::cancel);
+            case UNVERIFIABLE -> {
+                world.replicationCut(true);
+                events.after(200 * SECOND, () -> world.replicationCut(false));
+            }
+            case SUPERSEDED -> {
+                events.after(1, this::loseSource);
+                events.after(SECOND, () -> createRun("second", true));
+            }
+            case APPROVED, REJECTED, EXPIRED, PREEMPTED, EMERGENCY -> {}
+        }
+    }
+
+    private void answer(Stored run) {
+        for (JsonNode step : run.at("status", "steps")) {
+            if (step.path("paused").asBoolean()) {
+                decide("operator", run, step, "Retry");
+            } else if (step.path("state").asText().equals("Waiting")) {
+                answerApproval(run, step);
+            }
+        }
+    }
+
+    private void answerApproval(Stored run, JsonNode step) {
+        boolean anyHeld = run.at("status", "steps").findValuesAsText("state").contains("Held");
+        switch (course) {
+            case APPROVED, CANCELLED, UNVERIFIABLE -> {
+                if (decide("stranger", run, step, "Approve")) {
+                    decide(PlanRules.APPROVER, run, step, "Approve");
+                }
+            }
+            case REJECTED -> {
+                if (step.path("attempt").asInt() == 1) {
+                    decide(PlanRules.APPROVER, run, step, "Reject");
+                } else {
+                    cancel();
+                }
+            }
+            case EXPIRED -> {
+                if (!anyHeld) {
+                    decide(PlanRules.APPROVER, run, step, "Approve");
+                }
+            }
+            case PREEMPTED -> {
+                if (hasPlainEmergencyEnded()) {
+                    decide(PlanRules.APPROVER, run, step, "Approve");
+                }
+            }
+            case EMERGENCY, SUPERSEDED -> decide("operator", run, step, "Skip");
+        }
+    }
+
+    private boolean hasPlainEmergencyEnded() {
+        Optional<Stored> plain = quorum.get(ResourceKind.FAILOVER, HOME, "plain");
+        if (plain.isEmpty()) {
+            ObjectNode failover =
+                    Objects.failover(HOME, "plain", layout.groups().getLast(), World.WEST, false);
+            failover.withObject("/spec").put("failoverType", "emergency");
+            quorum.create(Author.person("operator"), ResourceKind.FAILOVER, failover);
+        }
+        return plain.filter(failover -> !failover.text("status", "state").isEmpty()).isPresent();
+    }
+
+    /** Creates the decision once, and returns whether the control plane has answered it. */
+    private boolean decide(String user, Stored run, JsonNode step, String action) {
+        String name =
+                String.join(
+                        "-",
+                        run.key().name(),
+                        step.path("name").asText().replace('/', '.'),
+                        step.path("attempt").asText(),
+                        user,
+                        action);
+        Optional<Stored> decision = quorum.get(ResourceKind.RECOVERY_DECISION, HOME, name);
+        if (decision.isEmpty()) {
+            ObjectNode object = signed(ResourceKind.RECOVERY_DECISION, name, user);
+            object.putObject("spec")
+                    .put("run", run.key().name())
+                    .put("runUid", run.uid())
+                    .put("step", step.path("name").asText())
+                    .put("attempt", step.path("attempt").asInt())
+                    .put("action", action)
+                    .put("reason", "simulated");
+            quorum.create(Author.person(user), ResourceKind.RECOVERY_DECISION, object);
+        }
+        return decision.filter(found -> !found.text("status", "state").isEmpty()).isPresent();
+    }
+
+    private void createPlan() {
+        List<RecoveryPlanSpec.GroupRef> groups =
+                layout.groups().stream()
+                        .map(
+                                group ->
+                                        new RecoveryPlanSpec.GroupRef(
+                                                group.namespace(), group.name()))
+                        .toList();
+        var approval =
+                new RecoveryPlanSpec.Approval(
+                        List.of(Author.person(PlanRules.APPROVER).user()), true);
+        RecoveryPlanSpec spec =
+                new RecoveryPlanSpec(
+                        List.of(
+                                new RecoveryPlanSpec.Stage(
+                                        "data",
+                                        groups.subList(0, 1),
+                                        null,
+                                        null,
+                                        List.of(new RecoveryPlanSpec.Step("dba", null, approval)),
+                                        null),
+                                new RecoveryPlanSpec.Stage(
+                                        "web",
+                                        groups.subList(1, groups.size()),
+                                        null,
+                                        null,
+                                        null,
+                                        null)));
+        ObjectNode plan = Objects.object(ResourceKind.RECOVERY_PLAN, HOME, "shop");
+        plan.set("spec", ResourceJson.write(spec));
+        quorum.create(Author.person("author"), ResourceKind.RECOVERY_PLAN, plan);
+    }
+
+    private void createRun(String name, boolean emergency) {
+        ObjectNode run = signed(ResourceKind.RECOVERY_RUN, name, "operator");
+        if (course == Course.EXPIRED) {
+            run.withObject("/metadata/annotations")
+                    .put(ApiGroups.PREFIX + "OPERATOR_TIMEOUT", "120");
+        }
+        run.putObject("spec")
+                .put("plan", "shop")
+                .put("targetCluster", World.WEST)
+                .put("type", emergency ? "emergency" : "planned")
+                .put("force", emergency);
+        quorum.create(Author.person("operator"), ResourceKind.RECOVERY_RUN, run);
+    }
+
+    private static ObjectNode signed(ResourceKind kind, String name, String user) {
+        ObjectNode object = Objects.object(kind, HOME, name);
+        object.withObject("/metadata/annotations")
+                .put(ApiGroups.ORDERED_BY, Author.person(user).user());
+        return object;
+    }
+
+    private void cancel() {
+        quorum.update(
+                Author.person("operator"),
+                new ObjectKey(ResourceKind.RECOVERY_RUN, HOME, "first"),
+                run -> run.withObject("/spec").put("cancel", true));
+    }
+
+    private void loseSource() {
+        network.lost(World.EAST, true);
+        world.reached(World.EAST, false);
+        world.at(World.EAST).off(true);
+        layout.nodes(World.EAST).forEach(world.hosts()::lose);
+    }
+
+    /** The final state, which must be the same with and without an interruption. */
+    private String end() {
+        List<String> end = new ArrayList<>();
+        quorum.list(ResourceKind.RECOVERY_RUN, HOME)
+                .forEach(
+                        run ->
+                                end.add(
+                                        run.text("status", "state")
+                                                + " "
+                                                + run.text("status", "result")));
+        for (String site : List.of(World.EAST, World.WEST)) {
+            end.add(
+                    layout.groups().stream().filter(group -> rules.runsAt(group, site)).count()
+                            + " at "
+                            + site);
+        }
+        return String.join(", ", end);
+    }
+}

@@ -1,0 +1,109 @@
+package io.siterecovery.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.siterecovery.simulator.Interruption.Mode;
+import io.siterecovery.simulator.Interruption.Successor;
+import io.siterecovery.simulator.PlanSchedule.Course;
+import io.siterecovery.simulator.mutant.Mutant;
+import io.siterecovery.simulator.mutant.Mutants;
+import io.siterecovery.simulator.oracle.Violation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Recovery runs keep their invariants, and end the same way, whichever write is interrupted. */
+@Tag("thorough")
+class PlanRulesTest {
+
+    @ParameterizedTest
+    @EnumSource
+    void sampled_interruptions_do_not_change_the_outcome(Course course) {
+        interrupt(course, Integer.getInteger("plans.oneOf", 61));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("full")
+    void no_interruption_changes_the_outcome(Course course) {
+        interrupt(course, 1);
+    }
+
+    static Stream<String> mutants() {
+        return Mutants.OF_PLANS.stream().map(Mutant::name);
+    }
+
+    @ParameterizedTest
+    @MethodSource("mutants")
+    void a_planted_bug_is_found_by_its_invariant(String mutant) {
+        String rule = mutant.split("-", 2)[0];
+        Course course =
+                Map.of("returned", Course.CANCELLED, "rescue", Course.PREEMPTED)
+                        .getOrDefault(rule, Course.APPROVED);
+        assertThat(undisturbed(course, mutant).violation())
+                .map(Violation::rule)
+                .hasValueSatisfying(found -> assertThat(found).isEqualToIgnoringCase(rule));
+    }
+
+    private static String expected(Course course) {
+        return switch (course) {
+            case APPROVED, EXPIRED, PREEMPTED, EMERGENCY ->
+                    "Completed Unverified, 0 at east, 3 at west";
+            case CANCELLED, UNVERIFIABLE -> "Failed RolledBack, 3 at east, 0 at west";
+            case REJECTED -> "Failed Unverified, 0 at east, 3 at west";
+            case SUPERSEDED -> "Failed Partial, Completed Unverified, 0 at east, 3 at west";
+        };
+    }
+
+    private static void interrupt(Course course, int oneOf) {
+        Outcome undisturbed = undisturbed(course, "");
+        assertThat(undisturbed.violation()).isEmpty();
+        assertThat(undisturbed.results()).containsOnlyKeys(expected(course));
+        List<Job> jobs = new ArrayList<>();
+        int number = 0;
+        for (int at = 1; at <= undisturbed.story().size(); at++) {
+            for (Mode how : Mode.values()) {
+                for (Successor who : Successor.values()) {
+                    if (number++ % oneOf == 0) {
+                        jobs.add(new Job.Planned(course, at, how, who, "", false));
+                    }
+                }
+            }
+        }
+        List<String> wrong = new ArrayList<>();
+        Workers.ALL.run(
+                jobs.iterator(),
+                (job, outcome) -> {
+                    if (outcome.violation().isPresent()
+                            || !outcome.results().containsKey(expected(course))) {
+                        wrong.add(
+                                "%s: %s %s"
+                                        .formatted(
+                                                job.written(),
+                                                outcome.violation(),
+                                                outcome.results()));
+                    }
+                });
+        System.out.printf(
+                "%s: %d writes, %d interruptions%n",
+                course, undisturbed.story().size(), jobs.size());
+        assertThat(jobs).isNotEmpty();
+        assertThat(wrong).isEmpty();
+    }
+
+    private static Outcome undisturbed(Course course, String mutant) {
+        List<Outcome> all = new ArrayList<>();
+        Workers.ALL.run(
+                List.<Job>of(
+                                new Job.Planned(
+                                        course, 0, Mode.ENDS_BEFORE, Successor.SAME, mutant, false))
+                        .iterator(),
+                (_, outcome) -> all.add(outcome));
+        return all.getFirst();
+    }
+}
