@@ -118,7 +118,7 @@ spec:
                             pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
                             maxLength: 63
                           when:
-                            description: "Restricts the step to some runs. If unset, all runs include it."
+                            description: "Restricts the step to some runs. If unset, planned and emergency runs include it, and tests do if it is a probe."
                             type: object
                             properties:
                               types:
@@ -129,6 +129,7 @@ spec:
                                   enum:
                                   - planned
                                   - emergency
+                                  - test
                                 minItems: 1
                                 maxItems: 8
                               targets:
@@ -155,13 +156,111 @@ spec:
                               notRequester:
                                 description: "If true, the user who requested the run cannot approve."
                                 type: boolean
+                              expectedSeconds:
+                                description: "How long the approval is expected to take, for the forecast."
+                                type: integer
+                                format: int32
+                                minimum: 0
+                                maximum: 86400
                             required:
                             - users
+                          job:
+                            description: Runs the job template of a CronJob.
+                            type: object
+                            properties:
+                              cronJob:
+                                description: "A suspended CronJob, as <namespace>/<name>. Its annotation siterecovery.trilio.io/hook-for must list <deployment>/<plan>."
+                                type: string
+                                pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                                maxLength: 317
+                            required:
+                            - cronJob
+                          http:
+                            description: Posts the run's context to a URL. A 2xx status succeeds.
+                            type: object
+                            properties:
+                              secret:
+                                description: "A Secret with the key url, and optionally token and ca.crt, as <namespace>/<name>. Its annotation siterecovery.trilio.io/hook-for must list <deployment>/<plan>."
+                                type: string
+                                pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                                maxLength: 317
+                            required:
+                            - secret
+                          probe:
+                            description: "Checks a port of a VM of the plan, until it responds or the timeout expires."
+                            type: object
+                            properties:
+                              vm:
+                                description: "A VM of one of the plan's groups, as <namespace>/<name>."
+                                type: string
+                                pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                                maxLength: 317
+                              tcp:
+                                description: Succeeds if a TCP connection to the port can be opened.
+                                type: object
+                                properties:
+                                  port:
+                                    description: Port to connect to.
+                                    type: integer
+                                    format: int32
+                                    minimum: 1
+                                    maximum: 65535
+                                required:
+                                - port
+                              http:
+                                description: Succeeds if an HTTP GET request returns the expected status.
+                                type: object
+                                properties:
+                                  port:
+                                    description: Port to connect to.
+                                    type: integer
+                                    format: int32
+                                    minimum: 1
+                                    maximum: 65535
+                                  path:
+                                    description: "Request path, including any query string."
+                                    type: string
+                                    pattern: "^/[!-~]*$"
+                                    maxLength: 1024
+                                    default: /
+                                  status:
+                                    description: "Expected HTTP status code. If unset, any code from 200 to 399 succeeds."
+                                    type: integer
+                                    format: int32
+                                    minimum: 100
+                                    maximum: 599
+                                required:
+                                - port
+                            required:
+                            - vm
+                            x-kubernetes-validations:
+                            - rule: has(self.tcp) != has(self.http)
+                              message: a probe must set exactly one of tcp and http
+                          timeoutSeconds:
+                            description: "Timeout of each attempt of a hook, in seconds. Defaults to 300."
+                            type: integer
+                            format: int32
+                            minimum: 1
+                            maximum: 86400
+                          retries:
+                            description: How often a failed hook is repeated automatically. Defaults to 0.
+                            type: integer
+                            format: int32
+                            minimum: 0
+                            maximum: 10
+                          onFailure:
+                            description: "What happens if a hook fails. Pause: wait for a RecoveryDecision, or roll back if the run has not committed. Continue: go on. Defaults to Pause in planned runs, and to Continue in others."
+                            type: string
+                            enum:
+                            - Pause
+                            - Continue
                         required:
                         - name
                         x-kubernetes-validations:
-                        - rule: has(self.approval)
-                          message: "a step needs an action: set approval"
+                        - rule: "[has(self.approval), has(self.job), has(self.http), has(self.probe)].filter(one, one).size() == 1"
+                          message: "a step must set exactly one of approval, job, http and probe"
+                        - rule: '!has(self.approval) || !(has(self.timeoutSeconds) || has(self.retries) || has(self.onFailure))'
+                          message: "timeoutSeconds, retries and onFailure apply only to hooks: remove them"
                       maxItems: 64
                     after:
                       description: "Steps to run, in order, once the groups run."
@@ -175,7 +274,7 @@ spec:
                             pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
                             maxLength: 63
                           when:
-                            description: "Restricts the step to some runs. If unset, all runs include it."
+                            description: "Restricts the step to some runs. If unset, planned and emergency runs include it, and tests do if it is a probe."
                             type: object
                             properties:
                               types:
@@ -186,6 +285,7 @@ spec:
                                   enum:
                                   - planned
                                   - emergency
+                                  - test
                                 minItems: 1
                                 maxItems: 8
                               targets:
@@ -212,16 +312,114 @@ spec:
                               notRequester:
                                 description: "If true, the user who requested the run cannot approve."
                                 type: boolean
+                              expectedSeconds:
+                                description: "How long the approval is expected to take, for the forecast."
+                                type: integer
+                                format: int32
+                                minimum: 0
+                                maximum: 86400
                             required:
                             - users
+                          job:
+                            description: Runs the job template of a CronJob.
+                            type: object
+                            properties:
+                              cronJob:
+                                description: "A suspended CronJob, as <namespace>/<name>. Its annotation siterecovery.trilio.io/hook-for must list <deployment>/<plan>."
+                                type: string
+                                pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                                maxLength: 317
+                            required:
+                            - cronJob
+                          http:
+                            description: Posts the run's context to a URL. A 2xx status succeeds.
+                            type: object
+                            properties:
+                              secret:
+                                description: "A Secret with the key url, and optionally token and ca.crt, as <namespace>/<name>. Its annotation siterecovery.trilio.io/hook-for must list <deployment>/<plan>."
+                                type: string
+                                pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                                maxLength: 317
+                            required:
+                            - secret
+                          probe:
+                            description: "Checks a port of a VM of the plan, until it responds or the timeout expires."
+                            type: object
+                            properties:
+                              vm:
+                                description: "A VM of one of the plan's groups, as <namespace>/<name>."
+                                type: string
+                                pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                                maxLength: 317
+                              tcp:
+                                description: Succeeds if a TCP connection to the port can be opened.
+                                type: object
+                                properties:
+                                  port:
+                                    description: Port to connect to.
+                                    type: integer
+                                    format: int32
+                                    minimum: 1
+                                    maximum: 65535
+                                required:
+                                - port
+                              http:
+                                description: Succeeds if an HTTP GET request returns the expected status.
+                                type: object
+                                properties:
+                                  port:
+                                    description: Port to connect to.
+                                    type: integer
+                                    format: int32
+                                    minimum: 1
+                                    maximum: 65535
+                                  path:
+                                    description: "Request path, including any query string."
+                                    type: string
+                                    pattern: "^/[!-~]*$"
+                                    maxLength: 1024
+                                    default: /
+                                  status:
+                                    description: "Expected HTTP status code. If unset, any code from 200 to 399 succeeds."
+                                    type: integer
+                                    format: int32
+                                    minimum: 100
+                                    maximum: 599
+                                required:
+                                - port
+                            required:
+                            - vm
+                            x-kubernetes-validations:
+                            - rule: has(self.tcp) != has(self.http)
+                              message: a probe must set exactly one of tcp and http
+                          timeoutSeconds:
+                            description: "Timeout of each attempt of a hook, in seconds. Defaults to 300."
+                            type: integer
+                            format: int32
+                            minimum: 1
+                            maximum: 86400
+                          retries:
+                            description: How often a failed hook is repeated automatically. Defaults to 0.
+                            type: integer
+                            format: int32
+                            minimum: 0
+                            maximum: 10
+                          onFailure:
+                            description: "What happens if a hook fails. Pause: wait for a RecoveryDecision, or roll back if the run has not committed. Continue: go on. Defaults to Pause in planned runs, and to Continue in others."
+                            type: string
+                            enum:
+                            - Pause
+                            - Continue
                         required:
                         - name
                         x-kubernetes-validations:
-                        - rule: has(self.approval)
-                          message: "a step needs an action: set approval"
+                        - rule: "[has(self.approval), has(self.job), has(self.http), has(self.probe)].filter(one, one).size() == 1"
+                          message: "a step must set exactly one of approval, job, http and probe"
+                        - rule: '!has(self.approval) || !(has(self.timeoutSeconds) || has(self.retries) || has(self.onFailure))'
+                          message: "timeoutSeconds, retries and onFailure apply only to hooks: remove them"
                       maxItems: 64
                     onFailure:
-                      description: "What happens if a group fails to recover. Pause: wait for a RecoveryDecision. Continue: go on without it. Defaults to Pause in planned runs, and to Continue in emergencies."
+                      description: "What happens if a group fails to recover. Pause: wait for a RecoveryDecision. Continue: go on without it. Defaults to Pause in planned runs, and to Continue in others."
                       type: string
                       enum:
                       - Pause
@@ -233,6 +431,637 @@ spec:
                 x-kubernetes-list-type: map
                 x-kubernetes-list-map-keys:
                 - name
+              rtoSeconds:
+                description: "Recovery time objective: the longest acceptable outage, in seconds."
+                type: integer
+                format: int32
+                minimum: 1
+                maximum: 604800
+              suspend:
+                description: VMs at the target that may be stopped if the service does not fit otherwise.
+                type: object
+                properties:
+                  namespaces:
+                    description: "Namespaces of the deployment. Only VMs that are in no group, and have the label siterecovery.trilio.io/suspendable: \"true\", are stopped."
+                    type: array
+                    items:
+                      type: string
+                      pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                      maxLength: 63
+                    minItems: 1
+                    maxItems: 64
+                required:
+                - namespaces
+              beforeStop:
+                description: "Steps that a planned run takes at the source, in order, before it stops any group."
+                type: array
+                items:
+                  type: object
+                  properties:
+                    name:
+                      description: "Name of the step, unique in the plan."
+                      type: string
+                      pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                      maxLength: 63
+                    when:
+                      description: "Restricts the step to some runs. If unset, planned and emergency runs include it, and tests do if it is a probe."
+                      type: object
+                      properties:
+                        types:
+                          description: Types of run that include the step.
+                          type: array
+                          items:
+                            type: string
+                            enum:
+                            - planned
+                            - emergency
+                            - test
+                          minItems: 1
+                          maxItems: 8
+                        targets:
+                          description: Target clusters of the runs that include the step.
+                          type: array
+                          items:
+                            type: string
+                            maxLength: 253
+                          minItems: 1
+                          maxItems: 8
+                    approval:
+                      description: Waits until a user approves with a RecoveryDecision.
+                      type: object
+                      properties:
+                        users:
+                          description: Kubernetes user names. One of these users must approve.
+                          type: array
+                          items:
+                            type: string
+                            minLength: 1
+                            maxLength: 256
+                          minItems: 1
+                          maxItems: 16
+                        notRequester:
+                          description: "If true, the user who requested the run cannot approve."
+                          type: boolean
+                        expectedSeconds:
+                          description: "How long the approval is expected to take, for the forecast."
+                          type: integer
+                          format: int32
+                          minimum: 0
+                          maximum: 86400
+                      required:
+                      - users
+                    job:
+                      description: Runs the job template of a CronJob.
+                      type: object
+                      properties:
+                        cronJob:
+                          description: "A suspended CronJob, as <namespace>/<name>. Its annotation siterecovery.trilio.io/hook-for must list <deployment>/<plan>."
+                          type: string
+                          pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                          maxLength: 317
+                      required:
+                      - cronJob
+                    http:
+                      description: Posts the run's context to a URL. A 2xx status succeeds.
+                      type: object
+                      properties:
+                        secret:
+                          description: "A Secret with the key url, and optionally token and ca.crt, as <namespace>/<name>. Its annotation siterecovery.trilio.io/hook-for must list <deployment>/<plan>."
+                          type: string
+                          pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                          maxLength: 317
+                      required:
+                      - secret
+                    probe:
+                      description: "Checks a port of a VM of the plan, until it responds or the timeout expires."
+                      type: object
+                      properties:
+                        vm:
+                          description: "A VM of one of the plan's groups, as <namespace>/<name>."
+                          type: string
+                          pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                          maxLength: 317
+                        tcp:
+                          description: Succeeds if a TCP connection to the port can be opened.
+                          type: object
+                          properties:
+                            port:
+                              description: Port to connect to.
+                              type: integer
+                              format: int32
+                              minimum: 1
+                              maximum: 65535
+                          required:
+                          - port
+                        http:
+                          description: Succeeds if an HTTP GET request returns the expected status.
+                          type: object
+                          properties:
+                            port:
+                              description: Port to connect to.
+                              type: integer
+                              format: int32
+                              minimum: 1
+                              maximum: 65535
+                            path:
+                              description: "Request path, including any query string."
+                              type: string
+                              pattern: "^/[!-~]*$"
+                              maxLength: 1024
+                              default: /
+                            status:
+                              description: "Expected HTTP status code. If unset, any code from 200 to 399 succeeds."
+                              type: integer
+                              format: int32
+                              minimum: 100
+                              maximum: 599
+                          required:
+                          - port
+                      required:
+                      - vm
+                      x-kubernetes-validations:
+                      - rule: has(self.tcp) != has(self.http)
+                        message: a probe must set exactly one of tcp and http
+                    timeoutSeconds:
+                      description: "Timeout of each attempt of a hook, in seconds. Defaults to 300."
+                      type: integer
+                      format: int32
+                      minimum: 1
+                      maximum: 86400
+                    retries:
+                      description: How often a failed hook is repeated automatically. Defaults to 0.
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 10
+                    onFailure:
+                      description: "What happens if a hook fails. Pause: wait for a RecoveryDecision, or roll back if the run has not committed. Continue: go on. Defaults to Pause in planned runs, and to Continue in others."
+                      type: string
+                      enum:
+                      - Pause
+                      - Continue
+                  required:
+                  - name
+                  x-kubernetes-validations:
+                  - rule: "[has(self.approval), has(self.job), has(self.http), has(self.probe)].filter(one, one).size() == 1"
+                    message: "a step must set exactly one of approval, job, http and probe"
+                  - rule: '!has(self.approval) || !(has(self.timeoutSeconds) || has(self.retries) || has(self.onFailure))'
+                    message: "timeoutSeconds, retries and onFailure apply only to hooks: remove them"
+                maxItems: 64
+              verify:
+                description: "Steps that check the service, in order, once all stages have ended. The outage lasts until they succeed."
+                type: array
+                items:
+                  type: object
+                  properties:
+                    name:
+                      description: "Name of the step, unique in the plan."
+                      type: string
+                      pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                      maxLength: 63
+                    when:
+                      description: "Restricts the step to some runs. If unset, planned and emergency runs include it, and tests do if it is a probe."
+                      type: object
+                      properties:
+                        types:
+                          description: Types of run that include the step.
+                          type: array
+                          items:
+                            type: string
+                            enum:
+                            - planned
+                            - emergency
+                            - test
+                          minItems: 1
+                          maxItems: 8
+                        targets:
+                          description: Target clusters of the runs that include the step.
+                          type: array
+                          items:
+                            type: string
+                            maxLength: 253
+                          minItems: 1
+                          maxItems: 8
+                    approval:
+                      description: Waits until a user approves with a RecoveryDecision.
+                      type: object
+                      properties:
+                        users:
+                          description: Kubernetes user names. One of these users must approve.
+                          type: array
+                          items:
+                            type: string
+                            minLength: 1
+                            maxLength: 256
+                          minItems: 1
+                          maxItems: 16
+                        notRequester:
+                          description: "If true, the user who requested the run cannot approve."
+                          type: boolean
+                        expectedSeconds:
+                          description: "How long the approval is expected to take, for the forecast."
+                          type: integer
+                          format: int32
+                          minimum: 0
+                          maximum: 86400
+                      required:
+                      - users
+                    job:
+                      description: Runs the job template of a CronJob.
+                      type: object
+                      properties:
+                        cronJob:
+                          description: "A suspended CronJob, as <namespace>/<name>. Its annotation siterecovery.trilio.io/hook-for must list <deployment>/<plan>."
+                          type: string
+                          pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                          maxLength: 317
+                      required:
+                      - cronJob
+                    http:
+                      description: Posts the run's context to a URL. A 2xx status succeeds.
+                      type: object
+                      properties:
+                        secret:
+                          description: "A Secret with the key url, and optionally token and ca.crt, as <namespace>/<name>. Its annotation siterecovery.trilio.io/hook-for must list <deployment>/<plan>."
+                          type: string
+                          pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                          maxLength: 317
+                      required:
+                      - secret
+                    probe:
+                      description: "Checks a port of a VM of the plan, until it responds or the timeout expires."
+                      type: object
+                      properties:
+                        vm:
+                          description: "A VM of one of the plan's groups, as <namespace>/<name>."
+                          type: string
+                          pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                          maxLength: 317
+                        tcp:
+                          description: Succeeds if a TCP connection to the port can be opened.
+                          type: object
+                          properties:
+                            port:
+                              description: Port to connect to.
+                              type: integer
+                              format: int32
+                              minimum: 1
+                              maximum: 65535
+                          required:
+                          - port
+                        http:
+                          description: Succeeds if an HTTP GET request returns the expected status.
+                          type: object
+                          properties:
+                            port:
+                              description: Port to connect to.
+                              type: integer
+                              format: int32
+                              minimum: 1
+                              maximum: 65535
+                            path:
+                              description: "Request path, including any query string."
+                              type: string
+                              pattern: "^/[!-~]*$"
+                              maxLength: 1024
+                              default: /
+                            status:
+                              description: "Expected HTTP status code. If unset, any code from 200 to 399 succeeds."
+                              type: integer
+                              format: int32
+                              minimum: 100
+                              maximum: 599
+                          required:
+                          - port
+                      required:
+                      - vm
+                      x-kubernetes-validations:
+                      - rule: has(self.tcp) != has(self.http)
+                        message: a probe must set exactly one of tcp and http
+                    timeoutSeconds:
+                      description: "Timeout of each attempt of a hook, in seconds. Defaults to 300."
+                      type: integer
+                      format: int32
+                      minimum: 1
+                      maximum: 86400
+                    retries:
+                      description: How often a failed hook is repeated automatically. Defaults to 0.
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 10
+                    onFailure:
+                      description: "What happens if a hook fails. Pause: wait for a RecoveryDecision, or roll back if the run has not committed. Continue: go on. Defaults to Pause in planned runs, and to Continue in others."
+                      type: string
+                      enum:
+                      - Pause
+                      - Continue
+                  required:
+                  - name
+                  x-kubernetes-validations:
+                  - rule: "[has(self.approval), has(self.job), has(self.http), has(self.probe)].filter(one, one).size() == 1"
+                    message: "a step must set exactly one of approval, job, http and probe"
+                  - rule: '!has(self.approval) || !(has(self.timeoutSeconds) || has(self.retries) || has(self.onFailure))'
+                    message: "timeoutSeconds, retries and onFailure apply only to hooks: remove them"
+                maxItems: 64
+              afterRollback:
+                description: "Hooks that a planned run takes at the source, in order, after it was rolled back."
+                type: array
+                items:
+                  type: object
+                  properties:
+                    name:
+                      description: "Name of the step, unique in the plan."
+                      type: string
+                      pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                      maxLength: 63
+                    when:
+                      description: "Restricts the step to some runs. If unset, planned and emergency runs include it, and tests do if it is a probe."
+                      type: object
+                      properties:
+                        types:
+                          description: Types of run that include the step.
+                          type: array
+                          items:
+                            type: string
+                            enum:
+                            - planned
+                            - emergency
+                            - test
+                          minItems: 1
+                          maxItems: 8
+                        targets:
+                          description: Target clusters of the runs that include the step.
+                          type: array
+                          items:
+                            type: string
+                            maxLength: 253
+                          minItems: 1
+                          maxItems: 8
+                    approval:
+                      description: Waits until a user approves with a RecoveryDecision.
+                      type: object
+                      properties:
+                        users:
+                          description: Kubernetes user names. One of these users must approve.
+                          type: array
+                          items:
+                            type: string
+                            minLength: 1
+                            maxLength: 256
+                          minItems: 1
+                          maxItems: 16
+                        notRequester:
+                          description: "If true, the user who requested the run cannot approve."
+                          type: boolean
+                        expectedSeconds:
+                          description: "How long the approval is expected to take, for the forecast."
+                          type: integer
+                          format: int32
+                          minimum: 0
+                          maximum: 86400
+                      required:
+                      - users
+                    job:
+                      description: Runs the job template of a CronJob.
+                      type: object
+                      properties:
+                        cronJob:
+                          description: "A suspended CronJob, as <namespace>/<name>. Its annotation siterecovery.trilio.io/hook-for must list <deployment>/<plan>."
+                          type: string
+                          pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                          maxLength: 317
+                      required:
+                      - cronJob
+                    http:
+                      description: Posts the run's context to a URL. A 2xx status succeeds.
+                      type: object
+                      properties:
+                        secret:
+                          description: "A Secret with the key url, and optionally token and ca.crt, as <namespace>/<name>. Its annotation siterecovery.trilio.io/hook-for must list <deployment>/<plan>."
+                          type: string
+                          pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                          maxLength: 317
+                      required:
+                      - secret
+                    probe:
+                      description: "Checks a port of a VM of the plan, until it responds or the timeout expires."
+                      type: object
+                      properties:
+                        vm:
+                          description: "A VM of one of the plan's groups, as <namespace>/<name>."
+                          type: string
+                          pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                          maxLength: 317
+                        tcp:
+                          description: Succeeds if a TCP connection to the port can be opened.
+                          type: object
+                          properties:
+                            port:
+                              description: Port to connect to.
+                              type: integer
+                              format: int32
+                              minimum: 1
+                              maximum: 65535
+                          required:
+                          - port
+                        http:
+                          description: Succeeds if an HTTP GET request returns the expected status.
+                          type: object
+                          properties:
+                            port:
+                              description: Port to connect to.
+                              type: integer
+                              format: int32
+                              minimum: 1
+                              maximum: 65535
+                            path:
+                              description: "Request path, including any query string."
+                              type: string
+                              pattern: "^/[!-~]*$"
+                              maxLength: 1024
+                              default: /
+                            status:
+                              description: "Expected HTTP status code. If unset, any code from 200 to 399 succeeds."
+                              type: integer
+                              format: int32
+                              minimum: 100
+                              maximum: 599
+                          required:
+                          - port
+                      required:
+                      - vm
+                      x-kubernetes-validations:
+                      - rule: has(self.tcp) != has(self.http)
+                        message: a probe must set exactly one of tcp and http
+                    timeoutSeconds:
+                      description: "Timeout of each attempt of a hook, in seconds. Defaults to 300."
+                      type: integer
+                      format: int32
+                      minimum: 1
+                      maximum: 86400
+                    retries:
+                      description: How often a failed hook is repeated automatically. Defaults to 0.
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 10
+                    onFailure:
+                      description: "What happens if a hook fails. Pause: wait for a RecoveryDecision, or roll back if the run has not committed. Continue: go on. Defaults to Pause in planned runs, and to Continue in others."
+                      type: string
+                      enum:
+                      - Pause
+                      - Continue
+                  required:
+                  - name
+                  x-kubernetes-validations:
+                  - rule: "[has(self.approval), has(self.job), has(self.http), has(self.probe)].filter(one, one).size() == 1"
+                    message: "a step must set exactly one of approval, job, http and probe"
+                  - rule: '!has(self.approval) || !(has(self.timeoutSeconds) || has(self.retries) || has(self.onFailure))'
+                    message: "timeoutSeconds, retries and onFailure apply only to hooks: remove them"
+                maxItems: 64
+              testSchedule:
+                description: Creates runs of type test on a schedule.
+                type: object
+                properties:
+                  cron:
+                    description: "Schedule in cron format: minute, hour, day of the month, month and day of the week. For example, 0 3 1 * * runs at 03:00 on the first day of each month."
+                    type: string
+                    maxLength: 120
+                    x-kubernetes-validations:
+                    - rule: "self.matches('^[-0-9A-Za-z*/,]+( +[-0-9A-Za-z*/,]+){4}$')"
+                      message: "cron must have five fields: minute, hour, day of the month, month and day of the week; for example 0 3 1 * *"
+                  timeZone:
+                    description: "Time zone of the schedule, for example Europe/Berlin."
+                    type: string
+                    pattern: "^[A-Za-z][-+A-Za-z0-9_/]*$"
+                    maxLength: 64
+                    default: UTC
+                  window:
+                    description: "How long after the scheduled time the test may still start, for example 2h. A test waits while a failover or another test is running in the deployment."
+                    type: string
+                    minLength: 2
+                    maxLength: 15
+                    default: 2h
+                    x-kubernetes-validations:
+                    - rule: "self.matches('^([0-9]{1,4}h)?([0-9]{1,4}m)?([0-9]{1,4}s)?$')"
+                      message: "window must be a duration such as 2h, 90m or 1h30m"
+                  keep:
+                    description: Number of finished scheduled TestFailovers to keep.
+                    type: integer
+                    format: int32
+                    minimum: 1
+                    maximum: 30
+                    default: 3
+                  testNamespace:
+                    description: Namespace for the test VMs. See spec.testNamespace of TestFailover.
+                    type: string
+                    pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                    maxLength: 63
+                    default: dr-test-isolated
+                  verification:
+                    description: Checks to run on the test VMs. See spec.verification of TestFailover.
+                    type: object
+                    properties:
+                      dataConsistency:
+                        description: Requires the guest agent to respond and report mounted file systems in each VM that runs one in production.
+                        type: boolean
+                        default: true
+                      probes:
+                        description: Application checks. They run as Jobs in the test namespace after all VMs have passed verification.
+                        type: array
+                        items:
+                          type: object
+                          properties:
+                            name:
+                              description: "Name of the probe, shown in the report."
+                              type: string
+                              pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                              maxLength: 40
+                            vm:
+                              description: Name of the VM to probe. Required for tcp and http probes.
+                              type: string
+                              pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                              maxLength: 253
+                            tcp:
+                              description: Succeeds if a TCP connection to the port can be opened.
+                              type: object
+                              properties:
+                                port:
+                                  description: Port to connect to.
+                                  type: integer
+                                  format: int32
+                                  minimum: 1
+                                  maximum: 65535
+                              required:
+                              - port
+                            http:
+                              description: Succeeds if an HTTP GET request returns the expected status.
+                              type: object
+                              properties:
+                                port:
+                                  description: Port to connect to.
+                                  type: integer
+                                  format: int32
+                                  minimum: 1
+                                  maximum: 65535
+                                path:
+                                  description: "Request path, including any query string."
+                                  type: string
+                                  pattern: "^/[!-~]*$"
+                                  maxLength: 1024
+                                  default: /
+                                status:
+                                  description: "Expected HTTP status code. If unset, any code from 200 to 399 succeeds."
+                                  type: integer
+                                  format: int32
+                                  minimum: 100
+                                  maximum: 599
+                              required:
+                              - port
+                            exec:
+                              description: Succeeds if the command exits with code 0.
+                              type: object
+                              properties:
+                                command:
+                                  description: Command and arguments. The command is not run in a shell.
+                                  type: array
+                                  items:
+                                    type: string
+                                    minLength: 0
+                                    maxLength: 4096
+                                  minItems: 1
+                                  maxItems: 64
+                              required:
+                              - command
+                            image:
+                              description: "Container image for the probe. Required for exec probes. For tcp and http probes, it must include bash and timeout, and defaults to docker.io/library/bash:5.2."
+                              type: string
+                              minLength: 1
+                              maxLength: 512
+                            timeoutSeconds:
+                              description: Timeout in seconds. tcp and http probes retry until it expires.
+                              type: integer
+                              format: int32
+                              minimum: 1
+                              maximum: 300
+                              default: 30
+                          required:
+                          - name
+                          x-kubernetes-validations:
+                          - rule: "[has(self.tcp), has(self.http), has(self.exec)].filter(one, one).size() == 1"
+                            message: "a probe must set exactly one of tcp, http and exec"
+                          - rule: "has(self.exec) ? has(self.image) : has(self.vm)"
+                            message: tcp and http probes require vm; exec probes require image
+                        maxItems: 16
+                        x-kubernetes-list-type: map
+                        x-kubernetes-list-map-keys:
+                        - name
+                required:
+                - cron
+                x-kubernetes-validations:
+                - rule: '!has(self.verification)'
+                  message: "a plan's tests run its verify steps: move the probes to spec.verify"
             required:
             - stages
           status:

@@ -83,11 +83,12 @@ spec:
                 required:
                 - from
               type:
-                description: "Type of run. planned: stops and verifies all groups before it transfers any, and rolls all of them back if one fails until then. emergency: starts emergency failovers, stage by stage."
+                description: "Type of run. planned: stops and verifies all groups before it transfers any, and rolls all of them back if one fails until then. emergency: starts emergency failovers, stage by stage. test: starts copies of all groups in one isolated namespace, and removes them."
                 type: string
                 enum:
                 - planned
                 - emergency
+                - test
                 maxLength: 16
                 default: planned
               targetCluster:
@@ -111,17 +112,56 @@ spec:
                 description: "Set to true to cancel the run; deleting it does the same. Before status.committedAt, all groups are rolled back. Afterwards, the groups that the run has stopped start at the target, and all other steps are skipped."
                 type: boolean
                 default: false
+              release:
+                description: "Set to true to restart the VMs in status.suspended, once the run has finished."
+                type: boolean
+              testNamespace:
+                description: Namespace for the copies of a test. Defaults to dr-test-isolated. See spec.testNamespace of TestFailover.
+                type: string
+                pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                maxLength: 63
+              groups:
+                description: "Instead of a plan, fails over these groups at once and independently. None waits for another, or is rolled back with it."
+                type: array
+                items:
+                  type: object
+                  properties:
+                    namespace:
+                      description: Namespace of the group's VMs.
+                      type: string
+                      pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                      maxLength: 63
+                    name:
+                      description: Name of the ProtectionGroup.
+                      type: string
+                      pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                      maxLength: 120
+                    force:
+                      description: Sets force on this group's Failover. It lapses like spec.force.
+                      type: boolean
+                  required:
+                  - namespace
+                  - name
+                minItems: 1
+                maxItems: 256
+              partial:
+                description: "With groups: recovers the VMs that can start, even if others of their group cannot."
+                type: boolean
             required:
             - targetCluster
             x-kubernetes-validations:
-            - rule: has(self.plan) != has(self.allGroups)
-              message: set either plan or allGroups
+            - rule: "[has(self.plan), has(self.allGroups), has(self.groups)].filter(one, one).size() == 1"
+              message: "set exactly one of plan, allGroups and groups"
+            - rule: "has(self.groups) ? self.type != 'test' : !has(self.partial)"
+              message: "partial requires groups, and a test requires plan or allGroups"
             - rule: '!self.force || self.type == ''emergency'''
               message: "force applies only to emergencies: remove it, or set type: emergency"
-            - rule: has(self.plan) == has(oldSelf.plan) && has(self.reason) == has(oldSelf.reason) && (!has(self.plan) || self.plan == oldSelf.plan) && (!has(self.reason) || self.reason == oldSelf.reason) && (!has(self.allGroups) || !has(oldSelf.allGroups) || self.allGroups == oldSelf.allGroups) && self.type == oldSelf.type && self.targetCluster == oldSelf.targetCluster && self.force == oldSelf.force && self.dryRun == oldSelf.dryRun
-              message: "only cancel can be changed: create a new RecoveryRun"
+            - rule: has(self.plan) == has(oldSelf.plan) && has(self.reason) == has(oldSelf.reason) && (!has(self.plan) || self.plan == oldSelf.plan) && (!has(self.reason) || self.reason == oldSelf.reason) && (!has(self.allGroups) || !has(oldSelf.allGroups) || self.allGroups == oldSelf.allGroups) && has(self.testNamespace) == has(oldSelf.testNamespace) && (!has(self.testNamespace) || self.testNamespace == oldSelf.testNamespace) && has(self.groups) == has(oldSelf.groups) && (!has(self.groups) || self.groups == oldSelf.groups) && has(self.partial) == has(oldSelf.partial) && (!has(self.partial) || self.partial == oldSelf.partial) && self.type == oldSelf.type && self.targetCluster == oldSelf.targetCluster && self.force == oldSelf.force && self.dryRun == oldSelf.dryRun
+              message: "only cancel and release can be changed: create a new RecoveryRun"
             - rule: self.cancel || !oldSelf.cancel
               message: "cancel cannot be unset: create a new RecoveryRun"
+            - rule: '!has(self.testNamespace) || self.type == ''test'''
+              message: "testNamespace applies only to tests: remove it, or set type: test"
           status:
             description: Most recently observed state.
             type: object
@@ -135,10 +175,13 @@ spec:
                 type: string
                 enum:
                 - Checking
+                - Preparing
                 - Stopping
                 - Recovering
+                - Verifying
                 - Waiting
                 - RollingBack
+                - CleaningUp
                 - Completed
                 - DryRunCompleted
                 - Failed
@@ -149,9 +192,10 @@ spec:
                 - Completed
                 - Failed
               result:
-                description: "Outcome of a finished run. Unverified: all groups were recovered, and the service itself was not checked. Partial: only some groups were recovered or rolled back. RolledBack: all groups are at the source again. Refused: nothing was changed. Ready: the dry run passed."
+                description: "Outcome of a finished run. Verified: all groups were recovered, and every step succeeded, including at least one in verify. Unverified: all groups were recovered, but the plan has no verify steps, or a step failed or was skipped. Partial: only some groups were recovered or rolled back. RolledBack: all groups are at the source again. Refused: nothing was changed. Ready: the dry run passed."
                 type: string
                 enum:
+                - Verified
                 - Unverified
                 - Partial
                 - RolledBack
@@ -250,7 +294,7 @@ spec:
                                     pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
                                     maxLength: 63
                                   when:
-                                    description: "Restricts the step to some runs. If unset, all runs include it."
+                                    description: "Restricts the step to some runs. If unset, planned and emergency runs include it, and tests do if it is a probe."
                                     type: object
                                     properties:
                                       types:
@@ -261,6 +305,7 @@ spec:
                                           enum:
                                           - planned
                                           - emergency
+                                          - test
                                         minItems: 1
                                         maxItems: 8
                                       targets:
@@ -287,13 +332,111 @@ spec:
                                       notRequester:
                                         description: "If true, the user who requested the run cannot approve."
                                         type: boolean
+                                      expectedSeconds:
+                                        description: "How long the approval is expected to take, for the forecast."
+                                        type: integer
+                                        format: int32
+                                        minimum: 0
+                                        maximum: 86400
                                     required:
                                     - users
+                                  job:
+                                    description: Runs the job template of a CronJob.
+                                    type: object
+                                    properties:
+                                      cronJob:
+                                        description: "A suspended CronJob, as <namespace>/<name>. Its annotation siterecovery.trilio.io/hook-for must list <deployment>/<plan>."
+                                        type: string
+                                        pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                                        maxLength: 317
+                                    required:
+                                    - cronJob
+                                  http:
+                                    description: Posts the run's context to a URL. A 2xx status succeeds.
+                                    type: object
+                                    properties:
+                                      secret:
+                                        description: "A Secret with the key url, and optionally token and ca.crt, as <namespace>/<name>. Its annotation siterecovery.trilio.io/hook-for must list <deployment>/<plan>."
+                                        type: string
+                                        pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                                        maxLength: 317
+                                    required:
+                                    - secret
+                                  probe:
+                                    description: "Checks a port of a VM of the plan, until it responds or the timeout expires."
+                                    type: object
+                                    properties:
+                                      vm:
+                                        description: "A VM of one of the plan's groups, as <namespace>/<name>."
+                                        type: string
+                                        pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                                        maxLength: 317
+                                      tcp:
+                                        description: Succeeds if a TCP connection to the port can be opened.
+                                        type: object
+                                        properties:
+                                          port:
+                                            description: Port to connect to.
+                                            type: integer
+                                            format: int32
+                                            minimum: 1
+                                            maximum: 65535
+                                        required:
+                                        - port
+                                      http:
+                                        description: Succeeds if an HTTP GET request returns the expected status.
+                                        type: object
+                                        properties:
+                                          port:
+                                            description: Port to connect to.
+                                            type: integer
+                                            format: int32
+                                            minimum: 1
+                                            maximum: 65535
+                                          path:
+                                            description: "Request path, including any query string."
+                                            type: string
+                                            pattern: "^/[!-~]*$"
+                                            maxLength: 1024
+                                            default: /
+                                          status:
+                                            description: "Expected HTTP status code. If unset, any code from 200 to 399 succeeds."
+                                            type: integer
+                                            format: int32
+                                            minimum: 100
+                                            maximum: 599
+                                        required:
+                                        - port
+                                    required:
+                                    - vm
+                                    x-kubernetes-validations:
+                                    - rule: has(self.tcp) != has(self.http)
+                                      message: a probe must set exactly one of tcp and http
+                                  timeoutSeconds:
+                                    description: "Timeout of each attempt of a hook, in seconds. Defaults to 300."
+                                    type: integer
+                                    format: int32
+                                    minimum: 1
+                                    maximum: 86400
+                                  retries:
+                                    description: How often a failed hook is repeated automatically. Defaults to 0.
+                                    type: integer
+                                    format: int32
+                                    minimum: 0
+                                    maximum: 10
+                                  onFailure:
+                                    description: "What happens if a hook fails. Pause: wait for a RecoveryDecision, or roll back if the run has not committed. Continue: go on. Defaults to Pause in planned runs, and to Continue in others."
+                                    type: string
+                                    enum:
+                                    - Pause
+                                    - Continue
                                 required:
                                 - name
                                 x-kubernetes-validations:
-                                - rule: has(self.approval)
-                                  message: "a step needs an action: set approval"
+                                - rule: "[has(self.approval), has(self.job), has(self.http), has(self.probe)].filter(one, one).size() == 1"
+                                  message: "a step must set exactly one of approval, job, http and probe"
+                                - rule: '!has(self.approval) || !(has(self.timeoutSeconds) || has(self.retries) || has(self.onFailure))'
+                                  message: "timeoutSeconds, retries and onFailure apply only to hooks: remove them"
                               maxItems: 64
                             after:
                               description: "Steps to run, in order, once the groups run."
@@ -307,7 +450,7 @@ spec:
                                     pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
                                     maxLength: 63
                                   when:
-                                    description: "Restricts the step to some runs. If unset, all runs include it."
+                                    description: "Restricts the step to some runs. If unset, planned and emergency runs include it, and tests do if it is a probe."
                                     type: object
                                     properties:
                                       types:
@@ -318,6 +461,7 @@ spec:
                                           enum:
                                           - planned
                                           - emergency
+                                          - test
                                         minItems: 1
                                         maxItems: 8
                                       targets:
@@ -344,16 +488,114 @@ spec:
                                       notRequester:
                                         description: "If true, the user who requested the run cannot approve."
                                         type: boolean
+                                      expectedSeconds:
+                                        description: "How long the approval is expected to take, for the forecast."
+                                        type: integer
+                                        format: int32
+                                        minimum: 0
+                                        maximum: 86400
                                     required:
                                     - users
+                                  job:
+                                    description: Runs the job template of a CronJob.
+                                    type: object
+                                    properties:
+                                      cronJob:
+                                        description: "A suspended CronJob, as <namespace>/<name>. Its annotation siterecovery.trilio.io/hook-for must list <deployment>/<plan>."
+                                        type: string
+                                        pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                                        maxLength: 317
+                                    required:
+                                    - cronJob
+                                  http:
+                                    description: Posts the run's context to a URL. A 2xx status succeeds.
+                                    type: object
+                                    properties:
+                                      secret:
+                                        description: "A Secret with the key url, and optionally token and ca.crt, as <namespace>/<name>. Its annotation siterecovery.trilio.io/hook-for must list <deployment>/<plan>."
+                                        type: string
+                                        pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                                        maxLength: 317
+                                    required:
+                                    - secret
+                                  probe:
+                                    description: "Checks a port of a VM of the plan, until it responds or the timeout expires."
+                                    type: object
+                                    properties:
+                                      vm:
+                                        description: "A VM of one of the plan's groups, as <namespace>/<name>."
+                                        type: string
+                                        pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                                        maxLength: 317
+                                      tcp:
+                                        description: Succeeds if a TCP connection to the port can be opened.
+                                        type: object
+                                        properties:
+                                          port:
+                                            description: Port to connect to.
+                                            type: integer
+                                            format: int32
+                                            minimum: 1
+                                            maximum: 65535
+                                        required:
+                                        - port
+                                      http:
+                                        description: Succeeds if an HTTP GET request returns the expected status.
+                                        type: object
+                                        properties:
+                                          port:
+                                            description: Port to connect to.
+                                            type: integer
+                                            format: int32
+                                            minimum: 1
+                                            maximum: 65535
+                                          path:
+                                            description: "Request path, including any query string."
+                                            type: string
+                                            pattern: "^/[!-~]*$"
+                                            maxLength: 1024
+                                            default: /
+                                          status:
+                                            description: "Expected HTTP status code. If unset, any code from 200 to 399 succeeds."
+                                            type: integer
+                                            format: int32
+                                            minimum: 100
+                                            maximum: 599
+                                        required:
+                                        - port
+                                    required:
+                                    - vm
+                                    x-kubernetes-validations:
+                                    - rule: has(self.tcp) != has(self.http)
+                                      message: a probe must set exactly one of tcp and http
+                                  timeoutSeconds:
+                                    description: "Timeout of each attempt of a hook, in seconds. Defaults to 300."
+                                    type: integer
+                                    format: int32
+                                    minimum: 1
+                                    maximum: 86400
+                                  retries:
+                                    description: How often a failed hook is repeated automatically. Defaults to 0.
+                                    type: integer
+                                    format: int32
+                                    minimum: 0
+                                    maximum: 10
+                                  onFailure:
+                                    description: "What happens if a hook fails. Pause: wait for a RecoveryDecision, or roll back if the run has not committed. Continue: go on. Defaults to Pause in planned runs, and to Continue in others."
+                                    type: string
+                                    enum:
+                                    - Pause
+                                    - Continue
                                 required:
                                 - name
                                 x-kubernetes-validations:
-                                - rule: has(self.approval)
-                                  message: "a step needs an action: set approval"
+                                - rule: "[has(self.approval), has(self.job), has(self.http), has(self.probe)].filter(one, one).size() == 1"
+                                  message: "a step must set exactly one of approval, job, http and probe"
+                                - rule: '!has(self.approval) || !(has(self.timeoutSeconds) || has(self.retries) || has(self.onFailure))'
+                                  message: "timeoutSeconds, retries and onFailure apply only to hooks: remove them"
                               maxItems: 64
                             onFailure:
-                              description: "What happens if a group fails to recover. Pause: wait for a RecoveryDecision. Continue: go on without it. Defaults to Pause in planned runs, and to Continue in emergencies."
+                              description: "What happens if a group fails to recover. Pause: wait for a RecoveryDecision. Continue: go on without it. Defaults to Pause in planned runs, and to Continue in others."
                               type: string
                               enum:
                               - Pause
@@ -365,6 +607,637 @@ spec:
                         x-kubernetes-list-type: map
                         x-kubernetes-list-map-keys:
                         - name
+                      rtoSeconds:
+                        description: "Recovery time objective: the longest acceptable outage, in seconds."
+                        type: integer
+                        format: int32
+                        minimum: 1
+                        maximum: 604800
+                      suspend:
+                        description: VMs at the target that may be stopped if the service does not fit otherwise.
+                        type: object
+                        properties:
+                          namespaces:
+                            description: "Namespaces of the deployment. Only VMs that are in no group, and have the label siterecovery.trilio.io/suspendable: \"true\", are stopped."
+                            type: array
+                            items:
+                              type: string
+                              pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                              maxLength: 63
+                            minItems: 1
+                            maxItems: 64
+                        required:
+                        - namespaces
+                      beforeStop:
+                        description: "Steps that a planned run takes at the source, in order, before it stops any group."
+                        type: array
+                        items:
+                          type: object
+                          properties:
+                            name:
+                              description: "Name of the step, unique in the plan."
+                              type: string
+                              pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                              maxLength: 63
+                            when:
+                              description: "Restricts the step to some runs. If unset, planned and emergency runs include it, and tests do if it is a probe."
+                              type: object
+                              properties:
+                                types:
+                                  description: Types of run that include the step.
+                                  type: array
+                                  items:
+                                    type: string
+                                    enum:
+                                    - planned
+                                    - emergency
+                                    - test
+                                  minItems: 1
+                                  maxItems: 8
+                                targets:
+                                  description: Target clusters of the runs that include the step.
+                                  type: array
+                                  items:
+                                    type: string
+                                    maxLength: 253
+                                  minItems: 1
+                                  maxItems: 8
+                            approval:
+                              description: Waits until a user approves with a RecoveryDecision.
+                              type: object
+                              properties:
+                                users:
+                                  description: Kubernetes user names. One of these users must approve.
+                                  type: array
+                                  items:
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 256
+                                  minItems: 1
+                                  maxItems: 16
+                                notRequester:
+                                  description: "If true, the user who requested the run cannot approve."
+                                  type: boolean
+                                expectedSeconds:
+                                  description: "How long the approval is expected to take, for the forecast."
+                                  type: integer
+                                  format: int32
+                                  minimum: 0
+                                  maximum: 86400
+                              required:
+                              - users
+                            job:
+                              description: Runs the job template of a CronJob.
+                              type: object
+                              properties:
+                                cronJob:
+                                  description: "A suspended CronJob, as <namespace>/<name>. Its annotation siterecovery.trilio.io/hook-for must list <deployment>/<plan>."
+                                  type: string
+                                  pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                                  maxLength: 317
+                              required:
+                              - cronJob
+                            http:
+                              description: Posts the run's context to a URL. A 2xx status succeeds.
+                              type: object
+                              properties:
+                                secret:
+                                  description: "A Secret with the key url, and optionally token and ca.crt, as <namespace>/<name>. Its annotation siterecovery.trilio.io/hook-for must list <deployment>/<plan>."
+                                  type: string
+                                  pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                                  maxLength: 317
+                              required:
+                              - secret
+                            probe:
+                              description: "Checks a port of a VM of the plan, until it responds or the timeout expires."
+                              type: object
+                              properties:
+                                vm:
+                                  description: "A VM of one of the plan's groups, as <namespace>/<name>."
+                                  type: string
+                                  pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                                  maxLength: 317
+                                tcp:
+                                  description: Succeeds if a TCP connection to the port can be opened.
+                                  type: object
+                                  properties:
+                                    port:
+                                      description: Port to connect to.
+                                      type: integer
+                                      format: int32
+                                      minimum: 1
+                                      maximum: 65535
+                                  required:
+                                  - port
+                                http:
+                                  description: Succeeds if an HTTP GET request returns the expected status.
+                                  type: object
+                                  properties:
+                                    port:
+                                      description: Port to connect to.
+                                      type: integer
+                                      format: int32
+                                      minimum: 1
+                                      maximum: 65535
+                                    path:
+                                      description: "Request path, including any query string."
+                                      type: string
+                                      pattern: "^/[!-~]*$"
+                                      maxLength: 1024
+                                      default: /
+                                    status:
+                                      description: "Expected HTTP status code. If unset, any code from 200 to 399 succeeds."
+                                      type: integer
+                                      format: int32
+                                      minimum: 100
+                                      maximum: 599
+                                  required:
+                                  - port
+                              required:
+                              - vm
+                              x-kubernetes-validations:
+                              - rule: has(self.tcp) != has(self.http)
+                                message: a probe must set exactly one of tcp and http
+                            timeoutSeconds:
+                              description: "Timeout of each attempt of a hook, in seconds. Defaults to 300."
+                              type: integer
+                              format: int32
+                              minimum: 1
+                              maximum: 86400
+                            retries:
+                              description: How often a failed hook is repeated automatically. Defaults to 0.
+                              type: integer
+                              format: int32
+                              minimum: 0
+                              maximum: 10
+                            onFailure:
+                              description: "What happens if a hook fails. Pause: wait for a RecoveryDecision, or roll back if the run has not committed. Continue: go on. Defaults to Pause in planned runs, and to Continue in others."
+                              type: string
+                              enum:
+                              - Pause
+                              - Continue
+                          required:
+                          - name
+                          x-kubernetes-validations:
+                          - rule: "[has(self.approval), has(self.job), has(self.http), has(self.probe)].filter(one, one).size() == 1"
+                            message: "a step must set exactly one of approval, job, http and probe"
+                          - rule: '!has(self.approval) || !(has(self.timeoutSeconds) || has(self.retries) || has(self.onFailure))'
+                            message: "timeoutSeconds, retries and onFailure apply only to hooks: remove them"
+                        maxItems: 64
+                      verify:
+                        description: "Steps that check the service, in order, once all stages have ended. The outage lasts until they succeed."
+                        type: array
+                        items:
+                          type: object
+                          properties:
+                            name:
+                              description: "Name of the step, unique in the plan."
+                              type: string
+                              pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                              maxLength: 63
+                            when:
+                              description: "Restricts the step to some runs. If unset, planned and emergency runs include it, and tests do if it is a probe."
+                              type: object
+                              properties:
+                                types:
+                                  description: Types of run that include the step.
+                                  type: array
+                                  items:
+                                    type: string
+                                    enum:
+                                    - planned
+                                    - emergency
+                                    - test
+                                  minItems: 1
+                                  maxItems: 8
+                                targets:
+                                  description: Target clusters of the runs that include the step.
+                                  type: array
+                                  items:
+                                    type: string
+                                    maxLength: 253
+                                  minItems: 1
+                                  maxItems: 8
+                            approval:
+                              description: Waits until a user approves with a RecoveryDecision.
+                              type: object
+                              properties:
+                                users:
+                                  description: Kubernetes user names. One of these users must approve.
+                                  type: array
+                                  items:
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 256
+                                  minItems: 1
+                                  maxItems: 16
+                                notRequester:
+                                  description: "If true, the user who requested the run cannot approve."
+                                  type: boolean
+                                expectedSeconds:
+                                  description: "How long the approval is expected to take, for the forecast."
+                                  type: integer
+                                  format: int32
+                                  minimum: 0
+                                  maximum: 86400
+                              required:
+                              - users
+                            job:
+                              description: Runs the job template of a CronJob.
+                              type: object
+                              properties:
+                                cronJob:
+                                  description: "A suspended CronJob, as <namespace>/<name>. Its annotation siterecovery.trilio.io/hook-for must list <deployment>/<plan>."
+                                  type: string
+                                  pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                                  maxLength: 317
+                              required:
+                              - cronJob
+                            http:
+                              description: Posts the run's context to a URL. A 2xx status succeeds.
+                              type: object
+                              properties:
+                                secret:
+                                  description: "A Secret with the key url, and optionally token and ca.crt, as <namespace>/<name>. Its annotation siterecovery.trilio.io/hook-for must list <deployment>/<plan>."
+                                  type: string
+                                  pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                                  maxLength: 317
+                              required:
+                              - secret
+                            probe:
+                              description: "Checks a port of a VM of the plan, until it responds or the timeout expires."
+                              type: object
+                              properties:
+                                vm:
+                                  description: "A VM of one of the plan's groups, as <namespace>/<name>."
+                                  type: string
+                                  pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                                  maxLength: 317
+                                tcp:
+                                  description: Succeeds if a TCP connection to the port can be opened.
+                                  type: object
+                                  properties:
+                                    port:
+                                      description: Port to connect to.
+                                      type: integer
+                                      format: int32
+                                      minimum: 1
+                                      maximum: 65535
+                                  required:
+                                  - port
+                                http:
+                                  description: Succeeds if an HTTP GET request returns the expected status.
+                                  type: object
+                                  properties:
+                                    port:
+                                      description: Port to connect to.
+                                      type: integer
+                                      format: int32
+                                      minimum: 1
+                                      maximum: 65535
+                                    path:
+                                      description: "Request path, including any query string."
+                                      type: string
+                                      pattern: "^/[!-~]*$"
+                                      maxLength: 1024
+                                      default: /
+                                    status:
+                                      description: "Expected HTTP status code. If unset, any code from 200 to 399 succeeds."
+                                      type: integer
+                                      format: int32
+                                      minimum: 100
+                                      maximum: 599
+                                  required:
+                                  - port
+                              required:
+                              - vm
+                              x-kubernetes-validations:
+                              - rule: has(self.tcp) != has(self.http)
+                                message: a probe must set exactly one of tcp and http
+                            timeoutSeconds:
+                              description: "Timeout of each attempt of a hook, in seconds. Defaults to 300."
+                              type: integer
+                              format: int32
+                              minimum: 1
+                              maximum: 86400
+                            retries:
+                              description: How often a failed hook is repeated automatically. Defaults to 0.
+                              type: integer
+                              format: int32
+                              minimum: 0
+                              maximum: 10
+                            onFailure:
+                              description: "What happens if a hook fails. Pause: wait for a RecoveryDecision, or roll back if the run has not committed. Continue: go on. Defaults to Pause in planned runs, and to Continue in others."
+                              type: string
+                              enum:
+                              - Pause
+                              - Continue
+                          required:
+                          - name
+                          x-kubernetes-validations:
+                          - rule: "[has(self.approval), has(self.job), has(self.http), has(self.probe)].filter(one, one).size() == 1"
+                            message: "a step must set exactly one of approval, job, http and probe"
+                          - rule: '!has(self.approval) || !(has(self.timeoutSeconds) || has(self.retries) || has(self.onFailure))'
+                            message: "timeoutSeconds, retries and onFailure apply only to hooks: remove them"
+                        maxItems: 64
+                      afterRollback:
+                        description: "Hooks that a planned run takes at the source, in order, after it was rolled back."
+                        type: array
+                        items:
+                          type: object
+                          properties:
+                            name:
+                              description: "Name of the step, unique in the plan."
+                              type: string
+                              pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                              maxLength: 63
+                            when:
+                              description: "Restricts the step to some runs. If unset, planned and emergency runs include it, and tests do if it is a probe."
+                              type: object
+                              properties:
+                                types:
+                                  description: Types of run that include the step.
+                                  type: array
+                                  items:
+                                    type: string
+                                    enum:
+                                    - planned
+                                    - emergency
+                                    - test
+                                  minItems: 1
+                                  maxItems: 8
+                                targets:
+                                  description: Target clusters of the runs that include the step.
+                                  type: array
+                                  items:
+                                    type: string
+                                    maxLength: 253
+                                  minItems: 1
+                                  maxItems: 8
+                            approval:
+                              description: Waits until a user approves with a RecoveryDecision.
+                              type: object
+                              properties:
+                                users:
+                                  description: Kubernetes user names. One of these users must approve.
+                                  type: array
+                                  items:
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 256
+                                  minItems: 1
+                                  maxItems: 16
+                                notRequester:
+                                  description: "If true, the user who requested the run cannot approve."
+                                  type: boolean
+                                expectedSeconds:
+                                  description: "How long the approval is expected to take, for the forecast."
+                                  type: integer
+                                  format: int32
+                                  minimum: 0
+                                  maximum: 86400
+                              required:
+                              - users
+                            job:
+                              description: Runs the job template of a CronJob.
+                              type: object
+                              properties:
+                                cronJob:
+                                  description: "A suspended CronJob, as <namespace>/<name>. Its annotation siterecovery.trilio.io/hook-for must list <deployment>/<plan>."
+                                  type: string
+                                  pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                                  maxLength: 317
+                              required:
+                              - cronJob
+                            http:
+                              description: Posts the run's context to a URL. A 2xx status succeeds.
+                              type: object
+                              properties:
+                                secret:
+                                  description: "A Secret with the key url, and optionally token and ca.crt, as <namespace>/<name>. Its annotation siterecovery.trilio.io/hook-for must list <deployment>/<plan>."
+                                  type: string
+                                  pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                                  maxLength: 317
+                              required:
+                              - secret
+                            probe:
+                              description: "Checks a port of a VM of the plan, until it responds or the timeout expires."
+                              type: object
+                              properties:
+                                vm:
+                                  description: "A VM of one of the plan's groups, as <namespace>/<name>."
+                                  type: string
+                                  pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                                  maxLength: 317
+                                tcp:
+                                  description: Succeeds if a TCP connection to the port can be opened.
+                                  type: object
+                                  properties:
+                                    port:
+                                      description: Port to connect to.
+                                      type: integer
+                                      format: int32
+                                      minimum: 1
+                                      maximum: 65535
+                                  required:
+                                  - port
+                                http:
+                                  description: Succeeds if an HTTP GET request returns the expected status.
+                                  type: object
+                                  properties:
+                                    port:
+                                      description: Port to connect to.
+                                      type: integer
+                                      format: int32
+                                      minimum: 1
+                                      maximum: 65535
+                                    path:
+                                      description: "Request path, including any query string."
+                                      type: string
+                                      pattern: "^/[!-~]*$"
+                                      maxLength: 1024
+                                      default: /
+                                    status:
+                                      description: "Expected HTTP status code. If unset, any code from 200 to 399 succeeds."
+                                      type: integer
+                                      format: int32
+                                      minimum: 100
+                                      maximum: 599
+                                  required:
+                                  - port
+                              required:
+                              - vm
+                              x-kubernetes-validations:
+                              - rule: has(self.tcp) != has(self.http)
+                                message: a probe must set exactly one of tcp and http
+                            timeoutSeconds:
+                              description: "Timeout of each attempt of a hook, in seconds. Defaults to 300."
+                              type: integer
+                              format: int32
+                              minimum: 1
+                              maximum: 86400
+                            retries:
+                              description: How often a failed hook is repeated automatically. Defaults to 0.
+                              type: integer
+                              format: int32
+                              minimum: 0
+                              maximum: 10
+                            onFailure:
+                              description: "What happens if a hook fails. Pause: wait for a RecoveryDecision, or roll back if the run has not committed. Continue: go on. Defaults to Pause in planned runs, and to Continue in others."
+                              type: string
+                              enum:
+                              - Pause
+                              - Continue
+                          required:
+                          - name
+                          x-kubernetes-validations:
+                          - rule: "[has(self.approval), has(self.job), has(self.http), has(self.probe)].filter(one, one).size() == 1"
+                            message: "a step must set exactly one of approval, job, http and probe"
+                          - rule: '!has(self.approval) || !(has(self.timeoutSeconds) || has(self.retries) || has(self.onFailure))'
+                            message: "timeoutSeconds, retries and onFailure apply only to hooks: remove them"
+                        maxItems: 64
+                      testSchedule:
+                        description: Creates runs of type test on a schedule.
+                        type: object
+                        properties:
+                          cron:
+                            description: "Schedule in cron format: minute, hour, day of the month, month and day of the week. For example, 0 3 1 * * runs at 03:00 on the first day of each month."
+                            type: string
+                            maxLength: 120
+                            x-kubernetes-validations:
+                            - rule: "self.matches('^[-0-9A-Za-z*/,]+( +[-0-9A-Za-z*/,]+){4}$')"
+                              message: "cron must have five fields: minute, hour, day of the month, month and day of the week; for example 0 3 1 * *"
+                          timeZone:
+                            description: "Time zone of the schedule, for example Europe/Berlin."
+                            type: string
+                            pattern: "^[A-Za-z][-+A-Za-z0-9_/]*$"
+                            maxLength: 64
+                            default: UTC
+                          window:
+                            description: "How long after the scheduled time the test may still start, for example 2h. A test waits while a failover or another test is running in the deployment."
+                            type: string
+                            minLength: 2
+                            maxLength: 15
+                            default: 2h
+                            x-kubernetes-validations:
+                            - rule: "self.matches('^([0-9]{1,4}h)?([0-9]{1,4}m)?([0-9]{1,4}s)?$')"
+                              message: "window must be a duration such as 2h, 90m or 1h30m"
+                          keep:
+                            description: Number of finished scheduled TestFailovers to keep.
+                            type: integer
+                            format: int32
+                            minimum: 1
+                            maximum: 30
+                            default: 3
+                          testNamespace:
+                            description: Namespace for the test VMs. See spec.testNamespace of TestFailover.
+                            type: string
+                            pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                            maxLength: 63
+                            default: dr-test-isolated
+                          verification:
+                            description: Checks to run on the test VMs. See spec.verification of TestFailover.
+                            type: object
+                            properties:
+                              dataConsistency:
+                                description: Requires the guest agent to respond and report mounted file systems in each VM that runs one in production.
+                                type: boolean
+                                default: true
+                              probes:
+                                description: Application checks. They run as Jobs in the test namespace after all VMs have passed verification.
+                                type: array
+                                items:
+                                  type: object
+                                  properties:
+                                    name:
+                                      description: "Name of the probe, shown in the report."
+                                      type: string
+                                      pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                                      maxLength: 40
+                                    vm:
+                                      description: Name of the VM to probe. Required for tcp and http probes.
+                                      type: string
+                                      pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                                      maxLength: 253
+                                    tcp:
+                                      description: Succeeds if a TCP connection to the port can be opened.
+                                      type: object
+                                      properties:
+                                        port:
+                                          description: Port to connect to.
+                                          type: integer
+                                          format: int32
+                                          minimum: 1
+                                          maximum: 65535
+                                      required:
+                                      - port
+                                    http:
+                                      description: Succeeds if an HTTP GET request returns the expected status.
+                                      type: object
+                                      properties:
+                                        port:
+                                          description: Port to connect to.
+                                          type: integer
+                                          format: int32
+                                          minimum: 1
+                                          maximum: 65535
+                                        path:
+                                          description: "Request path, including any query string."
+                                          type: string
+                                          pattern: "^/[!-~]*$"
+                                          maxLength: 1024
+                                          default: /
+                                        status:
+                                          description: "Expected HTTP status code. If unset, any code from 200 to 399 succeeds."
+                                          type: integer
+                                          format: int32
+                                          minimum: 100
+                                          maximum: 599
+                                      required:
+                                      - port
+                                    exec:
+                                      description: Succeeds if the command exits with code 0.
+                                      type: object
+                                      properties:
+                                        command:
+                                          description: Command and arguments. The command is not run in a shell.
+                                          type: array
+                                          items:
+                                            type: string
+                                            minLength: 0
+                                            maxLength: 4096
+                                          minItems: 1
+                                          maxItems: 64
+                                      required:
+                                      - command
+                                    image:
+                                      description: "Container image for the probe. Required for exec probes. For tcp and http probes, it must include bash and timeout, and defaults to docker.io/library/bash:5.2."
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 512
+                                    timeoutSeconds:
+                                      description: Timeout in seconds. tcp and http probes retry until it expires.
+                                      type: integer
+                                      format: int32
+                                      minimum: 1
+                                      maximum: 300
+                                      default: 30
+                                  required:
+                                  - name
+                                  x-kubernetes-validations:
+                                  - rule: "[has(self.tcp), has(self.http), has(self.exec)].filter(one, one).size() == 1"
+                                    message: "a probe must set exactly one of tcp, http and exec"
+                                  - rule: "has(self.exec) ? has(self.image) : has(self.vm)"
+                                    message: tcp and http probes require vm; exec probes require image
+                                maxItems: 16
+                                x-kubernetes-list-type: map
+                                x-kubernetes-list-map-keys:
+                                - name
+                        required:
+                        - cron
+                        x-kubernetes-validations:
+                        - rule: '!has(self.verification)'
+                          message: "a plan's tests run its verify steps: move the probes to spec.verify"
                     required:
                     - stages
                 required:
@@ -416,11 +1289,11 @@ spec:
                       type: string
                       maxLength: 256
                     stage:
-                      description: Name of the stage.
+                      description: "Name of the stage. Unset in beforeStop, verify and afterRollback."
                       type: string
                       maxLength: 63
                     state:
-                      description: "State of the step. Held: the group is stopped and verified. Waiting: an approval is required."
+                      description: "State of the step. Held: the group is stopped and verified. Waiting: an approval is required. Unknown: the hook may or may not have run."
                       type: string
                       enum:
                       - Pending
@@ -430,6 +1303,7 @@ spec:
                       - RollingBack
                       - Succeeded
                       - Failed
+                      - Unknown
                       - RolledBack
                       - Skipped
                     attempt:
@@ -441,7 +1315,7 @@ spec:
                       description: "True if the step failed, and the run waits for a decision about it."
                       type: boolean
                     child:
-                      description: Name of the attempt's Failover.
+                      description: "Name of the attempt's Failover or TestFailover, or <namespace>/<name> of its Job."
                       type: string
                       maxLength: 253
                     childUid:
@@ -465,6 +1339,22 @@ spec:
                       - Unknown
                     message:
                       description: Outcome of the attempt.
+                      type: string
+                      maxLength: 1024
+                    exitCode:
+                      description: Exit code of a hook's container.
+                      type: integer
+                      format: int32
+                    rule:
+                      description: Rule that verified the group's replication. See status.operation.rule of Failover.
+                      type: string
+                      maxLength: 8
+                    overrides:
+                      description: Safety checks that force overrode for the group.
+                      type: string
+                      maxLength: 1024
+                    dataLossDetail:
+                      description: Which writes of the group may be missing.
                       type: string
                       maxLength: 1024
                   required:
@@ -523,4 +1413,106 @@ spec:
                   - action
                   - at
                 maxItems: 256
+              earlierAttempts:
+                description: "Attempts that were repeated, oldest first. Only the latest 128 are kept."
+                type: array
+                items:
+                  type: object
+                  properties:
+                    name:
+                      description: "Name of the step, or <namespace>/<name> of a group."
+                      type: string
+                      maxLength: 256
+                    stage:
+                      description: "Name of the stage. Unset in beforeStop, verify and afterRollback."
+                      type: string
+                      maxLength: 63
+                    state:
+                      description: "State of the step. Held: the group is stopped and verified. Waiting: an approval is required. Unknown: the hook may or may not have run."
+                      type: string
+                      enum:
+                      - Pending
+                      - Running
+                      - Held
+                      - Waiting
+                      - RollingBack
+                      - Succeeded
+                      - Failed
+                      - Unknown
+                      - RolledBack
+                      - Skipped
+                    attempt:
+                      description: "Number of the attempt, from 1. The dry run of a group is 0."
+                      type: integer
+                      format: int32
+                      minimum: 0
+                    paused:
+                      description: "True if the step failed, and the run waits for a decision about it."
+                      type: boolean
+                    child:
+                      description: "Name of the attempt's Failover or TestFailover, or <namespace>/<name> of its Job."
+                      type: string
+                      maxLength: 253
+                    childUid:
+                      description: "UID of that object, once it exists."
+                      type: string
+                      maxLength: 64
+                    startedAt:
+                      description: Time when the attempt started.
+                      type: string
+                      format: date-time
+                    seconds:
+                      description: "Duration of the finished attempt, in seconds."
+                      type: number
+                      format: double
+                    dataLoss:
+                      description: Whether writes of the group may be missing at the target.
+                      type: string
+                      enum:
+                      - NoLoss
+                      - Lossy
+                      - Unknown
+                    message:
+                      description: Outcome of the attempt.
+                      type: string
+                      maxLength: 1024
+                    exitCode:
+                      description: Exit code of a hook's container.
+                      type: integer
+                      format: int32
+                    rule:
+                      description: Rule that verified the group's replication. See status.operation.rule of Failover.
+                      type: string
+                      maxLength: 8
+                    overrides:
+                      description: Safety checks that force overrode for the group.
+                      type: string
+                      maxLength: 1024
+                    dataLossDetail:
+                      description: Which writes of the group may be missing.
+                      type: string
+                      maxLength: 1024
+                  required:
+                  - name
+                  - state
+                  - attempt
+                maxItems: 128
+              suspended:
+                description: "VMs at the target that the run stops to make room, as <namespace>/<name>."
+                type: array
+                items:
+                  type: string
+                  maxLength: 317
+                maxItems: 256
+              releasedAt:
+                description: Time when the suspended VMs were restarted.
+                type: string
+                format: date-time
+              warnings:
+                description: "Problems that did not stop the run, and what a test did not cover."
+                type: array
+                items:
+                  type: string
+                  maxLength: 1024
+                maxItems: 32
     storage: true

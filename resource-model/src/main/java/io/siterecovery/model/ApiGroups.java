@@ -158,6 +158,26 @@ public final class ApiGroups {
     /** On a Failover that a RecoveryRun created: uid of the run. */
     public static final String RUN_UID = PREFIX + "run-uid";
 
+    /**
+     * Set by users on a CronJob or Secret: the {@code <deployment>/<plan>} that may use it as a
+     * hook, separated by commas.
+     */
+    public static final String HOOK_FOR = PREFIX + "hook-for";
+
+    /**
+     * On a namespace {@code dr-<d>}: {@code <range>[,<range>…]} of addresses that http hooks may
+     * call.
+     */
+    public static final String HOOK_CIDRS = PREFIX + "hook-cidrs";
+
+    /** Label that users set to {@code true} on a VM that a RecoveryRun may stop to make room. */
+    public static final String SUSPENDABLE = PREFIX + "suspendable";
+
+    /**
+     * On a VM that a RecoveryRun has stopped: {@code <deployment>/<plan>/<former run strategy>}.
+     */
+    public static final String SUSPENDED = PREFIX + "suspended";
+
     public static final String FINALIZER = PREFIX + "protected";
 
     /** Name of the ConfigMap that lists, per namespace, the VMs that may not start there. */

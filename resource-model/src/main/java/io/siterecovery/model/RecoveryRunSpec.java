@@ -3,10 +3,17 @@ package io.siterecovery.model;
 import io.siterecovery.model.crd.Names;
 import io.siterecovery.model.crd.Rule;
 import io.siterecovery.model.crd.Schema;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A request to carry out a plan once. All fields except {@code cancel} are immutable. */
-@Rule(value = "has(self.plan) != has(self.allGroups)", message = "set either plan or allGroups")
+/** A request to carry out a plan once. Only {@code cancel} and {@code release} can change. */
+@Rule(
+        value =
+                "[has(self.plan), has(self.allGroups), has(self.groups)].filter(one, one).size() == 1",
+        message = "set exactly one of plan, allGroups and groups")
+@Rule(
+        value = "has(self.groups) ? self.type != 'test' : !has(self.partial)",
+        message = "partial requires groups, and a test requires plan or allGroups")
 @Rule(
         value = "!self.force || self.type == 'emergency'",
         message = "force applies only to emergencies: remove it, or set type: emergency")
@@ -17,13 +24,20 @@ import org.jspecify.annotations.Nullable;
                         + " && (!has(self.reason) || self.reason == oldSelf.reason)"
                         + " && (!has(self.allGroups) || !has(oldSelf.allGroups)"
                         + " || self.allGroups == oldSelf.allGroups)"
+                        + " && has(self.testNamespace) == has(oldSelf.testNamespace)"
+                        + " && (!has(self.testNamespace) || self.testNamespace == oldSelf.testNamespace)"
+                        + " && has(self.groups) == has(oldSelf.groups) && (!has(self.groups) || self.groups == oldSelf.groups)"
+                        + " && has(self.partial) == has(oldSelf.partial) && (!has(self.partial) || self.partial == oldSelf.partial)"
                         + " && self.type == oldSelf.type"
                         + " && self.targetCluster == oldSelf.targetCluster"
                         + " && self.force == oldSelf.force && self.dryRun == oldSelf.dryRun",
-        message = "only cancel can be changed: create a new RecoveryRun")
+        message = "only cancel and release can be changed: create a new RecoveryRun")
 @Rule(
         value = "self.cancel || !oldSelf.cancel",
         message = "cancel cannot be unset: create a new RecoveryRun")
+@Rule(
+        value = "!has(self.testNamespace) || self.type == 'test'",
+        message = "testNamespace applies only to tests: remove it, or set type: test")
 public record RecoveryRunSpec(
         @Schema(
                         value = "Name of the RecoveryPlan in this namespace.",
@@ -38,8 +52,8 @@ public record RecoveryRunSpec(
                         value =
                                 "Type of run. planned: stops and verifies all groups before it "
                                         + "transfers any, and rolls all of them back if one fails until "
-                                        + "then. emergency: starts emergency failovers, stage by stage.",
-                        words = {PLANNED, EMERGENCY},
+                                        + "then. emergency: starts emergency failovers, stage by stage. test: starts copies of all groups in one isolated namespace, and removes them.",
+                        words = {PLANNED, EMERGENCY, TEST},
                         maxLength = 16,
                         byDefault = "\"planned\"")
                 @Nullable String type,
@@ -68,10 +82,28 @@ public record RecoveryRunSpec(
                                         + "the groups that the run has stopped start at the target, and "
                                         + "all other steps are skipped.",
                         byDefault = "false")
-                @Nullable Boolean cancel) {
+                @Nullable Boolean cancel,
+        @Schema("Set to true to restart the VMs in status.suspended, once the run has finished.")
+                @Nullable Boolean release,
+        @Schema(
+                        value =
+                                "Namespace for the copies of a test. Defaults to dr-test-isolated. See spec.testNamespace of TestFailover.",
+                        pattern = Names.LABEL,
+                        maxLength = Names.LABEL_LENGTH)
+                @Nullable String testNamespace,
+        @Schema(
+                        value =
+                                "Instead of a plan, fails over these groups at once and independently. None waits for another, or is rolled back with it.",
+                        minItems = 1,
+                        maxItems = RecoveryPlanSpec.MAX_GROUPS)
+                @Nullable List<Group> groups,
+        @Schema(
+                        "With groups: recovers the VMs that can start, even if others of their group cannot.")
+                @Nullable Boolean partial) {
 
     public static final String PLANNED = "planned";
     public static final String EMERGENCY = "emergency";
+    public static final String TEST = "test";
 
     public record AllGroups(
             @Schema(
@@ -79,4 +111,18 @@ public record RecoveryRunSpec(
                             minLength = 1,
                             maxLength = Names.SUBDOMAIN_LENGTH)
                     String from) {}
+
+    public record Group(
+            @Schema(
+                            value = "Namespace of the group's VMs.",
+                            pattern = Names.LABEL,
+                            maxLength = Names.LABEL_LENGTH)
+                    String namespace,
+            @Schema(
+                            value = "Name of the ProtectionGroup.",
+                            pattern = Names.SUBDOMAIN,
+                            maxLength = Names.OWN_NAME_LENGTH)
+                    String name,
+            @Schema("Sets force on this group's Failover. It lapses like spec.force.")
+                    @Nullable Boolean force) {}
 }

@@ -21,11 +21,7 @@ public record RecoveryRunStatus(
                         words = {"Completed", "Failed"})
                 @Nullable String state,
         @Schema(
-                        "Outcome of a finished run. Unverified: all groups were recovered, and "
-                                + "the service itself was not checked. Partial: only some groups "
-                                + "were recovered or rolled back. RolledBack: all groups are at the "
-                                + "source again. Refused: nothing was changed. Ready: the dry run "
-                                + "passed.")
+                        "Outcome of a finished run. Verified: all groups were recovered, and every step succeeded, including at least one in verify. Unverified: all groups were recovered, but the plan has no verify steps, or a step failed or was skipped. Partial: only some groups were recovered or rolled back. RolledBack: all groups are at the source again. Refused: nothing was changed. Ready: the dry run passed.")
                 @Nullable Result result,
         @Schema(value = "Human-readable status, including the next step.", maxLength = 32768)
                 @Nullable String message,
@@ -60,17 +56,41 @@ public record RecoveryRunStatus(
                         maxItems = RecoveryPlanSpec.MAX_GROUPS + RecoveryPlanSpec.MAX_STEPS)
                 @Nullable List<Step> steps,
         @Schema(value = "Decisions that the run accepted, oldest first.", maxItems = MAX_DECISIONS)
-                @Nullable List<Decision> decisions) {
+                @Nullable List<Decision> decisions,
+        @Schema(
+                        value =
+                                "Attempts that were repeated, oldest first. Only the latest 128 are kept.",
+                        maxItems = MAX_EARLIER_ATTEMPTS)
+                @Nullable List<Step> earlierAttempts,
+        @Schema(
+                        value =
+                                "VMs at the target that the run stops to make room, as <namespace>/<name>.",
+                        maxLength = Names.QUALIFIED_LENGTH,
+                        maxItems = MAX_SUSPENDED)
+                @Nullable List<String> suspended,
+        @Schema("Time when the suspended VMs were restarted.") @Nullable Instant releasedAt,
+        @Schema(
+                        value =
+                                "Problems that did not stop the run, and what a test did not cover.",
+                        maxLength = MAX_STEP_MESSAGE,
+                        maxItems = MAX_WARNINGS)
+                @Nullable List<String> warnings) {
 
     public static final int MAX_DECISIONS = 256;
+    public static final int MAX_EARLIER_ATTEMPTS = 128;
+    public static final int MAX_SUSPENDED = 256;
+    public static final int MAX_WARNINGS = 32;
     public static final int MAX_STEP_MESSAGE = 1024;
 
     public enum Phase {
         CHECKING,
+        PREPARING,
         STOPPING,
         RECOVERING,
+        VERIFYING,
         WAITING,
         ROLLING_BACK,
+        CLEANING_UP,
         COMPLETED,
         DRY_RUN_COMPLETED,
         FAILED;
@@ -83,6 +103,7 @@ public record RecoveryRunStatus(
     }
 
     public enum Result {
+        VERIFIED,
         UNVERIFIED,
         PARTIAL,
         ROLLED_BACK,
@@ -116,6 +137,7 @@ public record RecoveryRunStatus(
         ROLLING_BACK,
         SUCCEEDED,
         FAILED,
+        UNKNOWN,
         ROLLED_BACK,
         SKIPPED;
 
@@ -137,17 +159,23 @@ public record RecoveryRunStatus(
     public record Step(
             @Schema(value = "Name of the step, or <namespace>/<name> of a group.", maxLength = 256)
                     String name,
-            @Schema(value = "Name of the stage.", maxLength = Names.LABEL_LENGTH)
+            @Schema(
+                            value =
+                                    "Name of the stage. Unset in beforeStop, verify and afterRollback.",
+                            maxLength = Names.LABEL_LENGTH)
                     @Nullable String stage,
             @Schema(
                             "State of the step. Held: the group is stopped and verified. Waiting: "
-                                    + "an approval is required.")
+                                    + "an approval is required. Unknown: the hook may or may not have run.")
                     StepState state,
             @Schema(value = "Number of the attempt, from 1. The dry run of a group is 0.", min = 0)
                     int attempt,
             @Schema("True if the step failed, and the run waits for a decision about it.")
                     @Nullable Boolean paused,
-            @Schema(value = "Name of the attempt's Failover.", maxLength = Names.SUBDOMAIN_LENGTH)
+            @Schema(
+                            value =
+                                    "Name of the attempt's Failover or TestFailover, or <namespace>/<name> of its Job.",
+                            maxLength = Names.SUBDOMAIN_LENGTH)
                     @Nullable String child,
             @Schema(value = "UID of that object, once it exists.", maxLength = 64)
                     @Nullable String childUid,
@@ -158,7 +186,21 @@ public record RecoveryRunStatus(
                             words = {"NoLoss", "Lossy", "Unknown"})
                     @Nullable String dataLoss,
             @Schema(value = "Outcome of the attempt.", maxLength = MAX_STEP_MESSAGE)
-                    @Nullable String message) {
+                    @Nullable String message,
+            @Schema("Exit code of a hook's container.") @Nullable Integer exitCode,
+            @Schema(
+                            value =
+                                    "Rule that verified the group's replication. See status.operation.rule of Failover.",
+                            maxLength = 8)
+                    @Nullable String rule,
+            @Schema(
+                            value = "Safety checks that force overrode for the group.",
+                            maxLength = MAX_STEP_MESSAGE)
+                    @Nullable String overrides,
+            @Schema(
+                            value = "Which writes of the group may be missing.",
+                            maxLength = MAX_STEP_MESSAGE)
+                    @Nullable String dataLossDetail) {
 
         @JsonIgnore
         public boolean isGroup() {

@@ -255,7 +255,7 @@ final class PlanSchedule {
                         .toList();
         var approval =
                 new RecoveryPlanSpec.Approval(
-                        List.of(Author.person(PlanRules.APPROVER).user()), true);
+                        List.of(Author.person(PlanRules.APPROVER).user()), true, null);
         RecoveryPlanSpec spec =
                 new RecoveryPlanSpec(
                         List.of(

@@ -81,7 +81,11 @@ final class RunDraft {
                         ? Math.max(0, Duration.between(outageSince, now).toSeconds())
                         : null,
                 steps(),
-                List.copyOf(decisions));
+                List.copyOf(decisions),
+                null,
+                null,
+                null,
+                null);
     }
 
     Phase phase() {
@@ -139,12 +143,28 @@ final class RunDraft {
     static boolean isDone(Step step) {
         return switch (step.state()) {
             case PENDING, RUNNING, HELD, WAITING, ROLLING_BACK -> false;
-            case SUCCEEDED, FAILED, ROLLED_BACK, SKIPPED -> !step.awaitsDecision();
+            case SUCCEEDED, FAILED, UNKNOWN, ROLLED_BACK, SKIPPED -> !step.awaitsDecision();
         };
     }
 
     void add(String name, String stage) {
-        put(new Step(name, stage, StepState.PENDING, 0, null, null, null, null, null, null, null));
+        put(
+                new Step(
+                        name,
+                        stage,
+                        StepState.PENDING,
+                        0,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null));
     }
 
     /** Makes the step start again when its turn comes, with the next attempt. */
@@ -161,6 +181,10 @@ final class RunDraft {
                         null,
                         null,
                         step.dataLoss(),
+                        null,
+                        null,
+                        null,
+                        null,
                         null));
     }
 
@@ -177,6 +201,10 @@ final class RunDraft {
                         now,
                         null,
                         step.dataLoss(),
+                        null,
+                        null,
+                        null,
+                        null,
                         null));
     }
 
@@ -194,6 +222,10 @@ final class RunDraft {
                         step.startedAt(),
                         null,
                         step.dataLoss(),
+                        null,
+                        null,
+                        null,
+                        null,
                         null));
     }
 
@@ -212,7 +244,11 @@ final class RunDraft {
                             step.startedAt(),
                             step.seconds(),
                             dataLoss,
-                            step.message()));
+                            step.message(),
+                            null,
+                            null,
+                            null,
+                            null));
         }
     }
 
@@ -249,7 +285,11 @@ final class RunDraft {
                         step.startedAt(),
                         seconds,
                         step.dataLoss(),
-                        text.length() <= limit ? text : text.substring(0, limit - 3) + "..."));
+                        text.length() <= limit ? text : text.substring(0, limit - 3) + "...",
+                        null,
+                        null,
+                        null,
+                        null));
     }
 
     private void put(Step step) {

@@ -66,7 +66,7 @@ public final class RunPolicy {
             case STOPPING -> stop();
             case RECOVERING, WAITING -> recover();
             case ROLLING_BACK -> rollBack();
-            case COMPLETED, DRY_RUN_COMPLETED, FAILED -> {}
+            case PREPARING, VERIFYING, CLEANING_UP, COMPLETED, DRY_RUN_COMPLETED, FAILED -> {}
         }
     }
 

@@ -122,6 +122,10 @@ public final class RunStart {
                     "no control plane read this run within %d minutes. If it is still needed, create a new RecoveryRun"
                             .formatted(MAX_AGE.toMinutes()));
         }
+        if (run.type().equals(RecoveryRunSpec.TEST) || spec.groups() != null) {
+            return Optional.of(
+                    "spec: this release supports neither type: test nor groups. Use a plan");
+        }
         Optional<ClusterId> target = inventory.siteOf().apply(spec.targetCluster());
         if (target.isEmpty()) {
             return Optional.of(inventory.unknownSite("spec.targetCluster", spec.targetCluster()));
