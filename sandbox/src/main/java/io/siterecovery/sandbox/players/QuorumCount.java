@@ -16,6 +16,9 @@ final class QuorumCount {
         if (resource.options.quorum() == Quorum.OFF) {
             return true;
         }
+        if (keepsStaleQuorum(replica)) {
+            return true;
+        }
         long voters = resource.replicas.stream().filter(r -> r.diskful).count();
         long present = present(replica, true);
         boolean allOthersOutdated =
@@ -30,6 +33,17 @@ final class QuorumCount {
         }
         long ties = resource.replicas.stream().filter(r -> !r.diskful && r.votes).count();
         return present * 2 == voters && replica.quorum && present(replica, false) > ties / 2;
+    }
+
+    /**
+     * A diskless Primary has quorum through a disk that has. If it notices an outage before that
+     * disk does, DRBD 9.3.3 never counts again. The model always takes this worse order.
+     */
+    private static boolean keepsStaleQuorum(Replica replica) {
+        return !replica.diskful
+                && replica.primary
+                && replica.quorum
+                && replica.connectedLinks().anyMatch(l -> l.peerDisk.equals("UpToDate"));
     }
 
     /** The kernel's explanation of a missing quorum. */

@@ -10,7 +10,7 @@ enum Layout {
     TIE_BREAKER_AT_PRIMARY("tiebreaker-primary+suspend-io", Recovery.FORCED_PROMOTION, false),
     TIE_BREAKER_AT_THIRD_SITE("tiebreaker-third", Recovery.UNATTENDED, false),
     DISKLESS_VM("diskless-vm", Recovery.FORCED_PROMOTION, false),
-    DISKLESS_VM_WITHOUT_VOTE("diskless-vm-no-vote+suspend-io", Recovery.UNATTENDED, false),
+    DISKLESS_VM_WITHOUT_VOTE("diskless-vm-no-vote+suspend-io", Recovery.CONFIRMATION, false),
     UNREACHABLE_TIE_BREAKER("tiebreaker-unreachable", Recovery.FORCED_PROMOTION, true),
     PROTOCOL_A("tiebreaker-dr+protocol-a", Recovery.UNATTENDED, true);
 

@@ -58,7 +58,7 @@ class DataLossE2E {
                     () ->
                             assertThat(forecast(in.primary, FORCED))
                                     .startsWith("ConfirmationNeeded")
-                                    .contains("linstor resource modify --drbd-client"));
+                                    .contains("run the VM on a node that has a replica"));
             assertThat(pgctl.type("failover forced -n production --emergency --dry-run").text())
                     .contains("production/forced needs confirmation if cluster1 is lost");
 

@@ -127,6 +127,8 @@ public final class ReplicaMessages {
             case QUORUM_SETTING_UNKNOWN -> "the quorum setting on %s is unknown";
             case QUORUM_FORCED -> "quorum on %s was forced, so it does not rule out other writers";
             case QUORUM_MAYBE_FORCED -> "cannot tell whether quorum on %s was forced";
+            case DISKLESS_MAY_KEEP_QUORUM ->
+                    "a VM on the diskless node %s can keep writing after its site has lost quorum";
             case NOT_PROMOTABLE -> "DRBD does not allow %s to be promoted";
             case IN_USE -> "the disk is still in use on %s";
             case DEVICE_OPEN -> "the device is open on %s";

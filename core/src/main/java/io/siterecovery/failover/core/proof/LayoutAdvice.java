@@ -10,7 +10,8 @@ import java.util.function.Predicate;
 
 /**
  * Finds the next LINSTOR command toward the layout that survives the loss of either site: equal
- * numbers of disks at both sites, a vote at a third site, and {@code quorum majority}.
+ * numbers of disks at both sites, a vote at a third site, {@code quorum majority}, and VMs on nodes
+ * with a disk.
  */
 record LayoutAdvice(String resource, QuorumVotes votes, Nodes active, Nodes standby) {
 
@@ -24,7 +25,11 @@ record LayoutAdvice(String resource, QuorumVotes votes, Nodes active, Nodes stan
 
     /** Empty if the layout is not the cause. */
     Optional<Fix> next() {
-        return unconnected().or(this::unbalanced).or(this::thirdSite).or(this::setting);
+        return unconnected()
+                .or(this::unbalanced)
+                .or(this::thirdSite)
+                .or(this::setting)
+                .or(this::disklessHost);
     }
 
     private Optional<Fix> unconnected() {
@@ -61,7 +66,22 @@ record LayoutAdvice(String resource, QuorumVotes votes, Nodes active, Nodes stan
                             "add a tie-breaker on a node at a third site",
                             "linstor resource create --drbd-diskless <node> " + resource));
         }
-        return first(active.or(standby).and(m -> m.kind() == Kind.TIE_BREAKER))
+        return disklessHost().or(this::standbyVote);
+    }
+
+    /** See {@link QuorumEvidence#disklessWriters}. */
+    private Optional<Fix> disklessHost() {
+        return first(active.and(m -> m.kind() != Kind.DISK))
+                .map(
+                        node ->
+                                new Fix(
+                                        "run the VM on a node that has a replica, then remove the diskless resource from "
+                                                + node,
+                                        "linstor resource delete %s %s".formatted(node, resource)));
+    }
+
+    private Optional<Fix> standbyVote() {
+        return first(standby.and(m -> m.kind() == Kind.TIE_BREAKER))
                 .map(
                         node ->
                                 new Fix(

@@ -10,10 +10,13 @@ import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.NodeProblem;
+import io.siterecovery.failover.core.refusal.ReplicaIssue.OnNode;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.SiteProblem;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Decides whether the quorum that a replica reports proves that no other node can write. */
 final class QuorumEvidence {
@@ -50,10 +53,49 @@ final class QuorumEvidence {
         if (reports.isEmpty()) {
             return List.of(new ReplicaIssue.AtSite(source, SiteProblem.QUORUM_NOT_REPORTED));
         }
-        return reports.stream()
-                .filter(report -> !replication.removed().contains(report.node()))
-                .filter(QuorumEvidence::hasQuorum)
-                .flatMap(report -> forced(report).stream())
+        List<NodeReport> present =
+                reports.stream().filter(r -> !replication.removed().contains(r.node())).toList();
+        return Stream.concat(
+                        present.stream()
+                                .filter(QuorumEvidence::hasQuorum)
+                                .flatMap(report -> forced(report).stream()),
+                        disklessWriters(replication, resource, source).stream()
+                                .map(n -> new OnNode(n, NodeProblem.DISKLESS_MAY_KEEP_QUORUM)))
+                .toList();
+    }
+
+    /**
+     * The nodes of the source that have no disk and can write to one there. Such a node takes its
+     * quorum from the disk, and DRBD 9.3.3 does not count again when the disk loses it later.
+     */
+    static List<String> disklessWriters(
+            Replication replication, String resource, ClusterId source) {
+        List<NodeReport> reports = replication.reportsOf(resource, source);
+        if (reports.stream().noneMatch(NodeReport::hasDisk)) {
+            return List.of();
+        }
+        Stream<String> reported =
+                reports.stream()
+                        .filter(r -> !r.hasDisk() && !r.state().volumes().isEmpty())
+                        .map(NodeReport::node);
+        Set<String> hosts =
+                Stream.concat(
+                                reports.stream().map(NodeReport::node),
+                                replication.unreportedPeers().stream()
+                                        .filter(host -> host.cluster().equals(source))
+                                        .map(Replication.Host::node))
+                        .collect(Collectors.toSet());
+        Stream<String> seen =
+                replication.reports().stream()
+                        .filter(r -> r.state().resource().equals(resource))
+                        .flatMap(r -> r.state().peers().stream())
+                        .filter(QuorumVotes::isDiskless)
+                        .map(Peer::name)
+                        .filter(hosts::contains);
+        return Stream.concat(reported, seen)
+                .filter(node -> !replication.removed().contains(node))
+                .distinct()
+                .sorted()
                 .toList();
     }
 

@@ -163,15 +163,21 @@ public final class ResourceOutlook {
                     "a replica at %s is unreachable or incomplete".formatted(standby.site()),
                     checkReplication());
         }
-        String why =
-                !confirmed.commands().isEmpty()
-                        ? "no quorum at %s, so DRBD has to be promoted by force"
-                                .formatted(standby.site())
-                        : votes.isOff()
-                                ? "quorum is off"
-                                : "the quorum at %s does not prove that %s has stopped"
-                                        .formatted(standby.site(), active.site());
-        return new Forecast<>(Emergency.CONFIRMATION_NEEDED, why, advice(votes));
+        return new Forecast<>(
+                Emergency.CONFIRMATION_NEEDED, whyUnproven(votes, confirmed), advice(votes));
+    }
+
+    private String whyUnproven(QuorumVotes votes, Evidence confirmed) {
+        if (!confirmed.commands().isEmpty()) {
+            return "no quorum at %s, so DRBD has to be promoted by force".formatted(standby.site());
+        }
+        if (votes.isOff()) {
+            return "quorum is off";
+        }
+        return QuorumEvidence.disklessWriters(replication, resource, active.site()).isEmpty()
+                ? "the quorum at %s does not prove that %s has stopped"
+                        .formatted(standby.site(), active.site())
+                : "quorum does not stop a VM on a diskless node of " + active.site();
     }
 
     private boolean hasNoReplica() {

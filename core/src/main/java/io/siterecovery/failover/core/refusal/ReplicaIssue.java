@@ -36,6 +36,7 @@ public sealed interface ReplicaIssue {
         QUORUM_SETTING_UNKNOWN,
         QUORUM_FORCED,
         QUORUM_MAYBE_FORCED,
+        DISKLESS_MAY_KEEP_QUORUM,
         NOT_PROMOTABLE,
         IN_USE,
         DEVICE_OPEN,

@@ -42,7 +42,10 @@ class SiteLossOutlookTest extends GroupScene {
         "a1 b1 t1,              majority, a1, Unattended,         false, ProductionContinues",
         "a1 a2 b1 b2 t1:tb,     majority, a1, Unattended,         false, ProductionContinues",
         "a1 a2:tb b1 t1:tb,     majority, a2, ConfirmationNeeded, true,  ProductionContinues",
-        "a1 a2:client b1 t1:tb, majority, a2, Unattended,         false, ProductionContinues",
+        "a1 a2:client b1 t1:tb, majority, a2, ConfirmationNeeded, false, ProductionContinues",
+        "a1 a2:client b1 t1:tb, majority, a1, ConfirmationNeeded, false, ProductionContinues",
+        "a1 a2:client b1 b2,    majority, a2, ConfirmationNeeded, false, ProductionFreezes",
+        "a1 b1 b2:client t1:tb, majority, a1, Unattended,         false, ProductionContinues",
         "a1 b1 b2:tb t1:tb,     majority, a1, Unattended,         false, ProductionFreezes",
         "a1 b1 x1:tb,           majority, a1, ConfirmationNeeded, true,  ProductionFreezes",
         "a1 b1 b2,              all,      a1, ConfirmationNeeded, true,  ProductionFreezes",
@@ -83,11 +86,24 @@ class SiteLossOutlookTest extends GroupScene {
     @CsvSource({
         "a1 a2:tb b1,       linstor resource create --drbd-diskless <node> pvc-1",
         "a1 a2 b1,          linstor resource create <node> pvc-1 --storage-pool <pool>",
-        "a1 a2:tb b1 t1:tb, linstor resource modify --drbd-client a2 pvc-1",
+        "a1 a2:tb b1 t1:tb, linstor resource delete a2 pvc-1",
+        "a1 a2:client b1 t1:tb, linstor resource delete a2 pvc-1",
         "a1 b1 x1:tb,       linstor resource delete x1 pvc-1"
     })
     void the_message_ends_with_the_command_that_improves_the_layout(String nodes, String command) {
         assertThat(ready(new Layout(nodes)).message()).endsWith(": " + command);
+    }
+
+    @Test
+    void a_diskless_node_is_named_as_the_reason_for_a_confirmation() {
+        assertThat(ready(new Layout("a1 a2:client b1 t1:tb")).message())
+                .contains("quorum does not stop a VM on a diskless node of cluster1");
+    }
+
+    @Test
+    void a_vote_at_the_standby_site_that_would_freeze_production_is_excluded() {
+        assertThat(tolerates(new Layout("a1 b1 b2:tb t1:tb")).message())
+                .endsWith("linstor resource modify --drbd-client b2 pvc-1");
     }
 
     @Test
