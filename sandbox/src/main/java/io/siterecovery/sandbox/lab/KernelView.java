@@ -73,8 +73,10 @@ final class KernelView {
         return field(resource, Integer.toString(volume), "minor").map(minor -> "/dev/drbd" + minor);
     }
 
+    /** After a forced demotion, DRBD still shows the suspension, but all I/O fails at once. */
     boolean isSuspended(String resource) {
-        return field(resource, "", "suspended").filter(why -> !why.equals("no")).isPresent();
+        return field(resource, "", "suspended").filter(why -> !why.equals("no")).isPresent()
+                && field(resource, "", "force-io-failures").filter("yes"::equals).isEmpty();
     }
 
     boolean lostQuorum() {

@@ -24,6 +24,9 @@ class KernelViewTest {
         assertThat(view.hasDisk("r")).isTrue();
         assertThat(view.isSuspended("r")).isTrue();
         assertThat(view.lostQuorum()).isFalse();
+
+        accept("change resource name:r role:Secondary force-io-failures:yes");
+        assertThat(view.isSuspended("r")).isFalse();
     }
 
     @Test
