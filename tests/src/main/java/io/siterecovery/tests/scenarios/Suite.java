@@ -49,10 +49,7 @@ final class Suite implements AutoCloseable {
     /** Returns the violations. */
     List<String> run(Scenario scenario) {
         List<Trial.Result> results = run(scenario.label(), scenario::run);
-        results.forEach(
-                r ->
-                        System.out.printf(
-                                "    %-32s%s%n", r.layout().label(), r.evidence().summary()));
+        results.forEach(r -> System.out.println(r.summary()));
         return violations(results);
     }
 
@@ -67,12 +64,8 @@ final class Suite implements AutoCloseable {
                                 Collectors.groupingBy(r -> r, TreeMap::new, Collectors.counting()));
         System.out.println("    failovers " + failovers);
         results.stream()
-                .filter(r -> r.evidence().lost() > 0 || r.evidence().openTwice())
-                .forEach(
-                        r ->
-                                System.out.printf(
-                                        "    %-32s%s%n",
-                                        r.layout().label(), r.evidence().summary()));
+                .filter(r -> r.evidence().lost() > 0 || r.evidence().openTwice() || r.manual())
+                .forEach(r -> System.out.println(r.summary()));
         return violations(results);
     }
 
