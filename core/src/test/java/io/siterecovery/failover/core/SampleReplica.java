@@ -46,6 +46,7 @@ public final class SampleReplica {
         public ConnectionState connection = ConnectionState.CONNECTED;
         public Role role = Role.SECONDARY;
         public DiskState disk = DiskState.UP_TO_DATE;
+        public ReplicationState replication = ReplicationState.ESTABLISHED;
         public boolean client;
         public long outOfSync;
         public @Nullable Generation generation;
@@ -127,7 +128,7 @@ public final class SampleReplica {
         PeerVolume volume =
                 new PeerVolume(
                         0,
-                        Word.of(up ? ReplicationState.ESTABLISHED : ReplicationState.OFF),
+                        Word.of(up ? link.replication : ReplicationState.OFF),
                         Word.of(link.disk),
                         List.of("no"),
                         null,

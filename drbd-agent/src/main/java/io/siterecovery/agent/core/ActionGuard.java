@@ -218,10 +218,17 @@ public final class ActionGuard {
                 "%s is %s, not Secondary".formatted(peer.name(), peer.role().text()));
         require(
                 Check.LINK_IDLE,
-                peer.volumes().stream()
-                        .allMatch(volume -> volume.replication().is(ReplicationState.ESTABLISHED)),
+                peer.volumes().stream().allMatch(volume -> isIdle(state, volume)),
                 "replication to %s is not Established, so a resync may depend on the connection"
                         .formatted(peer.name()));
+    }
+
+    /** A resync that has not begun between two complete disks has nothing to lose. */
+    private static boolean isIdle(DrbdResourceState state, DrbdResourceState.PeerVolume link) {
+        return link.replication().is(ReplicationState.ESTABLISHED)
+                || (link.replication().is(ReplicationState.WFBIT_MAP_S)
+                        && link.peerDisk().is(UP_TO_DATE)
+                        && allVolumes(state, volume -> volume.disk().is(UP_TO_DATE)));
     }
 
     private void connect(Peer peer) {

@@ -251,6 +251,15 @@ class ActionGuardTest {
                         c -> c.farVolume = "replication:SyncSource peer-disk:Inconsistent",
                         LINK_IDLE),
                 row(
+                        RECONNECT,
+                        "waiting for the bitmap of a complete disk",
+                        c -> c.farVolume = "replication:WFBitMapS peer-disk:UpToDate"),
+                row(
+                        RECONNECT,
+                        "waiting for the bitmap of an older disk",
+                        c -> c.farVolume = "replication:WFBitMapS peer-disk:Outdated",
+                        LINK_IDLE),
+                row(
                         CONNECT,
                         "already connecting",
                         c -> c.far = "connection:Connecting role:Unknown",

@@ -3,6 +3,7 @@ package io.siterecovery.failover.core.proof;
 import static io.siterecovery.events.drbd.ConnectionState.CONNECTED;
 import static io.siterecovery.events.drbd.DiskState.UP_TO_DATE;
 import static io.siterecovery.events.drbd.ReplicationState.ESTABLISHED;
+import static io.siterecovery.events.drbd.ReplicationState.WFBIT_MAP_S;
 import static io.siterecovery.events.drbd.Role.PRIMARY;
 import static io.siterecovery.events.drbd.Role.SECONDARY;
 
@@ -58,7 +59,8 @@ public record StuckReplicas(Replication replication, Instant now) {
 
     /**
      * Links between two Secondaries that keep blocks marked out of sync after both were resynced
-     * from a third node. At most one for each resource, so that only one link is down at a time.
+     * from a third node, or on which only one end has started a resync. At most one for each
+     * resource, so that only one link is down at a time.
      */
     public List<DrbdCommand> staleLinks() {
         Map<String, DrbdCommand> byResource = new LinkedHashMap<>();
@@ -66,7 +68,10 @@ public record StuckReplicas(Replication replication, Instant now) {
                 .forEach(
                         replica ->
                                 replica.state().peers().stream()
-                                        .filter(peer -> isStale(replica, peer))
+                                        .filter(
+                                                peer ->
+                                                        isStale(replica, peer)
+                                                                || waitsAlone(replica, peer))
                                         .filter(peer -> isDispensable(replica, peer))
                                         .forEach(
                                                 peer ->
@@ -75,6 +80,18 @@ public record StuckReplicas(Replication replication, Instant now) {
                                                                 DrbdCommand.reconnect(
                                                                         replica, peer))));
         return List.copyOf(byResource.values());
+    }
+
+    /** DRBD 9.3.3 can wait forever for the bitmap of a peer that sees no reason to send one. */
+    private boolean waitsAlone(NodeReport replica, Peer peer) {
+        return replica.state().role().is(SECONDARY)
+                && peer.role().is(SECONDARY)
+                && replica.state().volumes().stream().allMatch(v -> v.disk().is(UP_TO_DATE))
+                && peer.volumes().stream().allMatch(v -> v.peerDisk().is(UP_TO_DATE))
+                && peer.volumes().stream().anyMatch(v -> v.replication().is(WFBIT_MAP_S))
+                && current()
+                        .filter(r -> r.state().resource().equals(replica.state().resource()))
+                        .anyMatch(r -> r.node().equals(peer.name()) && writesTo(r, replica.node()));
     }
 
     static boolean isStale(NodeReport replica, Peer peer) {

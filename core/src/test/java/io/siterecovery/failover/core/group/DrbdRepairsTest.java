@@ -7,6 +7,7 @@ import static io.siterecovery.failover.core.Fixtures.TARGET;
 import static io.siterecovery.failover.core.Fixtures.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.siterecovery.events.drbd.ReplicationState;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.failover.core.SampleReplica;
 import io.siterecovery.failover.core.failover.FailoverStep;
@@ -99,6 +100,16 @@ class DrbdRepairsTest extends GroupScene {
         assertThat(shown("ReadyForFailover").message()).contains("drbdadm disconnect pvc-1:n3");
 
         one.to("n3").down(CONNECTING);
+        assertThat(due()).isEmpty();
+    }
+
+    @Test
+    void a_resync_that_only_one_end_has_started_is_ended_by_a_reconnect() {
+        two.to("n3").replication = ReplicationState.WFBIT_MAP_S;
+        assertThat(due())
+                .containsExactly("on n2: drbdadm disconnect pvc-1:n3 && drbdadm connect pvc-1:n3");
+
+        three.to("n2").replication = ReplicationState.WFBIT_MAP_T;
         assertThat(due()).isEmpty();
     }
 
