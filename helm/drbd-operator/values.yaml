@@ -13,6 +13,9 @@ replicationInterface: ""
 ports:
   first: 7000
   last: 7999
+syncRate:
+  min: 20
+  max: 100
 
 ownObjectsPolicy: true
 memory: 256Mi

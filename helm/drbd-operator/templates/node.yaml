@@ -1,3 +1,4 @@
+{{- if gt (int .Values.syncRate.min) (int .Values.syncRate.max) }}{{ fail "syncRate.min is above syncRate.max; lower it" }}{{ end }}
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:
@@ -50,6 +51,10 @@ spec:
               value: {{ .Values.replicationInterface | quote }}
             - name: KUBELET_DIR
               value: {{ .Values.kubeletDir | quote }}
+            - name: MIN_SYNC_RATE
+              value: {{ .Values.syncRate.min | quote }}
+            - name: MAX_SYNC_RATE
+              value: {{ .Values.syncRate.max | quote }}
           resources:
             requests: {cpu: {{ .Values.cpu }}, memory: {{ .Values.memory }}}
             limits: {memory: {{ .Values.memory }}}

@@ -15,6 +15,7 @@ import io.siterecovery.operator.core.NodeStep;
 import io.siterecovery.operator.core.Placement;
 import io.siterecovery.operator.core.Replica;
 import io.siterecovery.operator.core.ReplicaStatus;
+import io.siterecovery.operator.core.SyncRates;
 import io.siterecovery.operator.core.Volume;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,7 +38,8 @@ public final class NodeDaemon implements AutoCloseable {
      * @param address of the node in the replication network; an IPv6 address has no brackets
      * @param interval between two looks at DRBD's state
      */
-    public record Settings(String node, String address, String kubeletDir, Duration interval) {
+    public record Settings(
+            String node, String address, String kubeletDir, SyncRates rates, Duration interval) {
 
         String endpoint(int port) {
             return (address.contains(":") ? "[" + address + "]" : address) + ":" + port;
@@ -166,7 +168,8 @@ public final class NodeDaemon implements AutoCloseable {
         return NodePolicy.next(
                 status,
                 new NodeReader(shell, settings.kubeletDir(), status.volume(), placement, replica),
-                state.memory);
+                state.memory,
+                settings.rates());
     }
 
     /** No command follows from a cached spec that the API server has replaced. */

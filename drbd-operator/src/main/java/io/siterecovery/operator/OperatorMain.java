@@ -3,6 +3,7 @@ package io.siterecovery.operator;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.siterecovery.operator.core.ClusterPolicy;
+import io.siterecovery.operator.core.SyncRates;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
@@ -29,6 +30,8 @@ public final class OperatorMain {
                             NODE_ADDRESS           IP address for replication
                             REPLICATION_INTERFACE  Use this interface's address instead
                             KUBELET_DIR            Default: /var/lib/kubelet
+                            MIN_SYNC_RATE          MiB/s for a disk in use (default: 20)
+                            MAX_SYNC_RATE          MiB/s for an idle disk (default: 100)
             """;
 
     private static final Duration INTERVAL = Duration.ofSeconds(2);
@@ -80,7 +83,27 @@ public final class OperatorMain {
                 required(environment, "NODE_NAME"),
                 nic.isEmpty() ? required(environment, "NODE_ADDRESS") : addressOf(nic),
                 environment.getOrDefault("KUBELET_DIR", "/var/lib/kubelet"),
+                syncRates(environment),
                 INTERVAL);
+    }
+
+    private static SyncRates syncRates(Map<String, String> environment) {
+        int min = rate(environment, "MIN_SYNC_RATE", SyncRates.DEFAULT.min());
+        int max = rate(environment, "MAX_SYNC_RATE", SyncRates.DEFAULT.max());
+        if (min > max) {
+            throw new IllegalArgumentException("MIN_SYNC_RATE is above MAX_SYNC_RATE; lower it");
+        }
+        return new SyncRates(min, max);
+    }
+
+    private static int rate(Map<String, String> environment, String name, int otherwise) {
+        String value = environment.getOrDefault(name, Integer.toString(otherwise));
+        if (!value.matches("[1-9]\\d{0,3}") || Integer.parseInt(value) > SyncRates.LIMIT) {
+            throw new IllegalArgumentException(
+                    "%s is %s; set it to a number of MiB/s from 1 to %d"
+                            .formatted(name, value, SyncRates.LIMIT));
+        }
+        return Integer.parseInt(value);
     }
 
     /** The same address at each start, also if the interface has several. */

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class OperatorMainTest {
 
@@ -19,6 +21,20 @@ class OperatorMainTest {
                                 OperatorMain.clusterPolicy(
                                         Map.of("FIRST_PORT", "7500", "LAST_PORT", "7100")))
                 .hasMessageContaining("swap them");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0,from 1 to 4096",
+        "4097,from 1 to 4096",
+        "20M,number of MiB/s",
+        "101,above MAX_SYNC_RATE"
+    })
+    void a_wrong_sync_rate_is_refused(String rate, String advice) {
+        var environment = Map.of("NODE_NAME", "n", "NODE_ADDRESS", "::1", "MIN_SYNC_RATE", rate);
+        assertThatThrownBy(() -> OperatorMain.nodeSettings(environment))
+                .hasMessageStartingWith("MIN_SYNC_RATE is")
+                .hasMessageContaining(advice);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.siterecovery.operator.core;
 
 import io.siterecovery.operator.core.NodeStep.Run;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -114,13 +115,25 @@ public record Commands(Volume volume, Placement placement) {
         return run("remove the former peer", drbdsetup("del-peer", Integer.toString(id)));
     }
 
-    Run connect(String secret) {
-        return new Run(
-                "connect to the peer",
-                List.of(
-                        drbdsetup("net-options", peerId(), "--shared-secret=" + secret),
-                        drbdsetup("connect", peerId())),
-                true);
+    /** DRBD's defaults suit a LAN: a ping timeout of 0.5 s, and 50 KiB of a sync in flight. */
+    Run connect(String secret, SyncRates rates, boolean isStandAlone) {
+        List<List<String>> commands = new ArrayList<>();
+        commands.add(
+                drbdsetup(
+                        "net-options", peerId(), "--ping-timeout=30", "--shared-secret=" + secret));
+        commands.add(
+                drbdsetup(
+                        "peer-device-options",
+                        peerId(),
+                        "0",
+                        "--c-fill-target=1M",
+                        "--resync-rate=" + rates.min() + "M",
+                        "--c-min-rate=" + rates.min() + "M",
+                        "--c-max-rate=" + rates.max() + "M"));
+        if (isStandAlone) {
+            commands.add(drbdsetup("connect", peerId()));
+        }
+        return new Run("connect to the peer", commands, true);
     }
 
     private String minor() {

@@ -1,6 +1,5 @@
 package io.siterecovery.operator.core;
 
-import io.siterecovery.events.drbd.ConnectionState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -25,10 +24,7 @@ public record Memory(boolean attached, boolean connected, String failure, Instan
 
     public Memory seeing(Optional<Replica> replica, Instant now) {
         boolean isAttached = replica.filter(Replica::isAttached).isPresent();
-        boolean isConnected =
-                replica.flatMap(Replica::peer)
-                        .filter(p -> connected || !p.connection().is(ConnectionState.STAND_ALONE))
-                        .isPresent();
+        boolean isConnected = connected && replica.flatMap(Replica::peer).isPresent();
         if (attached && !isAttached && replica.isPresent()) {
             return new Memory(
                     false,

@@ -27,22 +27,25 @@ public final class NodePolicy {
     private final Placement placement;
     private final NodeFacts node;
     private final Memory memory;
+    private final SyncRates rates;
     private final Commands commands;
     private final ReplicaStatus status;
     private final Optional<Replica> replica;
 
-    private NodePolicy(ReplicaStatus status, NodeFacts node, Memory memory) {
+    private NodePolicy(ReplicaStatus status, NodeFacts node, Memory memory, SyncRates rates) {
         this.volume = status.volume();
         this.placement = status.placement();
         this.node = node;
         this.memory = memory;
+        this.rates = rates;
         this.commands = new Commands(volume, placement);
         this.status = status;
         this.replica = node.replica();
     }
 
-    public static NodeStep next(ReplicaStatus status, NodeFacts node, Memory memory) {
-        NodeStep step = new NodePolicy(status, node, memory).decide();
+    public static NodeStep next(
+            ReplicaStatus status, NodeFacts node, Memory memory, SyncRates rates) {
+        NodeStep step = new NodePolicy(status, node, memory, rates).decide();
         return step instanceof Run && !memory.failure().isEmpty()
                 ? new Report(status.failed(node.replica(), memory.failure()))
                 : step;
@@ -228,14 +231,13 @@ public final class NodePolicy {
         return up.paths().isEmpty() ? Optional.of(commands.newPath(local, peer)) : Optional.empty();
     }
 
+    /** Once for each process, so that changed settings also reach an existing connection. */
     private Optional<NodeStep> connect(Replica up) {
-        boolean isDue =
-                !memory.connected()
-                        && wantedPeer().flatMap(Peer::of).isPresent()
-                        && up.peer()
-                                .filter(peer -> peer.connection().is(ConnectionState.STAND_ALONE))
-                                .isPresent();
-        return isDue ? secret().map(commands::connect) : Optional.empty();
+        if (memory.connected() || wantedPeer().flatMap(Peer::of).isEmpty() || up.peer().isEmpty()) {
+            return Optional.empty();
+        }
+        boolean isStandAlone = up.peer().get().connection().is(ConnectionState.STAND_ALONE);
+        return secret().map(secret -> commands.connect(secret, rates, isStandAlone));
     }
 
     private Optional<String> secret() {

@@ -27,6 +27,7 @@ class NodePolicyTest {
         Volume volume = TestVolumes.of(source(BLOCK, false));
         Placement placement = TestVolumes.placement(volume);
         Memory memory = Memory.NONE;
+        SyncRates rates = SyncRates.DEFAULT;
         Instant now = Instant.EPOCH;
         int interruptAfter = -1;
         boolean reboots;
@@ -52,7 +53,7 @@ class NodePolicyTest {
             for (int i = 0; i < 40; i++) {
                 memory = memory.seeing(node.replica(), now);
                 var status = new ReplicaStatus(volume, placement, "10.0.0.1:7000");
-                switch (NodePolicy.next(status, node, memory)) {
+                switch (NodePolicy.next(status, node, memory, rates)) {
                     case NodeStep.Report report -> {
                         volume = TestVolumes.with(volume, report.status());
                         return report.status();
@@ -218,6 +219,19 @@ class NodePolicyTest {
         run.node.connection = "StandAlone";
         assertThat(run.settle().message()).contains("split brain");
         assertThat(run.node.log).isEmpty();
+    }
+
+    @Test
+    void new_sync_rates_reach_a_connection_without_interrupting_it() {
+        Run run = replicating();
+        run.memory = Memory.NONE;
+        run.rates = new SyncRates(5, 50);
+        assertThat(run.settle().connection()).isEqualTo("Connected");
+        assertThat(run.node.log)
+                .hasSize(2)
+                .last()
+                .asString()
+                .endsWith("--c-min-rate=5M --c-max-rate=50M");
     }
 
     @Test

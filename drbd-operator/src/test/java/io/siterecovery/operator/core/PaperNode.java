@@ -173,7 +173,10 @@ final class PaperNode implements NodeFacts {
                 assertThat(open).isFalse();
                 down();
             }
-            default -> assertThat(verb).isEqualTo("net-options");
+            default -> {
+                assertThat(verb).isIn("net-options", "peer-device-options");
+                assertThat(peer).isNotEmpty();
+            }
         }
     }
 

@@ -32,6 +32,7 @@ final class ManualResources {
                     "new-peer",
                     "new-path",
                     "net-options",
+                    "peer-device-options",
                     "connect",
                     "del-peer",
                     "down");
@@ -292,6 +293,7 @@ final class ManualResources {
                 peer.path = List.copyOf(words.subList(4, 6));
             }
             case "net-options" -> peer.secret = option(command, "--shared-secret=");
+            case "peer-device-options" -> {}
             case "del-peer" -> {
                 own.link().ifPresent(link -> ConnectionCommands.disconnect(link.owner, _ -> true));
                 own.peer = null;

@@ -3,6 +3,7 @@ package io.siterecovery.sandbox.players;
 import io.siterecovery.operator.Controller;
 import io.siterecovery.operator.NodeDaemon;
 import io.siterecovery.operator.core.ClusterPolicy;
+import io.siterecovery.operator.core.SyncRates;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -65,7 +66,11 @@ final class OperatorPods implements DrbdHosts.Listener, AutoCloseable {
                             daemonApi.client(),
                             new KubeletFiles(node, hosts, holders),
                             new NodeDaemon.Settings(
-                                    node, hosts.addressOf(node), KubeletFiles.ROOT, interval)));
+                                    node,
+                                    hosts.addressOf(node),
+                                    KubeletFiles.ROOT,
+                                    SyncRates.DEFAULT,
+                                    interval)));
         }
     }
 

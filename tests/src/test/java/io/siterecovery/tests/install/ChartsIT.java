@@ -249,6 +249,7 @@ class ChartsIT {
         assertThat(helm.err("template", chart, "--set", "ports.first=7500,ports.last=7100"))
                 .contains("swap them");
         assertThat(helm.err("template", chart, "--set", "ports.first=80")).contains("7000");
+        assertThat(helm.err("template", chart, "--set", "syncRate.min=200")).contains("lower it");
     }
 
     @Test
