@@ -25,9 +25,10 @@ linstor_endpoint: ""
 # The deployment to create and the namespaces it protects. If the list is empty, it covers all namespaces at both sites.
 deployment: prod
 deployment_namespaces: []
-# With drbd-operator: a map from primary to DR storage classes, such as {fast: fast-dr}, and each cluster's DRBD endpoint
-# as HOST:PORT, with a port from 7000 to 7999. If you leave these empty, create the DRBDReplicationPolicy yourself.
+# With drbd-operator: a map from primary to DR storage classes, such as {fast: fast-dr}. If you leave it empty, create
+# the DRBDReplicationPolicy yourself.
 storage_classes: {}
+# Only for another vendor's operator that needs them: each cluster's DRBD endpoint as HOST:PORT, with a port from 7000 to 7999.
 primary_endpoint: ""
 dr_endpoint: ""
 # Who runs the DRBD commands of a recovery. Agent: the node agents, which then run as root with NET_ADMIN and SYS_ADMIN.

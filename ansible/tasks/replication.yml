@@ -11,8 +11,8 @@
         namespace: "dr-{{ deployment }}"
       spec:
         storageClassMappings: "{{ storage_classes | dict2items(key_name='primaryStorageClass', value_name='drStorageClass') }}"
-        primaryCluster: {name: "{{ primary_cluster }}", replicationEndpoint: "{{ primary_endpoint }}"}
-        drCluster: {name: "{{ dr_cluster }}", replicationEndpoint: "{{ dr_endpoint }}"}
+        primaryCluster: {name: "{{ primary_cluster }}", replicationEndpoint: "{{ primary_endpoint | default(omit, true) }}"}
+        drCluster: {name: "{{ dr_cluster }}", replicationEndpoint: "{{ dr_endpoint | default(omit, true) }}"}
   register: applied
   # Before the first installation, --check finds neither the CRD nor the namespace.
   failed_when: applied is failed and not (ansible_check_mode and applied.msg is search('exact match|not found'))
@@ -22,5 +22,5 @@
   ansible.builtin.debug:
     msg: >-
       Before you can protect VMs, create a DRBDReplicationPolicy in dr-{{ deployment }} on {{ quorum_cluster }}, or run this
-      playbook again with storage_classes, primary_endpoint and dr_endpoint (see docs/drbd-operator.md)
+      playbook again with storage_classes (see docs/drbd-operator.md)
   when: storage_classes | length == 0

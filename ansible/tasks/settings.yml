@@ -30,8 +30,8 @@
         say: 'storage_classes must be a map, for example -e ''{"storage_classes": {"fast": "fast-dr"}}'''
       - wrong: "{{ mapped and deployment_model == 'linstor' }}"
         say: "storage_classes applies only to the DRBD Operator: add -e deployment_model=drbd-operator, or remove storage_classes"
-      - wrong: "{{ mapped and [primary_endpoint, dr_endpoint] | reject('match', '^.+:7[0-9]{3}$') | length > 0 }}"
-        say: "storage_classes requires primary_endpoint and dr_endpoint: set each to the HOST:PORT where DRBD listens, with a port from 7000 to 7999"
+      - wrong: "{{ mapped and [primary_endpoint, dr_endpoint] | select | reject('match', '^.+:7[0-9]{3}$') | length > 0 }}"
+        say: "primary_endpoint or dr_endpoint is not valid: use HOST:PORT with a port from 7000 to 7999. Our DRBD Operator needs neither"
       - wrong: "{{ quorum_cluster | length > 0 and not two_clusters and quorum_cluster in [primary_cluster, dr_cluster] }}"
         say: "quorum_cluster={{ quorum_cluster }} is one of the sites: specify a third cluster. With the DRBD Operator, you can also use the DR cluster"
       - wrong: "{{ two_clusters and deployment_namespaces | length == 0 }}"

@@ -100,7 +100,7 @@ spec:
                     minLength: 1
                     maxLength: 253
                   replicationEndpoint:
-                    description: "DRBD replication address as <host>:<port>, with a port from 7000 to 7999."
+                    description: "DRBD replication address as <host>:<port>, with a port from 7000 to 7999. Only for an operator that does not report its own; ours does."
                     type: string
                     maxLength: 260
                     x-kubernetes-validations:
@@ -108,7 +108,6 @@ spec:
                       message: "replicationEndpoint must be <host>:<port> with a port from 7000 to 7999, for example 10.0.0.1:7000"
                 required:
                 - name
-                - replicationEndpoint
               drCluster:
                 description: The cluster that disks are replicated to.
                 type: object
@@ -119,7 +118,7 @@ spec:
                     minLength: 1
                     maxLength: 253
                   replicationEndpoint:
-                    description: "DRBD replication address as <host>:<port>, with a port from 7000 to 7999."
+                    description: "DRBD replication address as <host>:<port>, with a port from 7000 to 7999. Only for an operator that does not report its own; ours does."
                     type: string
                     maxLength: 260
                     x-kubernetes-validations:
@@ -127,7 +126,6 @@ spec:
                       message: "replicationEndpoint must be <host>:<port> with a port from 7000 to 7999, for example 10.0.0.1:7000"
                 required:
                 - name
-                - replicationEndpoint
             required:
             - storageClassMappings
             - primaryCluster

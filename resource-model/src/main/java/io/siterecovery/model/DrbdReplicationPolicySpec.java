@@ -59,7 +59,7 @@ public record DrbdReplicationPolicySpec(
             @Schema(
                             value =
                                     "DRBD replication address as <host>:<port>, with a port from "
-                                            + "7000 to 7999.",
+                                            + "7000 to 7999. Only for an operator that does not report its own; ours does.",
                             maxLength = 260)
                     @Rule(
                             value =
@@ -67,14 +67,15 @@ public record DrbdReplicationPolicySpec(
                             message =
                                     "replicationEndpoint must be <host>:<port> with a port from 7000 "
                                             + "to 7999, for example 10.0.0.1:7000")
-                    String replicationEndpoint) {
+                    @Nullable String replicationEndpoint) {
 
         /**
          * Whether the endpoint has the form that the CRD requires. Older API servers do not check
          * it.
          */
         public boolean hasValidEndpoint() {
-            return replicationEndpoint.matches("([A-Za-z0-9.-]+|\\[[0-9A-Fa-f:.]+]):7[0-9]{3}");
+            return replicationEndpoint == null
+                    || replicationEndpoint.matches("([A-Za-z0-9.-]+|\\[[0-9A-Fa-f:.]+]):7[0-9]{3}");
         }
     }
 }

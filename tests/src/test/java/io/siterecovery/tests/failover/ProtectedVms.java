@@ -20,7 +20,8 @@ record ProtectedVms(FailoverWorld in, DrbdOperator operator) {
         String policy = ProtectionManifests.policy(HUB);
         assertThat(in.quorum.feed(policy.replace(":7000", ":8000"), "apply", "-f", "-").text())
                 .contains("with a port from 7000 to 7999");
-        in.quorum.apply(policy);
+        // Our operator reports its own addresses.
+        in.quorum.apply(policy.replaceAll(" *replicationEndpoint.*\n", ""));
         for (String vm : vms) {
             started.runs(in.primary, vm);
         }

@@ -12,6 +12,7 @@ import static io.siterecovery.tests.failover.ProtectedVms.claim;
 import static io.siterecovery.tests.failover.ProtectedVms.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.siterecovery.sandbox.quickstart.ProtectionManifests;
 import io.siterecovery.tests.failover.FailoverWorld.Shared;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -121,6 +122,7 @@ class ProtectionE2E {
     @Test
     void volumes_of_an_operator_that_copies_keep_working_beside_ours(FailoverWorld in) {
         ProtectedVms vms = ProtectedVms.start(in, "archive");
+        in.quorum.apply(ProtectionManifests.policy(HUB));
         vms.operator().copying(true);
         try {
             vms.protect("archive");

@@ -261,7 +261,7 @@ public final class Eligibility {
                         claim.storageClass(),
                         protocol,
                         "Primary",
-                        new DrbdVolumeSpec.Peer(subject.target(), there.replicationEndpoint()),
+                        peer(subject.target(), there),
                         false,
                         null,
                         0),
@@ -272,11 +272,16 @@ public final class Eligibility {
                         classThere(claim, policy).orElseThrow(),
                         protocol,
                         "Secondary",
-                        new DrbdVolumeSpec.Peer(
-                                subject.source().orElseThrow(), here.replicationEndpoint()),
+                        peer(subject.source().orElseThrow(), here),
                         false,
                         null,
                         1));
+    }
+
+    /** Without an address in the policy, the peer is set once its operator reports one. */
+    private static DrbdVolumeSpec.@Nullable Peer peer(String cluster, Site site) {
+        String endpoint = site.replicationEndpoint();
+        return endpoint == null ? null : new DrbdVolumeSpec.Peer(cluster, endpoint);
     }
 
     private Eligibility() {}

@@ -102,7 +102,7 @@ final class Unprotection {
         if (observed.group().isPresent()) {
             return report(
                     status,
-                    "the VM belongs to protection group %s; remove it from the group first"
+                    "the VM belongs to protection group %s; remove it from the group first. A deleted group releases its VMs after a minute"
                             .formatted(observed.group().get()),
                     observed);
         }

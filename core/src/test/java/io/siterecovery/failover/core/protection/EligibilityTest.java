@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Each message names the VM, PVC or class, and the remedy. */
@@ -38,7 +39,7 @@ class EligibilityTest {
                     - {name: init, cloudInitNoCloud: {userData: x}}
             """;
 
-    private String endpoint = "10.0.0.1:7000";
+    private @Nullable String endpoint = "10.0.0.1:7000";
     private String vm = VM;
     private Optional<String> source = Optional.of("cluster1");
     private boolean namespaceIsOurs = true;
@@ -88,6 +89,13 @@ class EligibilityTest {
         claims.put("web-disk", claim("Bound", "rbd", Optional.empty()));
         targetClasses = Set.of("else");
         assertThat(fault()).contains("storage class rbd-dr").contains("does not exist on cluster2");
+    }
+
+    @Test
+    void a_policy_may_leave_the_address_to_the_operator() {
+        endpoint = null;
+        Planned disk = Objects.requireNonNull(answer().volumes().get("web-disk"));
+        assertThat(disk.there().peer()).isNull();
     }
 
     @Test
