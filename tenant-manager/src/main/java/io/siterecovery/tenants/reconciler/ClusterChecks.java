@@ -69,14 +69,7 @@ public record ClusterChecks(
         Map<Role, Linstor> linstor = new EnumMap<>(Role.class);
         for (Role role : Role.values()) {
             JsonNode site = zone.path("spec").path(role.value());
-            InspectionResult cluster =
-                    kubeconfig(deployment, role)
-                            .map(text -> of(site.path("name").asText(), text, terms))
-                            .orElse(
-                                    new Rejected(
-                                            "the Secret "
-                                                    + role.kubeconfigSecret()
-                                                    + " is missing"));
+            InspectionResult cluster = inspect(deployment, zone, role, terms);
             remember(deployment, role, cluster);
             List<Finding> found = new ArrayList<>(evaluate(cluster, site, zone));
             kubeconfig(deployment, role)
@@ -97,6 +90,40 @@ public record ClusterChecks(
             addLinstorChecks(findings, linstor, zone);
         }
         return findings;
+    }
+
+    /** Checks a cluster that is to take over a role, also against the surviving site. */
+    List<Finding> ofReplacement(
+            String deployment,
+            JsonNode zone,
+            Role role,
+            InspectionResult cluster,
+            TenantPolicy terms) {
+        List<Finding> findings =
+                new ArrayList<>(
+                        Preflight.evaluate(cluster, null, storageModel(zone), clock.instant()));
+        // The agents get their credential only after the replacement.
+        findings.removeIf(finding -> finding.check() == Preflight.Check.AGENTS);
+        if (storageModel(zone).equals(LINSTOR) && cluster instanceof Reachable candidate) {
+            // The survivor's own kubeconfig is refused later, with a better message.
+            Linstor other =
+                    inspect(deployment, zone, role.other(), terms) instanceof Reachable survivor
+                                    && !survivor.uid().equals(candidate.uid())
+                            ? survivor.linstor()
+                            : Linstor.UNKNOWN;
+            // The checks of the quorum cluster only warn, so they cannot refuse a replacement.
+            findings.addAll(
+                    LinstorChecks.evaluate(candidate.linstor(), other, OnQuorum.NOTHING, false));
+        }
+        return findings;
+    }
+
+    private InspectionResult inspect(
+            String deployment, JsonNode zone, Role role, TenantPolicy terms) {
+        String site = zone.path("spec").path(role.value()).path("name").asText();
+        return kubeconfig(deployment, role)
+                .map(text -> of(site, text, terms))
+                .orElse(new Rejected("the Secret " + role.kubeconfigSecret() + " is missing"));
     }
 
     private void addLinstorChecks(

@@ -91,15 +91,7 @@ public record SiteReplacements(Quorum quorum, ClusterChecks checks, Deployments 
         String site = zone.path("spec").path(role.value()).path("name").asText();
         InspectionResult cluster = checks.of(site, request.kubeconfig(), terms);
         List<Finding> findings =
-                Preflight.evaluate(
-                                cluster,
-                                null,
-                                zone.at("/spec/storageModel").asText("linstor"),
-                                checks.clock().instant())
-                        .stream()
-                        // The agents get their credential only after the replacement.
-                        .filter(finding -> finding.check() != Preflight.Check.AGENTS)
-                        .toList();
+                checks.ofReplacement(request.deployment(), zone, role, cluster, terms);
         if (!(cluster instanceof Reachable candidate) || !Preflight.passed(findings)) {
             return new Decision.Unsuitable(
                     "the new cluster failed preflight checks: " + Preflight.summary(findings));

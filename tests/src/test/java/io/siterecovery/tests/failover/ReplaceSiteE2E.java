@@ -46,6 +46,7 @@ class ReplaceSiteE2E {
         String instances = instances(in.dr);
         assertThat(instances).contains("db Running", "web Running");
 
+        aNodeNameOfTheSurvivorIsRefused(replace);
         run(replace);
         pgctl = new PgctlPrompt(in.world);
         status = awaitStatus("linstor resource create");
@@ -107,6 +108,15 @@ class ReplaceSiteE2E {
                                                 "protectiongroups.*|virtualmachines\\..*|persistentvolume.*"));
         assertThat(in.world.drbd().doubleUses()).isEmpty();
         assertThat(in.world.drbd().writes().lost()).isEmpty();
+    }
+
+    private void aNodeNameOfTheSurvivorIsRefused(String replace) {
+        String node =
+                "{apiVersion: v1, kind: Node, metadata: {name: twin, labels: {linbit.com/hostname: twin}}, spec: {unschedulable: true}}";
+        List<Kubectl> sites = List.of(in.primary, in.dr);
+        sites.forEach(site -> site.apply("---\n" + node));
+        assertThat(pgctl.type(replace).text()).contains("both sites have nodes named twin");
+        sites.forEach(site -> site.ok("delete", "node", "twin"));
     }
 
     /**
