@@ -120,7 +120,7 @@ public final class LabCommand {
             mixinStandardHelpOptions = true,
             sortOptions = false,
             description = {
-                "Protect a writing VM with the DRBD Operator, fail it over and back, and unprotect it, while nodes lose power and the operator is killed.",
+                "Protect a writing VM with the DRBD Operator, fail it over and back, and unprotect it, while nodes and a site lose power and the operator is killed.",
                 "Exits with code 0 only if no acknowledged block is missing."
             })
     int operator(@Mixin Common common) {

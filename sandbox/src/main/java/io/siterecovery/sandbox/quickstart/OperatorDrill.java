@@ -15,17 +15,25 @@ import java.util.function.Supplier;
 
 /**
  * Takes a writing VM through its whole life with the DRBD Operator: protection, failover, failback
- * and removal of the protection. On the way, nodes lose power and the operator is killed.
+ * and removal of the protection. On the way, nodes and a site lose power and the operator is
+ * killed.
  */
-record OperatorDrill(World world, StateFolder state, CleanupStack cleanup, ProgressPrinter progress) {
+record OperatorDrill(
+        World world, StateFolder state, CleanupStack cleanup, ProgressPrinter progress) {
 
-    static final TenantLayout TENANTS = TenantLayout.ofDrbdOperator("deployment", "production", "database");
+    static final TenantLayout TENANTS =
+            TenantLayout.ofDrbdOperator("deployment", "production", "database");
 
     private static final String NAMESPACE = "dr-deployment";
     private static final String VM = "database";
     private static final String REQUEST = "protect-" + VM;
     private static final Group GROUP =
-            new Group(ResourceKind.PROTECTION_GROUP, TENANTS.deployments().getFirst(), "production", "ledger", List.of(VM));
+            new Group(
+                    ResourceKind.PROTECTION_GROUP,
+                    TENANTS.deployments().getFirst(),
+                    "production",
+                    "ledger",
+                    List.of(VM));
 
     private static final Duration STEP_LIMIT = Duration.ofMinutes(5);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
@@ -49,13 +57,43 @@ record OperatorDrill(World world, StateFolder state, CleanupStack cleanup, Progr
         writesAt(Role.DR, "after its node lost power");
 
         move("failback", Role.PRIMARY);
+
+        losePrimarySite();
+        move("second-failback", Role.PRIMARY);
         unprotect();
+    }
+
+    private void losePrimarySite() {
+        awaitReplication();
+        world.hardware().powerOff(Role.PRIMARY);
+        progress.log("%s lost power", Role.PRIMARY.cluster());
+        Move move = new Move(ResourceKind.FAILOVER, "emergency", GROUP, Role.DR.cluster());
+        apply(
+                Role.DR,
+                "emergency.yaml",
+                move.manifest().replace("planned", "emergency\n  force: true"));
+        Supplier<JsonNode> failover =
+                () -> find(Role.DR, move.kind(), GROUP.namespace(), move.name());
+        await("the emergency failover", failover, f -> !field(f, "/status/state").isEmpty());
+        if (!is(failover.get(), "/status/state", "Completed")) {
+            throw new QuickstartFailure(
+                    "the emergency failover failed: " + field(failover.get(), "/status/message"));
+        }
+        writesAt(Role.DR, "after the emergency failover");
+        world.hardware().powerOn(Role.PRIMARY);
+        progress.log("%s has power again", Role.PRIMARY.cluster());
     }
 
     private void protect() {
         apply(Role.QUORUM, "policy.yaml", ProtectionManifests.policy(NAMESPACE));
-        apply(Role.QUORUM, "request.yaml", ProtectionManifests.request(NAMESPACE, VM, GROUP.namespace()));
-        await("the cutover", this::request, r -> !field(r, "/status/step").isEmpty() || is(r, "/status/phase", "Protected"));
+        apply(
+                Role.QUORUM,
+                "request.yaml",
+                ProtectionManifests.request(NAMESPACE, VM, GROUP.namespace()));
+        await(
+                "the cutover",
+                this::request,
+                r -> !field(r, "/status/step").isEmpty() || is(r, "/status/phase", "Protected"));
         killOperator();
         startOperator();
         await("the protection", this::request, r -> is(r, "/status/phase", "Protected"));
@@ -64,12 +102,25 @@ record OperatorDrill(World world, StateFolder state, CleanupStack cleanup, Progr
 
     private void unprotect() {
         String resource = field(volume(Role.PRIMARY), "/status/drbdResource");
-        kubectl(Role.PRIMARY, "delete", "pg", GROUP.name(), "-n", GROUP.namespace(), "--wait=false");
+        kubectl(
+                Role.PRIMARY,
+                "delete",
+                "pg",
+                GROUP.name(),
+                "-n",
+                GROUP.namespace(),
+                "--wait=false");
         await("the removal of the group", this::group, JsonNode::isMissingNode);
         kubectl(Role.QUORUM, "delete", "protect", REQUEST, "-n", NAMESPACE, "--wait=false");
         await("the removal of the protection", this::request, JsonNode::isMissingNode);
         for (Role site : List.of(Role.PRIMARY, Role.DR)) {
-            await("the removal of DRBD", () -> site.nodes().stream().filter(node -> hosts().hasDisk(node, resource)).toList(), List::isEmpty);
+            await(
+                    "the removal of DRBD",
+                    () ->
+                            site.nodes().stream()
+                                    .filter(node -> hosts().hasDisk(node, resource))
+                                    .toList(),
+                    List::isEmpty);
         }
         writesAt(Role.PRIMARY, "unprotected");
     }
@@ -91,13 +142,22 @@ record OperatorDrill(World world, StateFolder state, CleanupStack cleanup, Progr
     private void awaitReplication() {
         for (Role site : List.of(Role.PRIMARY, Role.DR)) {
             JsonNode volume = volume(site);
-            List<String> ask = List.of("drbdsetup", "events2", "--now", field(volume, "/status/drbdResource"));
+            List<String> ask =
+                    List.of("drbdsetup", "events2", "--now", field(volume, "/status/drbdResource"));
             await(
                     "the replication",
-                    () -> String.join(" ", hosts().run(field(volume, "/status/nodeName"), ask).stdout()),
+                    () ->
+                            String.join(
+                                    " ",
+                                    hosts().run(field(volume, "/status/nodeName"), ask).stdout()),
                     events -> events.contains("replication:Established peer-disk:UpToDate"));
         }
-        await("a healthy group", this::group, g -> is(g, "/status/state", "Active") && is(g, "/status/replicationHealth", "Healthy"));
+        await(
+                "a healthy group",
+                this::group,
+                g ->
+                        is(g, "/status/state", "Active")
+                                && is(g, "/status/replicationHealth", "Healthy"));
     }
 
     /** Waits until the VM has checked its disk and written to it. */
@@ -113,7 +173,9 @@ record OperatorDrill(World world, StateFolder state, CleanupStack cleanup, Progr
         if (!lost.isEmpty()) {
             throw new QuickstartFailure("%s: %s".formatted(when, String.join("; ", lost)));
         }
-        progress.log("the VM writes at %s, %s: %d blocks, none missing", site.cluster(), when, written.get());
+        progress.log(
+                "the VM writes at %s, %s: %d blocks, none missing",
+                site.cluster(), when, written.get());
     }
 
     private void reboot(String node) {
@@ -138,7 +200,12 @@ record OperatorDrill(World world, StateFolder state, CleanupStack cleanup, Progr
             if (System.nanoTime() - end > 0) {
                 throw new QuickstartFailure(
                         "timed out after %d s waiting for %s; last seen: %s"
-                                .formatted(STEP_LIMIT.toSeconds(), what, seen instanceof JsonNode object ? object.path("status") : seen));
+                                .formatted(
+                                        STEP_LIMIT.toSeconds(),
+                                        what,
+                                        seen instanceof JsonNode object
+                                                ? object.path("status")
+                                                : seen));
             }
             try {
                 Thread.sleep(LOOK_AGAIN);
@@ -168,8 +235,15 @@ record OperatorDrill(World world, StateFolder state, CleanupStack cleanup, Progr
 
     /** The VM has one disk, so a site has one DRBDVolume. */
     private JsonNode volume(Role site) {
-        String name = new Kubectl(world.api(site).kubeconfig())
-                .run("get", "drbdvolumes", "-n", GROUP.namespace(), "-o", "jsonpath={.items[0].metadata.name}");
+        String name =
+                new Kubectl(world.api(site).kubeconfig())
+                        .run(
+                                "get",
+                                "drbdvolumes",
+                                "-n",
+                                GROUP.namespace(),
+                                "-o",
+                                "jsonpath={.items[0].metadata.name}");
         return find(site, ResourceKind.DRBD_VOLUME, GROUP.namespace(), name);
     }
 
