@@ -102,8 +102,8 @@ final class NodeReader implements NodeFacts {
         if (result.exitCode() == 0) {
             return result.output().lines().findFirst();
         }
-        // drbdmeta exits with 255 if it has read the device and found no valid metadata.
-        if (result.exitCode() == 255) {
+        // drbdmeta has read the device and found no valid metadata: 1 in 9.22, 255 in 9.34.
+        if (result.exitCode() == 1 || result.exitCode() == 255) {
             return Optional.empty();
         }
         throw Shell.failure(purpose, command, result);

@@ -59,6 +59,18 @@ class NodeReaderIT {
     }
 
     @Test
+    void a_blank_device_differs_from_an_unreadable_one_with_old_and_new_tools() {
+        assertThat(exitingWith(1).stamp("device")).isEmpty();
+        assertThat(exitingWith(255).stamp("device")).isEmpty();
+        assertThatThrownBy(() -> exitingWith(20).stamp("device"))
+                .hasMessageStartingWith("cannot read DRBD's metadata");
+    }
+
+    private NodeReader exitingWith(int code) {
+        return reader(new Shell(_ -> new NodeCommands.Result(code, "", "")), "Block");
+    }
+
+    @Test
     void a_failure_names_the_program_and_its_errors_but_no_argument() {
         var step =
                 new NodeStep.Run(
@@ -80,6 +92,10 @@ class NodeReaderIT {
     }
 
     private NodeReader reader(String mode) {
+        return reader(shell, mode);
+    }
+
+    private NodeReader reader(Shell shell, String mode) {
         Volume volume = TestVolumes.of(TestVolumes.source(mode, false));
         return new NodeReader(
                 shell, kubelet.toString(), volume, TestVolumes.placement(volume), Optional.empty());
