@@ -68,6 +68,9 @@ public final class NodePolicy {
         if (!volume.isDeleting() && isHeld && volume.spec().isCutOver()) {
             return replica.filter(Replica::isAttached).map(this::keepUp).orElseGet(this::bringUp);
         }
+        if (isHeld && replica.filter(this::wouldReturnStaleData).isPresent()) {
+            return waiting("the backing PVC lacks data; DRBD stays up until the disk is UpToDate");
+        }
         if (replica.isPresent()) {
             return replica.get().isInUse()
                     ? new Report(status.waiting(replica, inUse(isHeld)))
@@ -85,6 +88,14 @@ public final class NodePolicy {
         return release(placement.backingVolume())
                 .or(this::prepare)
                 .orElseGet(() -> new Report(status.prepared()));
+    }
+
+    /** Once DRBD is down, the VM starts on the backing PVC. The control plane's view may lag. */
+    private boolean wouldReturnStaleData(Replica up) {
+        return !volume.isDeleting()
+                && volume.spec().role().equals("Primary")
+                && volume.spec().sourcePVC() == null
+                && !up.has(DiskState.UP_TO_DATE);
     }
 
     private String inUse(boolean isHeld) {

@@ -204,6 +204,16 @@ class NodePolicyTest {
     }
 
     @Test
+    void a_disk_is_given_back_only_with_all_its_data() {
+        Run run = replicating();
+        run.node.disk = "Inconsistent";
+        assertThat(run.apply(adopted(BLOCK, false, PEER)).message()).contains("lacks data");
+        assertThat(run.node.log).isEmpty();
+        run.node.disk = "UpToDate";
+        assertThat(run.settle().phase()).isEqualTo("Prepared");
+    }
+
+    @Test
     void an_unused_replica_lets_go_of_the_disks_of_an_evicted_holder() {
         Run run = replicating();
         run.placement = run.placement.with("holder-1", "the holder pod is gone");

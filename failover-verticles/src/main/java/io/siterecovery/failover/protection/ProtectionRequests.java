@@ -275,6 +275,10 @@ public final class ProtectionRequests implements Capability {
                 volumes.cutover(request, observed.volumes(), open);
                 yield requeue(request);
             }
+            case ProtectionStep.CloseStandby() -> {
+                volumes.closeStandby(request, observed.volumes());
+                yield requeue(request);
+            }
             case ProtectionStep.AdoptFrontends() -> {
                 volumes.adopt(request, observed.volumes());
                 yield requeue(request);

@@ -123,6 +123,16 @@ final class VolumeWrites {
                 (_, replica) -> VolumeSpecs.cutOver(replica.spec().orElseThrow(), open));
     }
 
+    void closeStandby(Request request, List<Volume> volumes) {
+        for (Volume volume : volumes) {
+            change(
+                    request,
+                    volume,
+                    volume.there(),
+                    (_, replica) -> VolumeSpecs.cutOver(replica.spec().orElseThrow(), false));
+        }
+    }
+
     void adopt(Request request, List<Volume> volumes) {
         change(request, volumes, VolumeSpecs::adopted);
     }

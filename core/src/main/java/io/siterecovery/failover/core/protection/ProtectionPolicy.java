@@ -74,8 +74,11 @@ public final class ProtectionPolicy {
                     ? new RemoveFinalizer()
                     : Unprotection.next(status, observed);
         }
+        if (BYPASSED.equals(status.step())) {
+            return Replication.bypassed(status, observed);
+        }
         if (status.step() != null) {
-            return UNDONE.equals(status.step()) || BYPASSED.equals(status.step())
+            return UNDONE.equals(status.step())
                     ? idle(status, observed)
                     : Activation.next(status, observed);
         }

@@ -24,6 +24,9 @@ public sealed interface ProtectionStep {
     /** Gives each replica the other's endpoint and their shared secret, so that they connect. */
     record PairReplicas() implements ProtectionStep {}
 
+    /** Has DRBD taken down on the other cluster, so that no VM can start on its replicas. */
+    record CloseStandby() implements ProtectionStep {}
+
     record StopVm() implements ProtectionStep {}
 
     /** Starts the VM with the disks that it has, if it ran before. */

@@ -8,6 +8,7 @@ import io.siterecovery.failover.core.protection.ProtectionObservation.Machine;
 import io.siterecovery.failover.core.protection.ProtectionObservation.Replica;
 import io.siterecovery.failover.core.protection.ProtectionObservation.Use;
 import io.siterecovery.failover.core.protection.ProtectionStep.AdoptFrontends;
+import io.siterecovery.failover.core.protection.ProtectionStep.CloseStandby;
 import io.siterecovery.failover.core.protection.ProtectionStep.Enter;
 import io.siterecovery.failover.core.protection.ProtectionStep.PairReplicas;
 import io.siterecovery.model.ProtectionRequestStatus;
@@ -43,6 +44,15 @@ final class Replication {
             return Optional.of(report(status, Reports.changedBack(status, observed), observed));
         }
         return observed.needsPairing() ? Optional.of(new PairReplicas()) : Optional.empty();
+    }
+
+    /** Safety: DRBD still calls the other replica UpToDate, so a failover would accept it. */
+    static ProtectionStep bypassed(ProtectionRequestStatus status, ProtectionObservation observed) {
+        boolean isStandby = observed.vm() instanceof Machine.Seen vm && vm.elsewhere().isEmpty();
+        boolean isUp =
+                observed.volumes().stream()
+                        .anyMatch(v -> v.there().reachable() && v.there().isCutOver());
+        return isStandby && isUp ? new CloseStandby() : report(status, Reports.BYPASSED, observed);
     }
 
     static ProtectionStep protectedNow(

@@ -18,7 +18,7 @@ final class Reports {
 
     static final String BYPASSED =
             "the VM was started on its original PVC, underneath DRBD, so the other cluster's"
-                    + " replica is no longer valid. The VM has all its data. Do not fail it over; delete"
+                    + " replica is no longer valid. The VM has all its data, but cannot fail over; delete"
                     + " and recreate this ProtectionRequest";
 
     static String volumes(ProtectionRequestStatus status) {

@@ -8,6 +8,7 @@ import static io.siterecovery.failover.core.protection.ProtectionPolicy.report;
 import io.siterecovery.failover.core.protection.ProtectionObservation.Machine;
 import io.siterecovery.failover.core.protection.ProtectionObservation.Replica;
 import io.siterecovery.failover.core.protection.ProtectionObservation.Use;
+import io.siterecovery.failover.core.protection.ProtectionObservation.Volume;
 import io.siterecovery.failover.core.protection.ProtectionStep.AdoptFrontends;
 import io.siterecovery.failover.core.protection.ProtectionStep.DeleteVolumes;
 import io.siterecovery.failover.core.protection.ProtectionStep.Disks;
@@ -21,6 +22,7 @@ import io.siterecovery.failover.core.protection.ProtectionStep.Wait;
 import io.siterecovery.model.ProtectionRequestStatus;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Decides how a VM returns to unreplicated disks after its ProtectionRequest is deleted.
@@ -124,12 +126,21 @@ final class Unprotection {
 
     /**
      * The VM is stopped only while the operator reports its disks as Ready, which shows that the
-     * operator works.
+     * operator works. Safety: a VM also runs on a disk that is behind, by reading from the peer.
      */
     private static ProtectionStep begin(
             ProtectionRequestStatus status, ProtectionObservation observed) {
         if (observed.restartWaits().isPresent()) {
             return report(status, observed.restartWaits().get(), observed);
+        }
+        Optional<Replica> behind =
+                observed.volumes().stream().map(Volume::here).filter(Replica::isBehind).findFirst();
+        if (behind.isPresent()) {
+            return report(
+                    status,
+                    "a disk on %s is %s, so its PVC lacks data; waiting for DRBD to resync it"
+                            .formatted(behind.get().cluster(), behind.get().status().diskState()),
+                    observed);
         }
         return observed.allHere(Replica::isOpen)
                 ? enter(
@@ -154,7 +165,7 @@ final class Unprotection {
         if (!vm.halted()) {
             return new StopVm();
         }
-        if (!vm.stopped() || !observed.allHere(Replica::isOpen)) {
+        if (!vm.stopped() || !observed.allHere(r -> r.isOpen() && !r.isBehind())) {
             return new Wait(observed.now().plus(RECHECK));
         }
         return enter(

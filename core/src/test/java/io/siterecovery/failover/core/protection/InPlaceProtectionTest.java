@@ -107,6 +107,27 @@ class InPlaceProtectionTest {
     }
 
     @Test
+    void a_vm_does_not_return_to_a_pvc_that_is_still_being_resynced() {
+        world.settle();
+        world.diskHere = "Inconsistent";
+        world.operatorActs();
+        world.deleting = true;
+        world.pass(A_WHILE);
+        assertThat(world.status.message()).startsWith("a disk on cluster1 is Inconsistent");
+        assertThat(world.stops).isOne();
+
+        world.diskHere = "UpToDate";
+        world.until("StoppingVM");
+        world.diskHere = "Inconsistent";
+        world.pass(A_WHILE);
+        assertThat(world.open).isTrue();
+
+        world.diskHere = "UpToDate";
+        world.pass(A_WHILE);
+        assertThat(world.gone).isTrue();
+    }
+
+    @Test
     void a_reverted_spec_is_harmless_until_the_vm_restarts() {
         world.settle();
         world.use = Use.OWN;
@@ -123,7 +144,9 @@ class InPlaceProtectionTest {
         restartOn(Use.OWN);
         restartOn(Use.FRONTEND);
         assertThat(world.status.phase()).isEqualTo("Failed");
-        assertThat(world.status.message()).contains("no longer valid", "Do not fail it over");
+        assertThat(world.status.message()).contains("no longer valid", "cannot fail over");
+        assertThat(world.toldThere.phase()).isEqualTo("Prepared");
+        assertThat(world.guest).isTrue();
         world.deleting = true;
         world.pass(A_WHILE);
         assertThat(world.gone).isTrue();

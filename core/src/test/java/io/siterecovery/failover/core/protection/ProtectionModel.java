@@ -61,6 +61,8 @@ final class ProtectionModel {
 
     @Nullable String faultThere;
 
+    String diskHere = "UpToDate";
+
     /** Whether the operator has been given the Secret, without which it does not try to connect. */
     boolean hasSecret = true;
 
@@ -152,6 +154,12 @@ final class ProtectionModel {
             }
             case ProtectionStep.SetCutover(boolean on) ->
                     write(sameSpec, (_, r) -> VolumeSpecs.cutOver(r.spec().orElseThrow(), on));
+            case ProtectionStep.CloseStandby() -> {
+                if (sameSpec && specThere != null) {
+                    specThere = VolumeSpecs.cutOver(specThere, false);
+                    specGeneration++;
+                }
+            }
             case ProtectionStep.AdoptFrontends() -> write(sameSpec, VolumeSpecs::adopted);
             case ProtectionStep.PairReplicas() -> write(sameSpec, VolumeSpecs::paired);
             case ProtectionStep.StopVm() -> {
@@ -276,7 +284,7 @@ final class ProtectionModel {
         if (linked && faultThere == null && roundsToSync > 0) {
             roundsToSync--;
         }
-        told = tell(open ? "Ready" : "Prepared", CLAIM, "UpToDate", linked, "10.0.1.1:7001");
+        told = tell(open ? "Ready" : "Prepared", CLAIM, diskHere, linked, "10.0.1.1:7001");
         String phase = !there.isCutOver() ? "Prepared" : roundsToSync > 0 ? "Syncing" : "Ready";
         toldThere =
                 tell(
