@@ -76,8 +76,10 @@ final class Unprotection {
      */
     private static boolean isChangedBack(
             ProtectionRequestStatus status, Machine.Seen vm, ProtectionObservation observed) {
+        // Without DRBD's metadata, switching to the backing PVCs is the only way to start the VM.
+        boolean isRescued = vm.use() == Use.BACKING && !observed.allHere(r -> !r.is("Failed"));
         boolean hasAllData =
-                observed.isInPlace() && vm.use() == Use.OWN && observed.group().isEmpty();
+                (isRescued || (observed.isInPlace() && vm.use() == Use.OWN)) && observed.group().isEmpty();
         boolean isReturned = RETURNING.equals(status.step()) || REMOVING.equals(status.step());
         return observed.isSwitched() && vm.use() != Use.FRONTEND && !isReturned && !hasAllData;
     }

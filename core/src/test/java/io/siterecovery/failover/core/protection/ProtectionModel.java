@@ -61,6 +61,7 @@ final class ProtectionModel {
 
     @Nullable String faultThere;
 
+    boolean failsHere;
     String diskHere = "UpToDate";
 
     /** Whether the operator has been given the Secret, without which it does not try to connect. */
@@ -267,7 +268,7 @@ final class ProtectionModel {
         boolean isComplete = connected || !copies;
         open = inUse || (here.isCutOver() && isComplete);
         String phase = open ? "Ready" : isComplete ? "Synced" : "Syncing";
-        told = tell(phase, CLAIM + "-backing", "UpToDate", connected, null);
+        told = tell(failsHere ? "Failed" : phase, CLAIM + "-backing", "UpToDate", connected, null);
         toldThere = told;
     }
 

@@ -178,6 +178,20 @@ class ProtectionPolicyTest {
      * requests.
      */
     @Test
+    void a_vm_that_was_switched_to_the_backing_pvc_of_a_failed_disk_can_be_unprotected() {
+        ProtectionModel rescued = new ProtectionModel(false);
+        rescued.settle();
+        rescued.use = Use.BACKING;
+        rescued.guest = false;
+        rescued.deleting = true;
+        rescued.pass(Duration.ofSeconds(30));
+        assertThat(rescued.gone).isFalse();
+        rescued.failsHere = true;
+        rescued.pass(Duration.ofSeconds(30));
+        assertThat(rescued.gone).isTrue();
+    }
+
+    @Test
     void no_interruption_loses_a_write() {
         for (int seed = 0; seed < 1000; seed++) {
             Random random = new Random(seed);
