@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodStatusBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretKeySelector;
 import io.fabric8.kubernetes.api.model.Volume;
@@ -274,6 +275,11 @@ final class ChartPods implements AutoCloseable {
         List<String> arguments = new ArrayList<>();
         arguments.add("--user=" + all.getRunAsUser() + ":" + all.getRunAsGroup());
         arguments.add("--read-only=" + own.getReadOnlyRootFilesystem());
+        if (Boolean.TRUE.equals(own.getPrivileged())) {
+            // The nodes are simulated, so no pod gets this machine's devices.
+            arguments.add("--cap-drop=ALL");
+            return arguments;
+        }
         own.getCapabilities().getDrop().forEach(one -> arguments.add("--cap-drop=" + one));
         if (!own.getAllowPrivilegeEscalation()) {
             arguments.add("--security-opt=no-new-privileges");
@@ -315,7 +321,9 @@ final class ChartPods implements AutoCloseable {
         }
         SecretKeySelector key = variable.getValueFrom().getSecretKeyRef();
         if (key == null) {
-            return pod.getSpec().getNodeName();
+            return variable.getValueFrom().getFieldRef().getFieldPath().equals("status.hostIP")
+                    ? "127.0.0.1"
+                    : pod.getSpec().getNodeName();
         }
         return new String(
                 Base64.getDecoder().decode(secret(pod, key.getName()).getData().get(key.getKey())),
@@ -342,8 +350,11 @@ final class ChartPods implements AutoCloseable {
     }
 
     private static void awaitReady(Running one) {
-        HTTPGetAction probe =
-                one.pod.getSpec().getContainers().getFirst().getReadinessProbe().getHttpGet();
+        Probe readiness = one.pod.getSpec().getContainers().getFirst().getReadinessProbe();
+        if (readiness == null) {
+            return;
+        }
+        HTTPGetAction probe = readiness.getHttpGet();
         String address = one.pod.getStatus().getPodIP() + ":8080" + probe.getPath();
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + address)).build();
         await().atMost(TIMEOUT)

@@ -79,7 +79,8 @@ final class Unprotection {
         // Without DRBD's metadata, switching to the backing PVCs is the only way to start the VM.
         boolean isRescued = vm.use() == Use.BACKING && !observed.allHere(r -> !r.is("Failed"));
         boolean hasAllData =
-                (isRescued || (observed.isInPlace() && vm.use() == Use.OWN)) && observed.group().isEmpty();
+                (isRescued || (observed.isInPlace() && vm.use() == Use.OWN))
+                        && observed.group().isEmpty();
         boolean isReturned = RETURNING.equals(status.step()) || REMOVING.equals(status.step());
         return observed.isSwitched() && vm.use() != Use.FRONTEND && !isReturned && !hasAllData;
     }
