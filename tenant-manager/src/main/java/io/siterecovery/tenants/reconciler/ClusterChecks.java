@@ -14,12 +14,14 @@ import io.siterecovery.tenants.adapter.LinstorInspection;
 import io.siterecovery.tenants.adapter.Quorum;
 import io.siterecovery.tenants.core.AgentActionCheck;
 import io.siterecovery.tenants.core.InspectionResult;
+import io.siterecovery.tenants.core.InspectionResult.Agent;
 import io.siterecovery.tenants.core.InspectionResult.Linstor;
 import io.siterecovery.tenants.core.InspectionResult.Reachable;
 import io.siterecovery.tenants.core.InspectionResult.Rejected;
 import io.siterecovery.tenants.core.LinstorChecks;
 import io.siterecovery.tenants.core.LinstorChecks.OnQuorum;
 import io.siterecovery.tenants.core.Manifests;
+import io.siterecovery.tenants.core.NodeNameCheck;
 import io.siterecovery.tenants.core.Preflight;
 import io.siterecovery.tenants.core.Preflight.Finding;
 import io.siterecovery.tenants.core.Role;
@@ -66,7 +68,7 @@ public record ClusterChecks(
     public Map<Role, List<Finding>> preflight(
             String deployment, JsonNode zone, TenantPolicy terms) {
         Map<Role, List<Finding>> findings = new EnumMap<>(Role.class);
-        Map<Role, Linstor> linstor = new EnumMap<>(Role.class);
+        Map<Role, Reachable> reachable = new EnumMap<>(Role.class);
         for (Role role : Role.values()) {
             JsonNode site = zone.path("spec").path(role.value());
             InspectionResult cluster = inspect(deployment, zone, role, terms);
@@ -77,7 +79,7 @@ public record ClusterChecks(
                     .map(life -> life.finding(role, clock.instant()))
                     .ifPresent(found::add);
             if (cluster instanceof Reachable answered) {
-                linstor.put(role, answered.linstor());
+                reachable.put(role, answered);
                 found.add(fence(deployment, zone, role, terms));
                 StartupTaintCheck.of(answered.agents()).ifPresent(found::add);
                 if (zone.at("/spec/drbdActions").asText().equals(ProtectionZoneSpec.AGENT)) {
@@ -87,7 +89,13 @@ public record ClusterChecks(
             findings.put(role, found);
         }
         if (storageModel(zone).equals(LINSTOR)) {
+            Map<Role, Linstor> linstor = new EnumMap<>(Role.class);
+            reachable.forEach((role, cluster) -> linstor.put(role, cluster.linstor()));
             addLinstorChecks(findings, linstor, zone);
+        } else if (reachable.size() == 2) {
+            List<List<Agent>> sites = reachable.values().stream().map(Reachable::agents).toList();
+            NodeNameCheck.of(sites.getFirst(), sites.getLast())
+                    .ifPresent(shared -> findings.values().forEach(found -> found.add(shared)));
         }
         return findings;
     }

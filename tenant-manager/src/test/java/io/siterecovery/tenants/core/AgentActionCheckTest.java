@@ -41,6 +41,13 @@ class AgentActionCheckTest {
                         "STARTUP_TAINT=on");
     }
 
+    @Test
+    void a_node_name_at_both_sites_is_named() {
+        assertThat(NodeNameCheck.of(List.of(ABLE), List.of(agent("n2", null)))).isEmpty();
+        assertThat(NodeNameCheck.of(List.of(ABLE, agent("n2", null)), List.of(ABLE)).orElseThrow().message())
+                .startsWith("both sites have nodes named n1. ");
+    }
+
     private static Agent agent(String node, @Nullable ActionSupport support) {
         return new Agent(node, Instant.EPOCH, "9.3.3", Optional.ofNullable(support), true);
     }
