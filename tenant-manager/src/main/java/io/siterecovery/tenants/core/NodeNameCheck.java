@@ -14,7 +14,8 @@ public final class NodeNameCheck {
 
     public static Optional<Finding> of(List<Agent> site, List<Agent> other) {
         Set<String> taken = other.stream().map(Agent::node).collect(Collectors.toSet());
-        List<String> shared = site.stream().map(Agent::node).filter(taken::contains).sorted().toList();
+        List<String> shared =
+                site.stream().map(Agent::node).filter(taken::contains).sorted().toList();
         return shared.isEmpty()
                 ? Optional.empty()
                 : Optional.of(

@@ -44,7 +44,10 @@ class AgentActionCheckTest {
     @Test
     void a_node_name_at_both_sites_is_named() {
         assertThat(NodeNameCheck.of(List.of(ABLE), List.of(agent("n2", null)))).isEmpty();
-        assertThat(NodeNameCheck.of(List.of(ABLE, agent("n2", null)), List.of(ABLE)).orElseThrow().message())
+        assertThat(
+                        NodeNameCheck.of(List.of(ABLE, agent("n2", null)), List.of(ABLE))
+                                .orElseThrow()
+                                .message())
                 .startsWith("both sites have nodes named n1. ");
     }
 
