@@ -25,6 +25,15 @@ spec:
     - name: Groups
       type: integer
       jsonPath: .status.groupCount
+    - name: RTO
+      type: integer
+      jsonPath: .spec.rtoSeconds
+    - name: P95
+      type: integer
+      jsonPath: .status.forecast.p95Seconds
+    - name: Tested
+      type: date
+      jsonPath: .status.lastTestedAt
     - name: Age
       type: date
       jsonPath: .metadata.creationTimestamp
@@ -1077,7 +1086,7 @@ spec:
                 type: integer
                 format: int32
               conditions:
-                description: Conditions of the plan. Ready is False if the plan is invalid.
+                description: Conditions of the plan. Ready is False if the plan is invalid. MeetsObjective compares the forecast with spec.rtoSeconds.
                 type: array
                 items:
                   type: object
@@ -1119,4 +1128,81 @@ spec:
                 x-kubernetes-list-type: map
                 x-kubernetes-list-map-keys:
                 - type
+              forecast:
+                description: "Expected duration of an emergency run, without the time to detect the outage and start the run. Unset until every step has been measured."
+                type: object
+                properties:
+                  p50Seconds:
+                    description: "Median duration, in seconds."
+                    type: integer
+                    format: int64
+                  p95Seconds:
+                    description: "95th percentile of the duration, in seconds."
+                    type: integer
+                    format: int64
+                  samples:
+                    description: Number of measurements of the step that has the fewest.
+                    type: integer
+                    format: int32
+                  basis:
+                    description: Least realistic type of run whose measurements were used. Only emergencies include the delays of a site loss.
+                    type: string
+                    enum:
+                    - emergency
+                    - planned
+                    - test
+                  criticalPath:
+                    description: "The steps, and the slowest group of each stage, in start order."
+                    type: array
+                    items:
+                      type: string
+                      maxLength: 256
+                    maxItems: 320
+                required:
+                - p50Seconds
+                - p95Seconds
+                - samples
+                - basis
+                - criticalPath
+              lastTestedAt:
+                description: Time when the latest successful test finished.
+                type: string
+                format: date-time
+              history:
+                description: "Durations from completed runs, kept here because runs can be deleted."
+                type: object
+                properties:
+                  until:
+                    description: Time when the latest run that is included finished.
+                    type: string
+                    format: date-time
+                  steps:
+                    description: Durations by step and type of run.
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        step:
+                          description: "Name of the step, or <namespace>/<name> of a group."
+                          type: string
+                          maxLength: 256
+                        type:
+                          description: Type of run.
+                          type: string
+                          maxLength: 16
+                        millis:
+                          description: "Durations in milliseconds, oldest first."
+                          type: array
+                          items:
+                            type: integer
+                            format: int64
+                          maxItems: 20
+                      required:
+                      - step
+                      - type
+                      - millis
+                    maxItems: 960
+                required:
+                - until
+                - steps
     storage: true

@@ -34,6 +34,9 @@ spec:
     - name: Result
       type: string
       jsonPath: .status.result
+    - name: RTO
+      type: integer
+      jsonPath: .status.rtoSeconds
     - name: Age
       type: date
       jsonPath: .metadata.creationTimestamp

@@ -861,6 +861,7 @@ components:
             planDigest: "sha256:9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08"
             requestedBy: "prod-operator"
             rtoSeconds: 184
+            reportDigest: "sha256:2c26b46b68ffc68ff99b453c1d30413413422d706483bfa0f98a5e886266e7ae"
     asReceived:
       name: "as received"
       summary: "A record that failed schema validation."
@@ -2081,6 +2082,9 @@ components:
         rtoSeconds:
           type: "integer"
           description: "Duration of the outage; absent unless the run completed"
+        reportDigest:
+          type: "string"
+          description: "SHA-256 digest of what pgctl plan report -o json prints for the run"
   securitySchemes:
     reader:
       type: "scramSha512"

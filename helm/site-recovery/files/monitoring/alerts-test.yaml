@@ -106,3 +106,17 @@ tests:
           - {labels: '{alertname="SiteRecoveryCredentialOld"}', value: 1}
           - {labels: '{alertname="SiteRecoveryCredentialRejected"}', value: 1}
           - {labels: '{alertname="SiteRecoveryEventsWait"}', value: 1}
+  - name: one plan has become too slow, another has few measurements, and a run waits
+    interval: 1m
+    input_series:
+      - {series: 'site_recovery_plans{tenant="prod",objective="OverObjective"}', values: '0x10 1x50'}
+      - {series: 'site_recovery_plans{tenant="staging",objective="TooFewSamples"}', values: '1x60'}
+      - {series: 'site_recovery_runs_waiting{tenant="prod"}', values: '0x15 1x45'}
+    promql_expr_test:
+      - expr: count by (alertname, tenant) (ALERTS{tenant!="",alertstate="firing"})
+        eval_time: 19m
+      - expr: count by (alertname, tenant) (ALERTS{tenant!="",alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="SiteRecoveryObjectiveAtRisk",tenant="prod"}', value: 1}
+          - {labels: '{alertname="SiteRecoveryRunWaiting",tenant="prod"}', value: 1}

@@ -71,6 +71,22 @@ groups:
           summary: "{{ $value }} protection groups in deployment {{ $labels.tenant }} are overdue for a successful test failover."
           description: "The Tested condition shows the last successful test and why none has succeeded since: kubectl describe protectiongroup"
           runbook: docs/runbook.md#no-recent-proof
+      - alert: SiteRecoveryObjectiveAtRisk
+        expr: max by (tenant) (site_recovery_plans{objective="OverObjective"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} recovery plans in deployment {{ $labels.tenant }} are forecast to miss their recovery time objective."
+          description: "The forecast lists the steps that determine the recovery time: kubectl describe recoveryplans -n dr-{{ $labels.tenant }}"
+          runbook: docs/recovery-plans.md#forecast-the-recovery-time
+      - alert: SiteRecoveryRunWaiting
+        expr: max by (tenant) (site_recovery_runs_waiting) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} recovery runs in deployment {{ $labels.tenant }} are waiting for a decision."
+          description: "The service may be down until someone answers. To find the run: pgctl plan list --deployment {{ $labels.tenant }}"
+          runbook: docs/recovery-plans.md#answer-a-run-that-is-waiting
       - alert: SiteRecoveryCredentialRejected
         expr: max by (tenant, site) (site_recovery_credential_rejected) > 0
         for: 1m

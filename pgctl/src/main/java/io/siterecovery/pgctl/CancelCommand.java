@@ -1,6 +1,5 @@
 package io.siterecovery.pgctl;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
@@ -21,9 +20,6 @@ import picocli.CommandLine.Parameters;
         description =
                 "Cancel a failover and roll it back. Possible until ownership is transferred to the target.")
 final class CancelCommand implements Callable<Integer> {
-
-    /** The control plane may update the Failover concurrently, so conflicts are retried. */
-    private static final int ATTEMPTS = 10;
 
     @Parameters(
             index = "0",
@@ -46,7 +42,10 @@ final class CancelCommand implements Callable<Integer> {
                     Failure.Kind.REFUSED,
                     "failover " + failover + " has already finished: " + first(before.get()));
         }
-        requestCancellation(found);
+        Requests.set(
+                found.api(),
+                ApiServer.path(ResourceKind.FAILOVER, found.namespace(), failover),
+                "cancel");
         FailoverStatus end;
         try (StatusLine waitingLine = new StatusLine(terminal, "cancelling")) {
             end =
@@ -65,22 +64,6 @@ final class CancelCommand implements Callable<Integer> {
             terminal.failure("Too late to cancel: " + first(end));
         }
         return cancelled ? 0 : Pgctl.FAILED;
-    }
-
-    private void requestCancellation(FailoverSearch found) {
-        String path = ApiServer.path(ResourceKind.FAILOVER, found.namespace(), failover);
-        for (int attempt = 1; ; attempt++) {
-            ObjectNode latest = (ObjectNode) found.api().get(path);
-            latest.withObject("/spec").put("cancel", true);
-            try {
-                found.api().replace(path, latest);
-                return;
-            } catch (Failure e) {
-                if (e.kind() != Failure.Kind.CONFLICT || attempt == ATTEMPTS) {
-                    throw e;
-                }
-            }
-        }
     }
 
     private static String first(FailoverStatus status) {

@@ -24,6 +24,7 @@ final class ChangeFeed {
     private final String path;
     private final String selected;
     private final Terminal terminal;
+    private boolean existing;
 
     /**
      * @param namespace null for all namespaces
@@ -41,16 +42,22 @@ final class ChangeFeed {
         this.path = ApiServer.path(kind, namespace);
     }
 
+    /** Also reports the objects that exist when the feed starts. */
+    ChangeFeed withExisting() {
+        existing = true;
+        return this;
+    }
+
     void forEach(Consumer<JsonNode> changed) {
         String version = "";
         while (!terminal.isClosed()) {
             try {
                 if (version.isEmpty()) {
-                    version =
-                            api.get(path + "?limit=1")
-                                    .path("metadata")
-                                    .path("resourceVersion")
-                                    .asText();
+                    JsonNode list = api.get(existing ? path : path + "?limit=1");
+                    version = list.at("/metadata/resourceVersion").asText();
+                    if (existing) {
+                        list.path("items").forEach(changed);
+                    }
                 }
                 version = round(version, changed);
             } catch (Failure e) {

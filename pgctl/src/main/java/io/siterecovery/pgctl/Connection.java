@@ -173,7 +173,7 @@ final class Connection {
         boolean all = command.contains(" --all");
         return command
                 + option("-n", all ? namespace : null)
-                + option("--deployment", command.startsWith("pgctl fail") ? deployment : null)
+                + option("--deployment", command.matches("pgctl (fail|plan).*") ? deployment : null)
                 + option("--kubeconfig", options.kubeconfig)
                 + option("--context", options.context);
     }

@@ -113,7 +113,7 @@ final class DeploymentChoice {
                 .toList();
     }
 
-    private static Failure ambiguous(String what, List<String> deployments) {
+    static Failure ambiguous(String what, List<String> deployments) {
         return new Failure(
                 Failure.Kind.CONFLICT,
                 "%s is ambiguous: it exists in deployments %s. Select one with --deployment NAME"

@@ -1,8 +1,6 @@
 package io.siterecovery.pgctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.FailoverSpec;
 import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.model.ResourceJson;
@@ -209,36 +207,15 @@ record FailoverLocation(ApiServer api, String namespace, GroupName name, Optiona
     }
 
     String create(String failover, FailoverSpec spec, Settings settings) {
-        ObjectNode manifest = ResourceJson.mapper().createObjectNode();
-        manifest.put("apiVersion", ResourceKind.FAILOVER.apiVersion());
-        manifest.put("kind", ResourceKind.FAILOVER.kind());
-        ObjectNode metadata = manifest.putObject("metadata");
-        metadata.put("name", failover);
-        metadata.put("namespace", namespace);
-        ObjectNode annotations = metadata.putObject("annotations");
-        Settings.TIMEOUTS.forEach(
-                timeout -> {
-                    Integer seconds = settings.seconds(timeout.getKey());
-                    if (seconds != null) {
-                        annotations.put(ApiGroups.PREFIX + timeout.getKey(), seconds.toString());
-                    }
-                });
-        api.user().ifPresent(user -> annotations.put(ApiGroups.ORDERED_BY, user));
-        manifest.set("spec", ResourceJson.write(spec));
-        try {
-            api.create(ApiServer.path(ResourceKind.FAILOVER, namespace), manifest);
-        } catch (Failure e) {
-            if (e.kind() != Failure.Kind.UNREACHABLE) {
-                throw e;
-            }
-            try {
-                api.create(ApiServer.path(ResourceKind.FAILOVER, namespace), manifest);
-            } catch (Failure again) {
-                if (again.kind() != Failure.Kind.ALREADY_EXISTS) {
-                    throw again;
-                }
-            }
-        }
+        Requests.create(
+                api,
+                ResourceKind.FAILOVER,
+                Requests.manifest(
+                        ResourceKind.FAILOVER,
+                        namespace,
+                        failover,
+                        Requests.timeouts(settings),
+                        ResourceJson.write(spec)));
         return failover;
     }
 

@@ -60,7 +60,7 @@ final class FailoverSummary {
         return switch (outcome) {
             case SUCCEEDED -> completed(status);
             case REFUSED -> refused(status);
-            case ROLLED_BACK, INCOMPLETE, TIMED_OUT -> failed(status, outcome);
+            case ROLLED_BACK, INCOMPLETE, TIMED_OUT, WAITING -> failed(status, outcome);
         };
     }
 

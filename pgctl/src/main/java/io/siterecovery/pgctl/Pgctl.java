@@ -49,6 +49,7 @@ public final class Pgctl implements Callable<Integer> {
         all.put("status", StatusCommand::new);
         all.put("failover", FailoverCommand::new);
         all.put("failback", FailbackCommand::new);
+        all.put("plan", PlanCommand::new);
         all.put("force-start", ForceStartCommand::new);
         all.put("unfreeze", UnfreezeCommand::new);
         all.put("reprotect", ReprotectCommand::new);

@@ -186,7 +186,8 @@ public enum Metric {
             "site_recovery_runs_waiting",
             Kind.GAUGE,
             "recovery runs that are waiting for a decision",
-            Label.TENANT);
+            Label.TENANT),
+    PLANS("site_recovery_plans", Kind.GAUGE, "recovery plans", Label.TENANT, Label.OBJECTIVE);
 
     /** The type of a metric. */
     public enum Kind {
@@ -225,6 +226,13 @@ public enum Metric {
                 "Failed",
                 "NeverTested",
                 "InvalidSchedule",
+                "none"),
+        OBJECTIVE(
+                "reason of the `MeetsObjective` condition; none if the plan has no `rtoSeconds`",
+                "WithinObjective",
+                "OverObjective",
+                "TooFewSamples",
+                "Invalid",
                 "none"),
         TYPE("the type of failover or run", "planned", "emergency", "dry-run"),
         RESULT("the final state of the failover or run", "Completed", "Failed"),

@@ -1,17 +1,65 @@
 package io.siterecovery.model;
 
 import io.siterecovery.model.crd.Schema;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Whether a plan is valid for the groups that exist now. */
+/** Whether a plan is valid for the groups that exist now, and how long it would take. */
 public record RecoveryPlanStatus(
         @Schema("The metadata.generation that this status is based on.")
                 @Nullable Long observedGeneration,
         @Schema("Number of groups that the plan names or selects. Unset if the plan is invalid.")
                 @Nullable Integer groupCount,
         @Schema(
-                        value = "Conditions of the plan. Ready is False if the plan is invalid.",
+                        value =
+                                "Conditions of the plan. Ready is False if the plan is invalid. MeetsObjective compares the forecast with spec.rtoSeconds.",
                         maxItems = 32,
                         key = "type")
-                @Nullable List<Condition> conditions) {}
+                @Nullable List<Condition> conditions,
+        @Schema(
+                        "Expected duration of an emergency run, without the time to detect the outage and start the run. Unset until every step has been measured.")
+                @Nullable Forecast forecast,
+        @Schema("Time when the latest successful test finished.") @Nullable Instant lastTestedAt,
+        @Schema("Durations from completed runs, kept here because runs can be deleted.")
+                @Nullable History history) {
+
+    public static final String MEETS_OBJECTIVE = "MeetsObjective";
+
+    /** How many durations are kept for each step and type of run. */
+    public static final int MAX_SAMPLES = 20;
+
+    static final int MAX_ITEMS = RecoveryPlanSpec.MAX_GROUPS + RecoveryPlanSpec.MAX_STEPS;
+
+    public record Forecast(
+            @Schema("Median duration, in seconds.") long p50Seconds,
+            @Schema("95th percentile of the duration, in seconds.") long p95Seconds,
+            @Schema("Number of measurements of the step that has the fewest.") int samples,
+            @Schema(
+                            value =
+                                    "Least realistic type of run whose measurements were used. Only emergencies include the delays of a site loss.",
+                            words = {
+                                RecoveryRunSpec.EMERGENCY,
+                                RecoveryRunSpec.PLANNED,
+                                RecoveryRunSpec.TEST
+                            })
+                    String basis,
+            @Schema(
+                            value =
+                                    "The steps, and the slowest group of each stage, in start order.",
+                            maxLength = 256,
+                            maxItems = MAX_ITEMS)
+                    List<String> criticalPath) {}
+
+    public record History(
+            @Schema("Time when the latest run that is included finished.") Instant until,
+            @Schema(value = "Durations by step and type of run.", maxItems = 3 * MAX_ITEMS)
+                    List<Samples> steps) {}
+
+    public record Samples(
+            @Schema(value = "Name of the step, or <namespace>/<name> of a group.", maxLength = 256)
+                    String step,
+            @Schema(value = "Type of run.", maxLength = 16) String type,
+            @Schema(value = "Durations in milliseconds, oldest first.", maxItems = MAX_SAMPLES)
+                    List<Long> millis) {}
+}

@@ -16,4 +16,5 @@ public record RecoveryRunEnded(
         @Nullable String plan,
         @Nullable String planDigest,
         @Nullable String requestedBy,
-        @Nullable Long rtoSeconds) {}
+        @Nullable Long rtoSeconds,
+        @Nullable String reportDigest) {}

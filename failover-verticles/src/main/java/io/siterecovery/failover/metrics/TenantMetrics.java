@@ -5,6 +5,7 @@ import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.ReachabilityFact;
+import io.siterecovery.model.RecoveryPlanStatus;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.Meters;
 import io.siterecovery.platform.Metric;
@@ -15,6 +16,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
@@ -46,6 +48,7 @@ public final class TenantMetrics {
     private final Set<String> rejecting = ConcurrentHashMap.newKeySet();
     private final Set<String> unreachable = ConcurrentHashMap.newKeySet();
     private final Set<String> waitingRuns = ConcurrentHashMap.newKeySet();
+    private final Map<String, String> planObjectives = new ConcurrentHashMap<>();
     private final Set<String> counted = new LinkedHashSet<>();
     private final AtomicLong version = new AtomicLong(1);
     private volatile GroupCounts sums = GroupCounts.NONE;
@@ -62,6 +65,12 @@ public final class TenantMetrics {
         gaugesByLabel(Metric.GROUPS_EMERGENCY, Label.READINESS, GroupCounts::readiness);
         gaugesByLabel(Metric.GROUPS_STANDBY_LOSS, Label.OUTCOME, GroupCounts::standbyLoss);
         meters.gauge(Metric.RUNS_WAITING, Map.of(), waitingRuns::size);
+        for (String objective : Label.OBJECTIVE.words()) {
+            meters.gauge(
+                    Metric.PLANS,
+                    Map.of(Label.OBJECTIVE, objective),
+                    () -> Collections.frequency(planObjectives.values(), objective));
+        }
         meters.gauge(Metric.PROOF_AGE, Map.of(), this::lastTestAge);
         meters.gauge(Metric.GROUPS_RISK_UNKNOWN, Map.of(), () -> sums().riskUnknown());
         meters.gauge(
@@ -112,6 +121,14 @@ public final class TenantMetrics {
                 && key.cluster().equals(FactKey.QUORUM)
                 && event.data() instanceof CustomResourceFact failover) {
             failover(failover);
+        } else if (key.kind().equals(ResourceKind.RECOVERY_PLAN.qualified())) {
+            if (event.data() instanceof CustomResourceFact plan) {
+                planObjectives.put(
+                        key.name(),
+                        reasonOrNone(plan.status(), RecoveryPlanStatus.MEETS_OBJECTIVE));
+            } else {
+                planObjectives.remove(key.name());
+            }
         } else if (key.kind().equals(ResourceKind.RECOVERY_RUN.qualified())) {
             if (event.data() instanceof CustomResourceFact run
                     && run.status().path("phase").asText().equals("Waiting")) {
@@ -182,7 +199,7 @@ public final class TenantMetrics {
                 atRisk.path("unknown").asBoolean(),
                 atRisk.path("bytes").asLong(),
                 instant(atRisk.path("since")),
-                testResult(status),
+                reasonOrNone(status, "Tested"),
                 instant(status.at("/lastTest/provenAt")));
     }
 
@@ -196,10 +213,10 @@ public final class TenantMetrics {
                 .orElse("Unknown");
     }
 
-    private static String testResult(JsonNode status) {
+    private static String reasonOrNone(JsonNode status, String type) {
         return status.path("conditions")
                 .valueStream()
-                .filter(condition -> condition.path("type").asText().equals("Tested"))
+                .filter(condition -> condition.path("type").asText().equals(type))
                 .map(condition -> condition.path("reason").asText())
                 .findFirst()
                 .orElse("none");

@@ -6,6 +6,7 @@ import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.plan.Inventory;
 import io.siterecovery.failover.core.plan.PlanReadiness;
+import io.siterecovery.failover.core.plan.Run;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantExecutor;
 import io.siterecovery.failover.runtime.TenantRuntime;
@@ -17,10 +18,11 @@ import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.Urgency;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the {@code Ready} condition of each plan up to date. No run depends on it. */
+/** Keeps the conditions and the forecast of each plan up to date. No run depends on it. */
 public final class RecoveryPlans implements Capability {
 
     /** Groups change in bursts, and one pass after a burst is enough. */
@@ -45,6 +47,11 @@ public final class RecoveryPlans implements Capability {
         for (Change change : batch.changes()) {
             if (change instanceof Change.Resource plan && plan.is(ResourceKind.RECOVERY_PLAN)) {
                 queue.enqueue(plan.object().name());
+            } else if (change instanceof Change.Resource run && run.is(ResourceKind.RECOVERY_RUN)) {
+                objects.cached(ResourceKind.RECOVERY_RUN, run.object().name())
+                        .filter(RecoveryPlans::isMeasurement)
+                        .ifPresent(
+                                completed -> queue.enqueue(completed.spec().path("plan").asText()));
             }
             groupsChanged |=
                     change instanceof Change.GroupSpec
@@ -89,10 +96,33 @@ public final class RecoveryPlans implements Capability {
                         plan.meta().generation(),
                         before,
                         inventory,
+                        newRuns(name, before),
                         now);
         if (!status.equals(before)) {
             objects.writeStatus(ResourceKind.RECOVERY_PLAN, name, plan, status);
         }
         return Optional.empty();
+    }
+
+    /** Finished runs may be kept for years, so only those that the status lacks are parsed. */
+    private List<Run> newRuns(String plan, RecoveryPlanStatus status) {
+        Instant until = status.history() == null ? Instant.MIN : status.history().until();
+        return objects.cached(ResourceKind.RECOVERY_RUN).entrySet().stream()
+                .filter(
+                        run ->
+                                isMeasurement(run.getValue())
+                                        && run.getValue().spec().path("plan").asText().equals(plan)
+                                        && Instant.parse(
+                                                        run.getValue()
+                                                                .status()
+                                                                .path("finishedAt")
+                                                                .asText())
+                                                .isAfter(until))
+                .map(run -> Run.of(run.getKey(), run.getValue()))
+                .toList();
+    }
+
+    private static boolean isMeasurement(CustomResourceFact run) {
+        return run.spec().has("plan") && run.status().path("phase").asText().equals("Completed");
     }
 }

@@ -14,6 +14,7 @@ import io.siterecovery.model.RecoveryRunStatus.Phase;
 import io.siterecovery.model.RecoveryRunStatus.Step;
 import io.siterecovery.model.RecoveryRunStatus.StepState;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.RunReport;
 import io.siterecovery.platform.Metric;
 import io.siterecovery.platform.Metric.Label;
 import java.time.Instant;
@@ -134,7 +135,14 @@ final class RunReports {
                         run.spec().plan(),
                         status.plan() == null ? null : status.plan().digest(),
                         status.requestedBy(),
-                        status.rtoSeconds()),
+                        status.rtoSeconds(),
+                        RunReport.of(
+                                        ports.tenant().name(),
+                                        run.name(),
+                                        run.meta().uid(),
+                                        run.spec(),
+                                        status)
+                                .digest()),
                 now);
     }
 

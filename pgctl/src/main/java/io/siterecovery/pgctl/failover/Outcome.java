@@ -16,7 +16,9 @@ public enum Outcome {
     /** The target owns the group, but some of its VMs are not running. */
     INCOMPLETE(4),
     /** pgctl stopped waiting. The failover continues. */
-    TIMED_OUT(5);
+    TIMED_OUT(5),
+    /** A recovery run is waiting for a decision. */
+    WAITING(6);
 
     private final int code;
 

@@ -263,6 +263,9 @@ public record Crd(
                     List.of(
                             Column.text("Ready", ".status.conditions[?(@.type==\"Ready\")].status"),
                             Column.number("Groups", ".status.groupCount"),
+                            Column.number("RTO", ".spec.rtoSeconds"),
+                            Column.number("P95", ".status.forecast.p95Seconds"),
+                            Column.since("Tested", ".status.lastTestedAt"),
                             Column.AGE,
                             Column.text(
                                             "Message",
@@ -284,6 +287,7 @@ public record Crd(
                             Column.text("Target", ".spec.targetCluster"),
                             Column.text("Phase", ".status.phase"),
                             Column.text("Result", ".status.result"),
+                            Column.number("RTO", ".status.rtoSeconds"),
                             Column.AGE,
                             Column.text("Requested By", ".status.requestedBy").wide(),
                             Column.text("Message", ".status.message").wide()));

@@ -1,0 +1,111 @@
+package io.siterecovery.pgctl;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.model.RecoveryRunSpec;
+import io.siterecovery.model.ResourceJson;
+import io.siterecovery.pgctl.output.Terminal;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code pgctl plan run}: a planned or emergency run of a plan. */
+@Command(
+        name = "run",
+        description = "Fail over a service with its plan. For exit codes, see pgctl plan --help.")
+final class PlanRunCommand implements Callable<Integer> {
+
+    @Option(names = "--emergency", description = "Recover even if the source cluster is down.")
+    private boolean emergency;
+
+    @Option(
+            names = "--force",
+            description = "With --emergency: confirm that the lost site is powered off.")
+    private boolean force;
+
+    @Option(
+            names = "--dry-run",
+            description = "Check the plan and every group without changing anything.")
+    private boolean dryRun;
+
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Skip the confirmation prompt of a planned run.")
+    private boolean yes;
+
+    @Option(
+            names = "--accept-loss",
+            description = "Skip the confirmation prompt even if data may be lost.")
+    private boolean acceptLoss;
+
+    @Mixin private final NewRun run = new NewRun();
+
+    @Override
+    public Integer call() {
+        if (force && !emergency) {
+            throw new UsageError("--force requires --emergency");
+        }
+        JsonNode plan = run.plan();
+        String target = run.target(plan, emergency);
+        if (!dryRun && !acceptLoss && (emergency || !yes) && !confirmed(plan, target)) {
+            return Pgctl.FAILED;
+        }
+        ObjectNode spec =
+                ResourceJson.mapper()
+                        .createObjectNode()
+                        .put(
+                                "type",
+                                emergency ? RecoveryRunSpec.EMERGENCY : RecoveryRunSpec.PLANNED)
+                        .put("force", force)
+                        .put("dryRun", dryRun);
+        return run.start(plan, target, dryRun ? "dry-run" : "run", spec);
+    }
+
+    private boolean confirmed(JsonNode plan, String target) {
+        Terminal terminal = run.options.clusters.terminal();
+        terminal.warning(
+                "%s RUN of plan %s in deployment %s to %s"
+                        .formatted(
+                                emergency ? "EMERGENCY" : "PLANNED",
+                                plan.at("/metadata/name").asText(),
+                                PlanOptions.deploymentOf(plan),
+                                target));
+        List<String> stages =
+                plan.at("/spec/stages")
+                        .valueStream()
+                        .map(stage -> stage.path("name").asText())
+                        .toList();
+        terminal.sentence(
+                "  ",
+                "  ",
+                (emergency
+                                ? "Writes that have not been replicated will be lost. The stages start in this order: "
+                                : "All groups will be stopped. The stages then start in this order: ")
+                        + String.join(", ", stages));
+        if (force) {
+            terminal.warning(
+                    "If these VMs are still running at the source site, both sites will write to their disks and the data will diverge.");
+        }
+        return confirmed(
+                terminal,
+                (force ? "Confirm that the source site is off. " : "") + "Run the plan?",
+                emergency ? "--accept-loss" : "--yes");
+    }
+
+    /**
+     * @param flag the flag that replaces the prompt
+     */
+    static boolean confirmed(Terminal terminal, String question, String flag) {
+        if (terminal.confirm(question)) {
+            return true;
+        }
+        if (terminal.interactive()) {
+            terminal.error("pgctl: cancelled; nothing was changed");
+        } else {
+            terminal.confirmationRequired(flag);
+        }
+        return false;
+    }
+}

@@ -1,0 +1,157 @@
+package io.siterecovery.pgctl;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.FailoverStatus;
+import io.siterecovery.model.RecoveryRunStatus;
+import io.siterecovery.model.RecoveryRunStatus.Phase;
+import io.siterecovery.model.ResourceJson;
+import io.siterecovery.model.ResourceKind;
+import io.siterecovery.pgctl.cluster.Failure;
+import io.siterecovery.pgctl.failover.Outcome;
+import io.siterecovery.pgctl.output.Terminal;
+import io.siterecovery.pgctl.plan.RunAdvice;
+import io.siterecovery.pgctl.plan.Timeline;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Prints the timeline of a run. It only watches: the run does not depend on this process. */
+final class RunMonitor {
+
+    @Option(
+            names = "--follow",
+            description =
+                    "Keep watching while the run waits for a decision, instead of exiting with 6.")
+    private boolean follows;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            description = "How long to wait. The run continues after a timeout.")
+    private @Nullable Integer timeout;
+
+    private @Nullable StoredRun last;
+    private List<String> advised = List.of();
+
+    /** Returns the exit code. */
+    int follow(StoredRun run, Connection clusters) {
+        Terminal terminal = clusters.terminal();
+        String resume = "  Watch it:  " + run.command(clusters, "watch", "");
+        Thread onInterrupt =
+                new Thread(
+                        () -> {
+                            terminal.warning("Interrupted, but the run continues");
+                            terminal.println(resume);
+                        });
+        Runtime.getRuntime().addShutdownHook(onInterrupt);
+        Timeline timeline = new Timeline(terminal, run.name(), run.spec());
+        try (StatusLine line = new StatusLine(terminal, "waiting for the control plane");
+                CommandPrompt prompt = new CommandPrompt(terminal)) {
+            run.until(
+                    now -> {
+                        if (last == null) {
+                            promptForCommands(now, terminal, prompt);
+                        }
+                        last = now;
+                        RecoveryRunStatus status = now.status();
+                        timeline.accept(status, Instant.now());
+                        advise(now, clusters);
+                        line.update(Timeline.activity(status));
+                        return now.hasEnded() || (status.phase() == Phase.WAITING && !follows);
+                    },
+                    line::update,
+                    timeout == null ? null : Duration.ofSeconds(timeout));
+        } catch (Failure e) {
+            terminal.failure("Stopped watching the run: " + e.sentence());
+            return Outcome.TIMED_OUT.code();
+        } finally {
+            Runtime.getRuntime().removeShutdownHook(onInterrupt);
+        }
+        StoredRun now = Objects.requireNonNullElse(last, run);
+        Outcome outcome = RunAdvice.outcome(now.spec(), now.status());
+        if (now.hasEnded()) {
+            ended(now, outcome, clusters);
+        } else if (outcome == Outcome.TIMED_OUT) {
+            terminal.failure(
+                    "Timed out, but the run continues: " + Timeline.activity(now.status()));
+            terminal.println(resume);
+        }
+        return outcome.code();
+    }
+
+    private void advise(StoredRun run, Connection clusters) {
+        List<String> advice =
+                RunAdvice.answers(
+                        run.status(), (verb, options) -> run.command(clusters, verb, options));
+        if (!advice.isEmpty() && !advice.equals(advised)) {
+            clusters.terminal().warning(RunAdvice.forPgctl(String.valueOf(run.status().message())));
+            advice.forEach(command -> clusters.terminal().println("  " + command));
+        }
+        advised = advice;
+    }
+
+    private static void ended(StoredRun run, Outcome outcome, Connection clusters) {
+        Terminal terminal = clusters.terminal();
+        RecoveryRunStatus status = run.status();
+        Objects.requireNonNullElse(status.warnings(), List.<String>of()).forEach(terminal::warning);
+        String headline =
+                status.result() + ": " + RunAdvice.forPgctl(String.valueOf(status.message()));
+        if (outcome == Outcome.SUCCEEDED) {
+            terminal.success(headline);
+        } else {
+            terminal.failure(headline);
+        }
+        RunAdvice.rto(status).ifPresent(rto -> terminal.println("  " + rto));
+        if (status.outageSince() != null || status.committedAt() != null) {
+            terminal.println(
+                    "  Report:  "
+                            + run.command(clusters, "report", "")
+                            + " > "
+                            + run.name()
+                            + ".html");
+        }
+    }
+
+    /**
+     * With {@code drbdActions: Manual}, only the run's Failovers say which commands they wait for.
+     */
+    private static void promptForCommands(StoredRun run, Terminal terminal, CommandPrompt prompt) {
+        if (run.hasEnded()) {
+            return;
+        }
+        Consumer<JsonNode> ofRun =
+                failover -> {
+                    if (failover.at("/metadata/annotations")
+                            .path(ApiGroups.RUN_UID)
+                            .asText()
+                            .equals(run.uid())) {
+                        ResourceJson.status(failover, FailoverStatus.class)
+                                .ifPresent(prompt::accept);
+                    }
+                };
+        Thread.ofPlatform()
+                .daemon()
+                .start(
+                        () -> {
+                            try {
+                                new ChangeFeed(
+                                                terminal,
+                                                run.api(),
+                                                ResourceKind.FAILOVER,
+                                                run.namespace(),
+                                                null)
+                                        .withExisting()
+                                        .forEach(ofRun);
+                            } catch (Failure e) {
+                                terminal.warning(
+                                        "Manual DRBD commands cannot be shown here: "
+                                                + e.sentence());
+                            }
+                        });
+    }
+}
