@@ -140,7 +140,7 @@ public final class DrbdRequests {
         last.wantedAt = now;
         boolean isSame = isSame(last, command, origin);
         boolean isRunning = last.endedAt == null && result(last, command.replica()).isPresent();
-        if (isRunning) {
+        if (isRunning || isHalfDone(last, command, now)) {
             return last;
         }
         if (!isSame) {
@@ -160,6 +160,19 @@ public final class DrbdRequests {
             publish(command.replica().siteId(), last.request);
         }
         return last;
+    }
+
+    /**
+     * A slow forced promotion shows as a leftover Primary before the agent has answered. The agent
+     * demotes the node anyway, and a second request would hide the outcome of the first.
+     */
+    private static boolean isHalfDone(Attempt last, DrbdCommand command, Instant now) {
+        DrbdActionRequest request = last.request;
+        return last.endedAt == null
+                && request.action().is(DrbdAction.REGAIN_QUORUM)
+                && command.action().equals(Optional.of(DrbdAction.DEMOTE))
+                && request.incarnation().equals(command.replica().state().incarnation())
+                && now.isBefore(request.expiresAt());
     }
 
     private static boolean isSame(Attempt last, DrbdCommand command, ActionOrigin origin) {

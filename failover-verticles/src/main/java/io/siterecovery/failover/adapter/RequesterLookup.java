@@ -67,7 +67,7 @@ public final class RequesterLookup {
     }
 
     /**
-     * Like {@link #of}, but waits for the lookup, because this is the request's final status.
+     * Like {@link #of}, but waits for the lookup, for a status that cannot be completed later.
      * Unreachable sites are skipped so that they do not delay the result.
      */
     public Optional<String> awaitOf(ObjectRef place, CustomResourceFact order) {

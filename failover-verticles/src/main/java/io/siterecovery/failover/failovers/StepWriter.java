@@ -51,9 +51,11 @@ final class StepWriter {
 
     /** Stores the next state, and waits until that is done. */
     void moveTo(Stored stored, FailoverState next, Progress reported, FailoverMemory memory) {
+        // A repair is not urgent, and its DRBD actions must name who approved them.
+        boolean needsRequester = next instanceof Finished || stored.order().isReprotect();
         Progress progress =
                 reported.of(
-                        next instanceof Finished
+                        needsRequester
                                 ? requesters.awaitOf(ref(stored), stored.fact())
                                 : requesters.of(ref(stored), stored.fact()));
         Instant now = runtime.now();

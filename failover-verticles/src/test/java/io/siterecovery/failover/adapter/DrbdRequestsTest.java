@@ -20,6 +20,7 @@ import io.siterecovery.failover.core.group.GroupScene;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.power.DrbdRepairs;
 import io.siterecovery.failover.core.proof.AgentActions;
+import io.siterecovery.failover.core.proof.DrbdCommand;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.platform.EventWriter;
 import io.siterecovery.platform.KubernetesApi;
@@ -99,6 +100,27 @@ class DrbdRequestsTest extends GroupScene {
         assertThat(sent).hasSize(2);
         at(50);
         assertThat(sent).extracting(DrbdActionRequest::id).hasSize(3).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void a_forced_promotion_that_is_still_running_is_not_replaced_by_a_demotion() {
+        replication = replication(leftover.report());
+        DrbdCommand promote =
+                new DrbdCommand(
+                        leftover.report(),
+                        Optional.of(DrbdAction.REGAIN_QUORUM),
+                        Optional.empty(),
+                        DrbdActionRequest.Expected.NOTHING,
+                        "");
+        requests.request(observe().at(NOW), new ActionOrigin.Automatic("o"), List.of(promote));
+        at(5);
+        assertThat(sent).hasSize(1);
+
+        leftover.answered(sent.getLast().id(), DrbdAction.REGAIN_QUORUM, ActionOutcome.FAILED, "");
+        at(6);
+        assertThat(events)
+                .containsExactly("DRBDActionRequested", "DRBDActionFailed", "DRBDActionRequested");
+        assertThat(sent.getLast().action().is(DrbdAction.DEMOTE)).isTrue();
     }
 
     @Test
