@@ -7,7 +7,9 @@ import io.siterecovery.simulator.world.Admission;
 import io.siterecovery.simulator.world.ApiServer;
 import io.siterecovery.simulator.world.Author;
 import io.siterecovery.simulator.world.Group;
+import io.siterecovery.simulator.world.Guest;
 import io.siterecovery.simulator.world.Machine;
+import io.siterecovery.simulator.world.ObjectKey;
 import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
 import java.util.List;
@@ -17,7 +19,7 @@ import java.util.TreeSet;
 /**
  * Simulates an administrator who acts on a node agent's warning. The disks of an unprotected VM are
  * released manually once the VM is halted at the node's site. So are the disks of a group with no
- * active site, if the VM is off at the other site.
+ * active site, if the VM is off at the other site or has been halted at this one.
  */
 record ManualReleases(World world, RunTrace story, Author person) {
 
@@ -27,7 +29,40 @@ record ManualReleases(World world, RunTrace story, Author person) {
 
     /** Releases disks as an administrator who has confirmed that the other site is off. */
     void releaseAfterSiteLoss() {
+        for (Group group : world.layout().groups()) {
+            if (hasNoActiveSite(group)) {
+                group.machines().forEach(this::haltWhereItDied);
+            }
+        }
         releaseDisks(true);
+    }
+
+    /** A VM that was started at both sites must not restart at one of them. */
+    private void haltWhereItDied(Machine vm) {
+        for (String site : List.of(World.EAST, World.WEST)) {
+            ApiServer server = world.at(site);
+            if (!server.isOff()
+                    && !isHalted(server, vm)
+                    && !runs(site, vm)
+                    && runs(other(site), vm)) {
+                story.log("user", () -> "stops " + vm + " on " + site);
+                server.update(
+                        person,
+                        new ObjectKey(ResourceKind.VIRTUAL_MACHINE, vm.namespace(), vm.name()),
+                        tree ->
+                                tree.withObject("/spec")
+                                        .put("runStrategy", "Halted")
+                                        .remove("running"));
+            }
+        }
+    }
+
+    private boolean runs(String site, Machine vm) {
+        return world.kubeVirt(site).guest(vm).filter(Guest::isRunning).isPresent();
+    }
+
+    private static String other(String site) {
+        return site.equals(World.EAST) ? World.WEST : World.EAST;
     }
 
     private void releaseDisks(boolean siteLost) {
@@ -71,17 +106,21 @@ record ManualReleases(World world, RunTrace story, Author person) {
         if (!isListed(group, vm)) {
             return isHalted(site, vm);
         }
-        String other = site.name().equals(World.EAST) ? World.WEST : World.EAST;
-        return world.at(World.QUORUM)
-                        .get(
-                                ResourceKind.GROUP_OWNERSHIP,
-                                "dr-" + group.deployment(),
-                                group.ownershipName())
-                        .map(ownership -> ownership.at("spec", "holder", "unclaimed").asBoolean())
-                        .orElse(true)
-                && ((siteLost && isDown(other, vm))
+        String other = other(site.name());
+        return hasNoActiveSite(group)
+                && ((siteLost && (isDown(other, vm) || isHalted(site, vm)))
                         || (isHalted(world.at(other), vm)
                                 && world.kubeVirt(other).guest(vm).isEmpty()));
+    }
+
+    private boolean hasNoActiveSite(Group group) {
+        return world.at(World.QUORUM)
+                .get(
+                        ResourceKind.GROUP_OWNERSHIP,
+                        "dr-" + group.deployment(),
+                        group.ownershipName())
+                .map(ownership -> ownership.at("spec", "holder", "unclaimed").asBoolean())
+                .orElse(true);
     }
 
     /**

@@ -288,6 +288,21 @@ class SimulationSeedsTest {
         holds(5004669, FaultKind.usual());
     }
 
+    @Test
+    void a_repeated_failover_does_not_wait_again_for_a_vm_that_still_cannot_start() {
+        holds(5004018, FaultKind.mixed());
+    }
+
+    @Test
+    void a_vm_waits_for_one_that_boots_although_a_stopped_replica_is_standalone() {
+        holds(5003602, FaultKind.mixed());
+    }
+
+    @Test
+    void a_node_is_released_after_a_group_that_ran_at_both_sites_is_stopped_there() {
+        holds(5000442, FaultKind.mixed());
+    }
+
     private static void holds(long seed) {
         holds(seed, FaultKind.aroundPlannedOnes());
     }

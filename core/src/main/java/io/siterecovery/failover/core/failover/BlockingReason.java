@@ -4,6 +4,7 @@ import io.siterecovery.failover.core.diagnosis.Outage;
 import io.siterecovery.failover.core.failover.FailoverState.Active;
 import io.siterecovery.failover.core.failover.FailoverState.AwaitingOperator;
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
+import io.siterecovery.failover.core.failover.FailoverState.DryRunPassed;
 import io.siterecovery.failover.core.failover.FailoverState.Failed;
 import io.siterecovery.failover.core.failover.FailoverState.Granting;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
@@ -40,8 +41,21 @@ public final class BlockingReason {
         Optional<String> why =
                 atTheDeadline instanceof Failed failed
                         ? Optional.of(soFar(failed.why()))
-                        : observed.lockReleasePending().or(observed::queueReason);
+                        : observed.lockReleasePending()
+                                .or(observed::queueReason)
+                                .or(() -> wouldBeLeft(atTheDeadline));
         return why.map(w -> "waiting: " + w).orElse("");
+    }
+
+    /** The VMs that the others wait for, and would fail over without. */
+    private static Optional<String> wouldBeLeft(FailoverState atTheDeadline) {
+        List<NotRecovered> left =
+                switch (atTheDeadline) {
+                    case Active active -> active.plan().notRecovered();
+                    case DryRunPassed passed -> passed.plan().notRecovered();
+                    default -> List.of();
+                };
+        return left.isEmpty() ? Optional.empty() : Optional.of(NotRecovered.describe(left));
     }
 
     public static String of(Outage outage) {

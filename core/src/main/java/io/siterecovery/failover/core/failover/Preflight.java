@@ -1,12 +1,13 @@
 package io.siterecovery.failover.core.failover;
 
+import static io.siterecovery.failover.core.failover.FailoverStart.begin;
+import static io.siterecovery.failover.core.failover.FailoverStart.plan;
+import static io.siterecovery.failover.core.failover.FailoverStart.withOverriddenNodes;
+
 import io.siterecovery.failover.core.diagnosis.Diagnosis;
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
-import io.siterecovery.failover.core.failover.FailoverState.DryRunPassed;
 import io.siterecovery.failover.core.failover.FailoverState.Failed;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
-import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
-import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Owner;
@@ -14,12 +15,9 @@ import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.refusal.Cause;
 import io.siterecovery.failover.core.refusal.ReadinessCause;
 import io.siterecovery.failover.core.refusal.RequestCause;
-import io.siterecovery.failover.core.taint.AffectedGroups;
 import io.siterecovery.failover.core.taint.Taints;
 import io.siterecovery.failover.core.taint.Taints.Check;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,12 +30,6 @@ import java.util.Set;
  * blocks the failover.
  */
 public final class Preflight {
-
-    /**
-     * DRBD's agents remove their taints from a node within seconds after its disks can be written
-     * again.
-     */
-    private static final Duration TAINT_CLEAR_TIME = Duration.ofSeconds(10);
 
     /** Returns the facts about some VMs of a group, as if they were the whole group. */
     @FunctionalInterface
@@ -277,79 +269,10 @@ public final class Preflight {
             case Owner.Moving(var from, var to) ->
                     waitOrFail(pending, observed, new ReadinessCause.BetweenSites(group, from, to));
             case Owner.At(ClusterId source) when source.equals(target) ->
-                    startAgain(pending, request, observed, known, target);
+                    RepeatedFailover.evaluate(pending, request, observed, known, target);
             case Owner.At(ClusterId source) ->
                     move(pending, new Candidates(request, observed, known, source, target));
         };
-    }
-
-    private static FailoverState begin(
-            Pending pending, FailoverRequest request, Observed observed, FailoverPlan plan) {
-        if (!observed.taints().isEmpty()) {
-            if (observed.taints().check().isEmpty()) {
-                return waitOrFail(
-                        pending,
-                        observed,
-                        new ReadinessCause.TaintsNotChecked(
-                                plan.target(), observed.taints().described()));
-            }
-            AffectedGroups affected = observed.taints().check().get().affected();
-            if (!affected.unlessForced(request.isForced()).isEmpty()) {
-                Cause unsafe =
-                        new ReadinessCause.UnsafeTaints(
-                                plan.target(),
-                                observed.taints().described(),
-                                affected.described(plan.group().namespace()),
-                                affected.unlessForced(true).isEmpty());
-                boolean mayOpen =
-                        observed.taints().causeGone()
-                                && observed.now()
-                                        .isBefore(request.requestedAt().plus(TAINT_CLEAR_TIME));
-                return mayOpen ? waitOrFail(pending, observed, unsafe) : new Failed(unsafe);
-            }
-        }
-        if (request.isDryRun()) {
-            return new DryRunPassed(plan, remarks(plan, observed));
-        }
-        return plan.isRetry()
-                ? new StartingVms(plan, observed.now().plus(startTakes(plan, observed)))
-                : new Closing(plan, observed.now().plus(observed.limits().failover()));
-    }
-
-    private static Duration startTakes(FailoverPlan plan, Observed observed) {
-        Duration usual = observed.limits().start();
-        return observed.subject() instanceof Subject.Known(_, var group, _)
-                ? Optional.ofNullable(group.sides().get(plan.target()))
-                        .map(side -> side.startTimeout(usual))
-                        .orElse(usual)
-                : usual;
-    }
-
-    private static List<String> remarks(FailoverPlan plan, Observed observed) {
-        List<String> remarks = new ArrayList<>();
-        if (!plan.notRecovered().isEmpty()) {
-            remarks.add(
-                    "these VMs cannot be recovered and would stay stopped at both sites: "
-                            + NotRecovered.describe(plan.notRecovered()));
-        }
-        if (!observed.taints().isEmpty()) {
-            remarks.add(dryRunTaints(plan, observed.taints()));
-        }
-        if (!plan.isRetry() && observed.subject() instanceof Subject.Known(_, var group, _)) {
-            remarks.addAll(group.remarks());
-        }
-        return remarks;
-    }
-
-    private static String dryRunTaints(FailoverPlan plan, Taints taints) {
-        String overridden =
-                taints.check()
-                        .map(Check::affected)
-                        .filter(affected -> !affected.isEmpty())
-                        .map(affected -> affected.described(plan.group().namespace()))
-                        .map(", although other groups have running VMs there: "::concat)
-                        .orElse("");
-        return taints.described() + " would be removed" + overridden;
     }
 
     private static FailoverState move(Pending pending, Candidates candidates) {
@@ -376,106 +299,10 @@ public final class Preflight {
         };
     }
 
-    /** Adds the nodes that the failover would skip to the result of a dry run. */
-    private static FailoverState withOverriddenNodes(FailoverState next, Candidates candidates) {
-        if (!(next instanceof DryRunPassed(var plan, var remarks))) {
-            return next;
-        }
-        List<String> all = new ArrayList<>(remarks);
-        List<String> passedOver = candidates.overridden();
-        if (!passedOver.isEmpty()) {
-            all.add("these node problems would be overridden: " + String.join(", ", passedOver));
-        }
-        return new DryRunPassed(plan, all);
-    }
-
-    private static FailoverState stay(Pending pending, Observed observed, FailoverCheck why) {
+    static FailoverState stay(Pending pending, Observed observed, FailoverCheck why) {
         return why instanceof FailoverCheck.NotYet
                 ? waitOrFail(pending, observed, why.refusal().cause())
                 : new Failed(why.refusal(), false);
-    }
-
-    /**
-     * For a target that already owns the group: starts VMs that are not running, and recovers VMs
-     * that an earlier failover did not, if that is possible now.
-     */
-    private static FailoverState startAgain(
-            Pending pending,
-            FailoverRequest request,
-            Observed observed,
-            Subject.Known known,
-            ClusterId target) {
-        ObservedGroup at = known.observed();
-        if (isLost(target, observed)) {
-            Optional<ClusterId> other =
-                    observed.clusters().keySet().stream()
-                            .filter(site -> !site.equals(target))
-                            .findFirst();
-            return new Failed(new ReadinessCause.ActiveSiteDown(known.group(), target, other));
-        }
-        if (!Readiness.isReachable(at, target)) {
-            return waitOrFail(
-                    pending, observed, Readiness.targetUnavailable(target, observed.clusters()));
-        }
-        Candidates here = new Candidates(request, observed, known, target, target);
-        Set<String> behind = here.members();
-        behind.retainAll(at.ownership().orElseThrow().notRecoveredAt(target));
-        Set<String> others = here.members();
-        others.removeAll(behind);
-        List<NotRecovered> unfit = here.unableToStart(others);
-        Optional<Candidates> followers =
-                at.sides().keySet().stream()
-                        .filter(site -> !site.equals(target) && !behind.isEmpty())
-                        .findFirst()
-                        .map(from -> new Candidates(request, observed, known, from, target));
-        Optional<PartialFailover.Result> answer =
-                followers.map(f -> f.toRecall(behind, isOver(pending, observed)));
-        if (answer.isPresent() && answer.get() instanceof PartialFailover.Ready(var left)) {
-            behind.removeAll(NotRecovered.names(left));
-            return begin(
-                    pending,
-                    request,
-                    observed,
-                    plan(followers.get())
-                            .withNotRecovered(left)
-                            .withMoreNotRecovered(unfit)
-                            .recalling(behind));
-        }
-        List<NotRecovered> out = new ArrayList<>(unfit);
-        if (answer.isPresent() && answer.get() instanceof PartialFailover.Blocked(var why)) {
-            behind.forEach(vm -> out.add(new NotRecovered(vm, why.refusal().message())));
-        }
-        Side side = at.sides().get(target);
-        if (side == null || side.without(NotRecovered.names(out)).allRunning()) {
-            return answer.isPresent() && answer.get() instanceof PartialFailover.Blocked(var why)
-                    ? stay(pending, observed, why)
-                    : new Failed(new ReadinessCause.AlreadyThere(known.group(), target));
-        }
-        return begin(pending, request, observed, plan(here).withNotRecovered(out));
-    }
-
-    private static FailoverPlan plan(Candidates of) {
-        return plan(of.request(), of.observed(), of.group().group(), of.source(), of.target());
-    }
-
-    private static FailoverPlan plan(
-            FailoverRequest request,
-            Observed observed,
-            GroupId group,
-            ClusterId source,
-            ClusterId target) {
-        return new FailoverPlan(
-                request.uid(),
-                request.name(),
-                request.origin(),
-                request.originName(),
-                group,
-                source,
-                target,
-                request.kind(),
-                request.isForced(),
-                observed.now(),
-                observed.limits());
     }
 
     private static Optional<Cause> cancelled(FailoverRequest request) {
@@ -530,20 +357,19 @@ public final class Preflight {
                 .isPresent();
     }
 
-    private static FailoverState waitOrFail(
-            Pending pending, Observed observed, Cause atTheDeadline) {
+    static FailoverState waitOrFail(Pending pending, Observed observed, Cause atTheDeadline) {
         return isOver(pending, observed) ? new Failed(atTheDeadline) : pending;
     }
 
     /** Whether a site is confirmed to be down, so that no request has to wait for it. */
-    private static boolean isLost(ClusterId site, Observed observed) {
+    static boolean isLost(ClusterId site, Observed observed) {
         return observed.clusters()
                 .getOrDefault(site, Optional.empty())
                 .filter(Diagnosis::isLost)
                 .isPresent();
     }
 
-    private static boolean isOver(Pending pending, Observed observed) {
+    static boolean isOver(Pending pending, Observed observed) {
         return observed.now().isAfter(pending.deadline());
     }
 

@@ -445,12 +445,13 @@ public final class RescueRules {
     }
 
     /**
-     * A VM does not wait for VMs that cannot run, but it does wait for those that wait themselves.
+     * A VM does not wait for VMs that cannot run, but it does wait for those that are booting or
+     * wait themselves.
      */
     private Optional<String> waits(Group group, Machine machine) {
         return group.machines().stream()
                 .filter(machine::comesAfter)
-                .filter(m -> fault(group, m).isEmpty())
+                .filter(m -> runs(m) || fault(group, m).isEmpty())
                 .filter(m -> world.kubeVirt(target).guest(m).filter(Guest::isReady).isEmpty())
                 .findFirst()
                 .map(m -> "it starts after " + m);
