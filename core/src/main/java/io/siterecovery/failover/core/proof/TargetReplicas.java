@@ -1,22 +1,18 @@
 package io.siterecovery.failover.core.proof;
 
-import static io.siterecovery.events.drbd.ConnectionState.CONNECTED;
 import static io.siterecovery.events.drbd.ConnectionState.STAND_ALONE;
 import static io.siterecovery.events.drbd.DiskState.CONSISTENT;
 import static io.siterecovery.events.drbd.DiskState.DISKLESS;
-import static io.siterecovery.events.drbd.DiskState.INCONSISTENT;
 import static io.siterecovery.events.drbd.DiskState.OUTDATED;
 import static io.siterecovery.events.drbd.DiskState.UP_TO_DATE;
 import static io.siterecovery.events.drbd.Role.PRIMARY;
 
-import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
 import io.siterecovery.failover.core.proof.EmergencyProof.Situation;
 import io.siterecovery.failover.core.proof.Replication.Heartbeat;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.LinkProblem;
-import io.siterecovery.failover.core.refusal.ReplicaIssue.NodeProblem;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -264,7 +260,10 @@ final class TargetReplicas {
     boolean isBehind(NodeReport report) {
         return disks(report)
                         .filter(disk -> disk.disk().is(OUTDATED))
-                        .anyMatch(disk -> !hasCompletePeer(report.state(), disk, this::isAtTarget))
+                        .anyMatch(
+                                disk ->
+                                        !ReplicaProblems.hasCompletePeer(
+                                                report.state(), disk, this::isAtTarget))
                 && usable.stream().noneMatch(other -> age.isAsRecent(other, report));
     }
 
@@ -293,7 +292,9 @@ final class TargetReplicas {
     }
 
     private void assess(NodeReport report) {
-        List<Problem> own = problems(report);
+        List<Problem> own =
+                new ReplicaProblems(at, resource)
+                        .of(report, mayBeForced(report) ? List.of() : disks(report).toList());
         if (own.isEmpty()) {
             usable.add(report);
         }
@@ -318,50 +319,6 @@ final class TargetReplicas {
         return at.replication().reports().stream()
                 .filter(r -> r.cluster().equals(at.target()))
                 .noneMatch(r -> r.isCurrentAt(at.now(), Freshness.REPORT));
-    }
-
-    private List<Problem> problems(NodeReport report) {
-        DrbdResourceState state = report.state();
-        String node = report.node();
-        List<Problem> own = new ArrayList<>();
-        if (!mayBeForced(report)) {
-            disks(report)
-                    .filter(disk -> !disk.disk().is(UP_TO_DATE))
-                    // A live UpToDate peer would end the state Consistent, so that link is dead.
-                    .filter(
-                            disk ->
-                                    disk.disk().is(CONSISTENT)
-                                            || !hasCompletePeer(state, disk, this::servesAtTarget))
-                    .map(disk -> incomplete(report, disk))
-                    .forEach(own::add);
-        }
-        if (state.suspended().stream().anyMatch(s -> !s.equals("no") && !s.equals("quorum"))) {
-            own.add(suspended(node, state.suspended()));
-        }
-        if (Boolean.TRUE.equals(state.forceIoFailures())) {
-            own.add(new Problem(node, report.issue(NodeProblem.IO_FAILURES_FORCED), false, true));
-        }
-        return own;
-    }
-
-    /** LINSTOR suspends writes for each snapshot, for some seconds at most. */
-    private Problem suspended(String node, List<String> why) {
-        boolean bySnapshot = why.contains("user");
-        Optional<String> resumable = bySnapshot ? Optional.of(resource) : Optional.empty();
-        return new Problem(
-                node, new ReplicaIssue.IoSuspended(node, why, resumable), bySnapshot, true);
-    }
-
-    private Problem incomplete(NodeReport report, Volume disk) {
-        String node = report.node();
-        boolean isElsewhere = hasCompletePeer(report.state(), disk, _ -> true);
-        if (disk.disk().is(DISKLESS)) {
-            ReplicaIssue issue = new ReplicaIssue.VolumeFailed(node, disk.volume(), isElsewhere);
-            return new Problem(node, issue, true, !isElsewhere);
-        }
-        return disk.disk().is(INCONSISTENT) && !isElsewhere
-                ? new Problem(node, report.issue(NodeProblem.INCONSISTENT), false, true)
-                : new Problem(node, report.issue(NodeProblem.NOT_UP_TO_DATE), true, false);
     }
 
     /**
@@ -403,34 +360,6 @@ final class TargetReplicas {
                                                         && (at.waited()
                                                                 || Boolean.FALSE.equals(
                                                                         v.quorum()))));
-    }
-
-    private static boolean hasCompletePeer(
-            DrbdResourceState state, Volume volume, Predicate<String> which) {
-        return state.peers().stream()
-                .filter(p -> p.connection().is(CONNECTED) && which.test(p.name()))
-                .flatMap(p -> p.volumes().stream())
-                .anyMatch(v -> v.volume() == volume.volume() && v.peerDisk().is(UP_TO_DATE));
-    }
-
-    /**
-     * Whether a connected peer is a node of the target that can be relied on for reads. DRBD calls
-     * the link to a failed node Connected until its timeout, but that node's agent is missed
-     * sooner.
-     */
-    private boolean servesAtTarget(String node) {
-        return at.replication().reportsOf(resource, at.target()).stream()
-                .anyMatch(r -> r.node().equals(node) && !mayHaveJustFailed(r));
-    }
-
-    private boolean mayHaveJustFailed(NodeReport report) {
-        return report.heartbeat() instanceof Heartbeat.Received heartbeat
-                && (!heartbeat.moduleLoaded()
-                        || (!Freshness.PROOF.isAlive(heartbeat.appendedAt(), at.now())
-                                && heartbeat
-                                        .appendedAt()
-                                        .plus(SiteLink.NOTICED_WITHIN)
-                                        .isAfter(at.now())));
     }
 
     boolean isAtTarget(String node) {
