@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Rescue: if a site is down and a user forces its groups to fail over, every recoverable VM starts
@@ -428,20 +429,25 @@ public final class RescueRules {
         return nodes.isEmpty() ? Optional.of("no node has its data") : Optional.empty();
     }
 
-    /** The rule Older forbids a start from such a disk, even if the newer one is Outdated. */
+    /**
+     * The rule Older forbids a start from such a disk, even if the newer one is Outdated or is a
+     * peer from which the site is being resynced.
+     */
     private boolean isCutOffWithOlderData(DrbdResource disk, String node) {
         List<Replica> here =
                 disk.replicas().stream().filter(r -> r.site().equals(target) && r.isUp()).toList();
+        List<Replica> complete =
+                here.stream()
+                        .flatMap(
+                                r ->
+                                        r.disk() == DiskState.INCONSISTENT
+                                                ? r.livePeers()
+                                                : Stream.of(r))
+                        .filter(r -> r.disk() != DiskState.INCONSISTENT)
+                        .toList();
         return here.stream()
                 .filter(own -> own.node().equals(node) && own.livePeers().findAny().isEmpty())
-                .anyMatch(
-                        own ->
-                                here.stream()
-                                        .anyMatch(
-                                                other ->
-                                                        other.content() > own.content()
-                                                                && other.disk()
-                                                                        != DiskState.INCONSISTENT));
+                .anyMatch(own -> complete.stream().anyMatch(r -> r.content() > own.content()));
     }
 
     /**
