@@ -207,12 +207,13 @@ class LinstorIT {
         create(
                 "cluster2",
                 "{apiVersion: v1, kind: Node, metadata: {name: cluster1-a, labels: {linbit.com/hostname: cluster1-a}}}");
-        kubectl(
+        create(
                 "cluster2",
-                "run affinity --image=none -l app.kubernetes.io/component=linstor-affinity-controller");
+                "{apiVersion: v1, kind: Pod, metadata: {name: affinity, labels: {app.kubernetes.io/component: linstor-affinity-controller}}, spec: {containers: [{name: c, image: none}]}}");
         kubectl(
                 "cluster3",
-                "-n piraeus-datastore create deployment linstor-affinity-controller --image=none --replicas=0");
+                "-n piraeus-datastore "
+                        + PlaybooksIT.createDeployment("linstor-affinity-controller"));
         kubectl(
                 "cluster3",
                 "patch linstorsatellite cluster3-a --type=merge -p '{\"spec\":{\"patches\":[]}}'");

@@ -135,7 +135,7 @@ class PlaybooksIT {
         HelmCli.of(HelmCli.Release.HELM_3, home, "")
                 .type("helm uninstall other --kubeconfig ~/.kube/config-cluster1 -n elsewhere");
         prepareSites(SERVERS.subList(0, 2), "cluster3");
-        kubectl("cluster2", "create deployment their-drbd-operator --image=theirs");
+        kubectl("cluster2", createDeployment("their-drbd-operator"));
         assertThat(installOperatorModel(SERVERS.get(2)))
                 .contains("cluster2 already has a DRBD Operator (Deployment/their-drbd-operator)");
         assertThat(kubectl("cluster1", "-n site-recovery get daemonset drbd-operator-node -o wide"))
@@ -152,6 +152,15 @@ class PlaybooksIT {
         String label = "-o jsonpath={.spec.template.metadata.labels.app}";
         assertThat(kubectl("cluster3", "-n site-recovery get deployment control-plane " + label))
                 .isEqualTo("protection-controller");
+    }
+
+    /** {@code kubectl create deployment} sends protobuf, which the embedded server cannot read. */
+    static String createDeployment(String name) {
+        return """
+               create -f - <<<'{"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "%s"},
+                 "spec": {"selector": {"matchLabels": {"app": "a"}}, "template": {"metadata": {"labels": {"app": "a"}},
+                 "spec": {"containers": [{"name": "c", "image": "none"}]}}}}'"""
+                .formatted(name);
     }
 
     private static void prepareSites(List<KubernetesApiServer> sites, String quorum)

@@ -45,7 +45,7 @@ public final class Writer {
         MetadataCheck.check(call, object);
         JsonNode managers = object.path("metadata").path("managedFields");
         Metadata.begin(object, resource.strategy().countsGenerations());
-        if (applied) {
+        if (applied && !managers.isMissingNode()) {
             Json.meta(object).set("managedFields", managers);
         }
         if (resource.custom() && resource.statusSubresource()) {
