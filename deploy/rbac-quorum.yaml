@@ -55,9 +55,10 @@ rules:
   - apiGroups: [siterecovery.trilio.io]
     resources: [recoveryplans, recoverydecisions]
     verbs: [get, list, watch]
+  # create, delete: for the testSchedule of plans.
   - apiGroups: [siterecovery.trilio.io]
     resources: [recoveryruns]
-    verbs: [get, list, watch, patch]
+    verbs: [get, list, watch, create, patch, delete]
   - apiGroups: [siterecovery.trilio.io]
     resources: [recoveryplans/status, recoveryruns/status, recoverydecisions/status]
     verbs: [patch]

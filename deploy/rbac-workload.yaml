@@ -156,10 +156,19 @@ rules:
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
     verbs: [list, create]
-  # Runs the isolation check and verification.probes[] next to the test VMs.
+  # Runs the isolation check and verification.probes[] next to the test VMs, and the hooks of RecoveryPlans.
+  # patch: stops the hook of a run that is cancelled.
   - apiGroups: [batch]
     resources: [jobs]
-    verbs: [get, create]
+    verbs: [get, create, patch]
+  # Reads the template of a job hook.
+  - apiGroups: [batch]
+    resources: [cronjobs]
+    verbs: [get]
+  # Copies Services into the namespace of a plan's test.
+  - apiGroups: [""]
+    resources: [services]
+    verbs: [get, list, create]
   # Asks guest agents for mounted file systems.
   - apiGroups: [subresources.kubevirt.io]
     resources: [virtualmachineinstances/filesystemlist]

@@ -78,9 +78,9 @@ spec:
                 description: "Attempt of the step, as in status.steps of the run."
                 type: integer
                 format: int32
-                minimum: 1
+                minimum: 0
               action:
-                description: "Approve and Reject answer an approval. Retry repeats a failed step. Skip continues without it; skipping an approval requires an emergency run and a reason. Confirm renews a lapsed force, and retries the failed group."
+                description: "Approve and Reject answer an approval. Retry repeats a failed step. Skip continues without it; skipping an approval requires an emergency run and a reason. Confirm renews a lapsed force, and retries the failed group. It also resumes a run with status.needsConfirmation."
                 type: string
                 enum:
                 - Approve

@@ -1518,4 +1518,11 @@ spec:
                   type: string
                   maxLength: 1024
                 maxItems: 32
+              heartbeatAt:
+                description: Time when a control plane last attended to the run. It is renewed once a minute.
+                type: string
+                format: date-time
+              needsConfirmation:
+                description: "True if the heartbeat was missing for 5 minutes, as after a restore of the quorum cluster. The run does nothing until it is confirmed or cancelled."
+                type: boolean
     storage: true

@@ -203,6 +203,29 @@ spec:
                 description: "Latest time at which the test may start. Until then, it waits while a failover or another test is running in the deployment. If unset, the test starts immediately."
                 type: string
                 format: date-time
+              shared:
+                description: "Set by a RecoveryRun, whose TestFailovers share one test namespace."
+                type: object
+                properties:
+                  runUid:
+                    description: UID of the RecoveryRun.
+                    type: string
+                    minLength: 1
+                    maxLength: 64
+                  nameSuffix:
+                    description: "Appended to the names of the copies, to keep them apart from those of other namespaces."
+                    type: string
+                    pattern: "^-[a-z0-9]+$"
+                    maxLength: 16
+                  hold:
+                    description: "While true, the disks are copied and no test VM starts."
+                    type: boolean
+                required:
+                - runUid
+                - hold
+                x-kubernetes-validations:
+                - rule: self.runUid == oldSelf.runUid && has(self.nameSuffix) == has(oldSelf.nameSuffix) && (!has(self.nameSuffix) || self.nameSuffix == oldSelf.nameSuffix)
+                  message: "only hold can be changed: create a new TestFailover"
             required:
             - protectionGroupRef
             x-kubernetes-validations:

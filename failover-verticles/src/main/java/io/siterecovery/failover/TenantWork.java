@@ -27,6 +27,7 @@ import io.siterecovery.failover.groups.ProtectionGroups;
 import io.siterecovery.failover.history.History;
 import io.siterecovery.failover.plans.RecoveryPlans;
 import io.siterecovery.failover.plans.RecoveryRuns;
+import io.siterecovery.failover.plans.ScheduledRuns;
 import io.siterecovery.failover.protection.ProtectionRequests;
 import io.siterecovery.failover.requests.Requests;
 import io.siterecovery.failover.restores.RestoredClusters;
@@ -153,6 +154,7 @@ public final class TenantWork {
                         new InvalidGroupReports(services),
                         new RecoveryRuns(services),
                         new RecoveryPlans(services),
+                        new ScheduledRuns(services),
                         new History(services),
                         new RestoredClusters(services));
         policyQueue = runtime.queue(_ -> Urgency.NORMAL, this::installPolicies);

@@ -6,6 +6,7 @@ import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ReplacedSites;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -28,14 +29,44 @@ public record Granted(
         OptionalInt failoversAtOnce,
         OptionalInt eventBytesPerSecond,
         boolean platformSite,
-        ReplacedSites replaced) {
+        ReplacedSites replaced,
+        Hooks hooks) {
+
+    /**
+     * @param allowed address ranges that http hooks may call; empty: none
+     * @param image replaces the image of http and probe hooks
+     */
+    public record Hooks(List<AddressRules.Cidr> allowed, Optional<String> image) {
+        public static final Hooks NONE = new Hooks(List.of(), Optional.empty());
+    }
+
+    public Granted(
+            List<AddressRules.Cidr> allowed,
+            OptionalInt groups,
+            OptionalInt virtualMachines,
+            OptionalInt failoversAtOnce,
+            OptionalInt eventBytesPerSecond,
+            boolean platformSite,
+            ReplacedSites replaced) {
+        this(
+                allowed,
+                groups,
+                virtualMachines,
+                failoversAtOnce,
+                eventBytesPerSecond,
+                platformSite,
+                replaced,
+                Hooks.NONE);
+    }
 
     public static final Set<String> ANNOTATIONS =
             Set.of(
                     ApiGroups.ALLOWED_CIDRS,
                     ApiGroups.LIMITS,
                     ApiGroups.PLATFORM_SITE,
-                    ApiGroups.REPLACED_SITES);
+                    ApiGroups.REPLACED_SITES,
+                    ApiGroups.HOOK_CIDRS,
+                    ApiGroups.HOOK_IMAGE);
 
     public static final Granted WITHOUT_LIMITS =
             new Granted(
@@ -81,13 +112,17 @@ public record Granted(
         Map<String, String> values = annotations == null ? Map.of() : annotations;
         JsonNode limits = limits(values.getOrDefault(ApiGroups.LIMITS, "{}"));
         return new Granted(
-                ranges(values.getOrDefault(ApiGroups.ALLOWED_CIDRS, "")),
+                ranges(values, ApiGroups.ALLOWED_CIDRS),
                 number(limits, "groups"),
                 number(limits, "virtualMachines"),
                 number(limits, "failoversAtOnce"),
                 number(limits, "eventBytesPerSecond"),
                 "true".equals(values.get(ApiGroups.PLATFORM_SITE)),
-                ReplacedSites.read(values.get(ApiGroups.REPLACED_SITES)));
+                ReplacedSites.read(values.get(ApiGroups.REPLACED_SITES)),
+                new Hooks(
+                        hookRanges(values),
+                        Optional.ofNullable(values.get(ApiGroups.HOOK_IMAGE))
+                                .filter(image -> !image.isBlank())));
     }
 
     /** Whether the number of groups or VMs is limited. */
@@ -95,16 +130,25 @@ public record Granted(
         return groups.isPresent() || virtualMachines.isPresent();
     }
 
-    private static List<AddressRules.Cidr> ranges(String text) {
+    /** A mistake here grants nothing, and must not keep the deployment from failing over. */
+    private static List<AddressRules.Cidr> hookRanges(Map<String, String> values) {
         try {
-            return Stream.of(text.split(",", -1))
+            return ranges(values, ApiGroups.HOOK_CIDRS);
+        } catch (IllegalArgumentException reportedByPlans) {
+            return List.of();
+        }
+    }
+
+    private static List<AddressRules.Cidr> ranges(Map<String, String> values, String annotation) {
+        try {
+            return Stream.of(values.getOrDefault(annotation, "").split(",", -1))
                     .map(String::strip)
                     .filter(range -> !range.isEmpty())
                     .map(AddressRules.Cidr::parse)
                     .toList();
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
-                    "annotation " + ApiGroups.ALLOWED_CIDRS + ": " + e.getMessage(), e);
+                    "annotation " + annotation + ": " + e.getMessage(), e);
         }
     }
 

@@ -155,7 +155,7 @@ public final class ApiGroups {
     /** On a scheduled TestFailover: the scheduled time. */
     public static final String SCHEDULED_FOR = PREFIX + "scheduled-for";
 
-    /** On a Failover that a RecoveryRun created: uid of the run. */
+    /** On an object that a RecoveryRun created: uid of the run. */
     public static final String RUN_UID = PREFIX + "run-uid";
 
     /**
@@ -169,6 +169,12 @@ public final class ApiGroups {
      * call.
      */
     public static final String HOOK_CIDRS = PREFIX + "hook-cidrs";
+
+    /** On such a namespace: the container image of http and probe hooks. */
+    public static final String HOOK_IMAGE = PREFIX + "hook-image";
+
+    /** Label of the copies in a plan's test: the namespace of the original. */
+    public static final String TEST_SOURCE = PREFIX + "test-source";
 
     /** Label that users set to {@code true} on a VM that a RecoveryRun may stop to make room. */
     public static final String SUSPENDABLE = PREFIX + "suspendable";

@@ -21,12 +21,12 @@ public record RecoveryDecisionSpec(
                         minLength = 1,
                         maxLength = 256)
                 String step,
-        @Schema(value = "Attempt of the step, as in status.steps of the run.", min = 1) int attempt,
+        @Schema(value = "Attempt of the step, as in status.steps of the run.", min = 0) int attempt,
         @Schema(
                         "Approve and Reject answer an approval. Retry repeats a failed step. "
                                 + "Skip continues without it; skipping an approval requires an "
                                 + "emergency run and a reason. Confirm renews a lapsed force, and "
-                                + "retries the failed group.")
+                                + "retries the failed group. It also resumes a run with status.needsConfirmation.")
                 Action action,
         @Schema(value = "Reason for the decision, recorded for auditing.", maxLength = 512)
                 @Nullable String reason) {

@@ -74,7 +74,12 @@ public record RecoveryRunStatus(
                                 "Problems that did not stop the run, and what a test did not cover.",
                         maxLength = MAX_STEP_MESSAGE,
                         maxItems = MAX_WARNINGS)
-                @Nullable List<String> warnings) {
+                @Nullable List<String> warnings,
+        @Schema("Time when a control plane last attended to the run. It is renewed once a minute.")
+                @Nullable Instant heartbeatAt,
+        @Schema(
+                        "True if the heartbeat was missing for 5 minutes, as after a restore of the quorum cluster. The run does nothing until it is confirmed or cancelled.")
+                @Nullable Boolean needsConfirmation) {
 
     public static final int MAX_DECISIONS = 256;
     public static final int MAX_EARLIER_ATTEMPTS = 128;

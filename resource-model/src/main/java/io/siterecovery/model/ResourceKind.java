@@ -61,6 +61,9 @@ public final class ResourceKind {
     public static final ResourceKind LIMIT_RANGE = core("LimitRange", "limitranges", true);
     public static final ResourceKind EVENT = core("Event", "events", true);
     public static final ResourceKind JOB = new ResourceKind("batch", "v1", "Job", "jobs", true);
+    public static final ResourceKind CRON_JOB =
+            new ResourceKind("batch", "v1", "CronJob", "cronjobs", true);
+    public static final ResourceKind SERVICE = core("Service", "services", true);
     public static final ResourceKind DEPLOYMENT =
             new ResourceKind("apps", "v1", "Deployment", "deployments", true);
     public static final ResourceKind LINSTOR_SATELLITE =

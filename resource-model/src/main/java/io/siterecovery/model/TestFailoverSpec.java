@@ -68,7 +68,28 @@ public record TestFailoverSpec(
                         "Latest time at which the test may start. Until then, it waits "
                                 + "while a failover or another test is running in the deployment. "
                                 + "If unset, the test starts immediately.")
-                @Nullable Instant startBefore) {
+                @Nullable Instant startBefore,
+        @Schema("Set by a RecoveryRun, whose TestFailovers share one test namespace.")
+                @Nullable Shared shared) {
+
+    public TestFailoverSpec(
+            GroupReference protectionGroupRef,
+            @Nullable String testNamespace,
+            @Nullable String snapshotClassName,
+            @Nullable Verification verification,
+            @Nullable String cleanupPolicy,
+            @Nullable String retentionTime,
+            @Nullable Instant startBefore) {
+        this(
+                protectionGroupRef,
+                testNamespace,
+                snapshotClassName,
+                verification,
+                cleanupPolicy,
+                retentionTime,
+                startBefore,
+                null);
+    }
 
     public TestFailoverSpec(
             GroupReference protectionGroupRef,
@@ -86,6 +107,20 @@ public record TestFailoverSpec(
                 retentionTime,
                 null);
     }
+
+    @Rule(
+            value =
+                    "self.runUid == oldSelf.runUid && has(self.nameSuffix) == has(oldSelf.nameSuffix) && (!has(self.nameSuffix) || self.nameSuffix == oldSelf.nameSuffix)",
+            message = "only hold can be changed: create a new TestFailover")
+    public record Shared(
+            @Schema(value = "UID of the RecoveryRun.", minLength = 1, maxLength = 64) String runUid,
+            @Schema(
+                            value =
+                                    "Appended to the names of the copies, to keep them apart from those of other namespaces.",
+                            pattern = "^-[a-z0-9]+$",
+                            maxLength = 16)
+                    @Nullable String nameSuffix,
+            @Schema("While true, the disks are copied and no test VM starts.") boolean hold) {}
 
     /** The name of a group. */
     public record GroupReference(

@@ -81,8 +81,10 @@ public final class RequesterLookup {
         return of(place, order);
     }
 
+    /** The request is on the quorum cluster, which a new instance first reports as unreachable. */
     private boolean isUnreachable(String cluster) {
-        return view.reachability(cluster).filter(site -> !site.reachable()).isPresent();
+        return !cluster.equals(FactKey.QUORUM)
+                && view.reachability(cluster).filter(site -> !site.reachable()).isPresent();
     }
 
     private Stream<String> clusters(ObjectRef place, CustomResourceFact order) {

@@ -114,6 +114,11 @@ public final class FailoverObserver {
                         .isPresent();
     }
 
+    /** Whether a site is neither listed nor confirmed to be unreachable. */
+    boolean isUndetermined(ClusterId site, Instant now) {
+        return !views.known(site) && !views.isUnreachable(site, now);
+    }
+
     /** Whether a request is for this group. */
     boolean isFor(FailoverRequest order, GroupId group, Instant now) {
         return subject(order, now) instanceof Subject.Known(var found, _, _) && found.equals(group);

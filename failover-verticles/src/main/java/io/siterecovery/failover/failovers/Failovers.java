@@ -290,10 +290,12 @@ public final class Failovers implements Capability {
         }
         Observation observed = observe(state, group, memory, stored.order());
         // A step that timed out on stale facts would report them as the cause.
-        Decision decision =
+        Decision decided =
                 observer.staleBecause(observed.now()).isPresent()
                         ? new Decision(state, List.of())
                         : decisions.step(state, observed, runtime.tenant());
+        Decision decision =
+                givesUpEarly(state, decided, observed) ? new Decision(state, List.of()) : decided;
         Supplier<Progress> progress =
                 () -> progressReports.of(stored, state, decision.next(), group, observed, memory);
         if (!decision.next().equals(state)) {
@@ -361,6 +363,17 @@ public final class Failovers implements Capability {
         }
         memory.inspection = null;
         return observer.observe(state.plan(), group, memory, cancelled, hold);
+    }
+
+    /**
+     * A new instance must not end an emergency failover because it has not listed the source yet.
+     */
+    private boolean givesUpEarly(Active state, Decision decision, Observation observed) {
+        return state instanceof FailoverState.Proving
+                && decision.next() instanceof FailoverState.RollingBack
+                && !observed.cancelled()
+                && observed.now().isBefore(state.deadline())
+                && observer.isUndetermined(state.plan().source(), observed.now());
     }
 
     private boolean isEmergencyQueued(GroupObservation group) {

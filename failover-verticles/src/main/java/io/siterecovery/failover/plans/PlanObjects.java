@@ -4,12 +4,12 @@ import static io.vertx.core.Future.await;
 
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
+import io.siterecovery.failover.adapter.Deletions;
 import io.siterecovery.failover.adapter.ResponseFacts;
 import io.siterecovery.failover.adapter.SignedRequests;
 import io.siterecovery.failover.capability.DeploymentServices;
-import io.siterecovery.failover.core.plan.RunEffect;
+import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.view.facts.TenantView;
-import io.siterecovery.model.FailoverSpec;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.JsonPatch;
@@ -27,10 +27,12 @@ final class PlanObjects {
     private final KubernetesApi quorum;
     private final TenantView view;
     private final String namespace;
+    private final Deletions deletions;
 
     PlanObjects(DeploymentServices services) {
         this.quorum = services.ports().quorum();
         this.view = services.view();
+        this.deletions = new Deletions(services.ports());
         this.namespace = services.tenant().namespace();
     }
 
@@ -80,35 +82,31 @@ final class PlanObjects {
                         view, key(kind, name), quorum.patchStatus(kind, namespace, name, patch)));
     }
 
-    Future<?> execute(RunEffect effect) {
-        return switch (effect) {
-            case RunEffect.CreateFailover(var name, var spec, var annotations) ->
-                    create(name, spec, annotations);
-            case RunEffect.ReleaseFailover(var name, var uid) -> set(name, uid, "hold", false);
-            case RunEffect.CancelFailover(var name, var uid) -> set(name, uid, "cancel", true);
-        };
-    }
-
-    private Future<?> create(String name, FailoverSpec spec, Map<String, String> annotations) {
+    Future<?> create(ResourceKind kind, String name, Record spec, Map<String, String> annotations) {
         return ResponseFacts.storeResponse(
                 view,
-                key(ResourceKind.FAILOVER, name),
+                key(kind, name),
                 SignedRequests.create(
                         quorum,
-                        ResourceKind.FAILOVER,
+                        kind,
                         namespace,
                         name,
                         annotations,
                         Map.of("spec", ResourceJson.write(spec))));
     }
 
-    /** The precondition is the UID, because a Failover's version changes with each of its steps. */
-    private Future<?> set(String name, String uid, String field, boolean value) {
+    /** The precondition is the UID, because a child's version changes with each of its steps. */
+    Future<?> set(ResourceKind kind, String name, String uid, String field, boolean value) {
         JsonPatch patch =
                 JsonPatch.create().test("/metadata/uid", uid).add("/spec/" + field, value);
         return ResponseFacts.storeResponse(
+                view, key(kind, name), quorum.patch(kind, namespace, name, patch));
+    }
+
+    Future<?> delete(ResourceKind kind, String name, String uid, DeletionReason reason) {
+        return ResponseFacts.evictIfNotFound(
                 view,
-                key(ResourceKind.FAILOVER, name),
-                quorum.patch(ResourceKind.FAILOVER, namespace, name, patch));
+                key(kind, name),
+                deletions.delete(quorum, kind, namespace, name, uid, reason));
     }
 }

@@ -31,6 +31,7 @@ public final class RecoveryPlans implements Capability {
     private final TenantRuntime runtime;
     private final PlanObjects objects;
     private final RunObserver observer;
+    private final HookCheckCache hooks;
     private final ReconcileQueue<String> queue;
     private TenantExecutor.@Nullable Timer timer;
 
@@ -38,6 +39,7 @@ public final class RecoveryPlans implements Capability {
         this.runtime = services.runtime();
         this.objects = new PlanObjects(services);
         this.observer = new RunObserver(services, objects);
+        this.hooks = new HookCheckCache(services);
         this.queue = runtime.queue(_ -> Urgency.TELLS, this::reconcile);
     }
 
@@ -97,11 +99,12 @@ public final class RecoveryPlans implements Capability {
                         before,
                         inventory,
                         newRuns(name, before),
+                        hooks.of(name, plan, now),
                         now);
         if (!status.equals(before)) {
             objects.writeStatus(ResourceKind.RECOVERY_PLAN, name, plan, status);
         }
-        return Optional.empty();
+        return hooks.expiry(plan);
     }
 
     /** Finished runs may be kept for years, so only those that the status lacks are parsed. */

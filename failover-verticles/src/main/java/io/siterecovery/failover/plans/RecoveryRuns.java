@@ -2,6 +2,7 @@ package io.siterecovery.failover.plans;
 
 import static io.vertx.core.Future.await;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.failover.adapter.RequestStatusWriter;
@@ -11,6 +12,9 @@ import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.plan.Answers;
+import io.siterecovery.failover.core.plan.Attendance;
+import io.siterecovery.failover.core.plan.HookChecks;
+import io.siterecovery.failover.core.plan.HookState;
 import io.siterecovery.failover.core.plan.Run;
 import io.siterecovery.failover.core.plan.RunDecision;
 import io.siterecovery.failover.core.plan.RunEffect;
@@ -25,13 +29,12 @@ import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.OrdererPolicy;
 import io.siterecovery.model.RecoveryDecisionSpec;
 import io.siterecovery.model.RecoveryDecisionStatus;
+import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.RecoveryRunStatus;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
-import io.siterecovery.platform.KubernetesFailure;
-import io.siterecovery.platform.KubernetesFailure.Reason;
 import io.siterecovery.platform.Urgency;
-import io.vertx.core.Future;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -50,6 +53,9 @@ public final class RecoveryRuns implements Capability {
     private static final ResourceKind RUN = ResourceKind.RECOVERY_RUN;
     private static final ResourceKind DECISION = ResourceKind.RECOVERY_DECISION;
 
+    /** Jobs are not watched, so the one of a running hook is read at this interval. */
+    private static final Duration HOOK_INTERVAL = Duration.ofMillis(500);
+
     private final DeploymentServices services;
     private final TenantRuntime runtime;
     private final PlanObjects objects;
@@ -63,14 +69,17 @@ public final class RecoveryRuns implements Capability {
     /** The unfinished runs, since finished ones may be kept for years. */
     private final Set<String> open = new LinkedHashSet<>();
 
-    /** Why the API server refused to create a Failover, until its step has stored that. */
-    private final Map<String, String> rejected = new HashMap<>();
+    /** The effects of each unfinished run, by its UID. */
+    private final Map<String, RunEffects> effects = new HashMap<>();
+
+    private final HookJobs hooks;
 
     public RecoveryRuns(DeploymentServices services) {
         this.services = services;
         this.runtime = services.runtime();
         this.objects = new PlanObjects(services);
         this.observer = new RunObserver(services, objects);
+        this.hooks = new HookJobs(services);
         this.reports = new RunReports(services.ports());
         this.statuses = new RequestStatusWriter(services.ports(), services.view(), RUN);
         this.requesters = new RequesterLookup(services.ports(), services.view(), RUN);
@@ -92,7 +101,11 @@ public final class RecoveryRuns implements Capability {
             } else if (change instanceof Change.Resource decision && decision.is(DECISION)) {
                 objects.cached(DECISION, decision.object().name()).ifPresent(this::enqueueRunOf);
             }
-            concernsRuns |= change instanceof Change.Operation || change instanceof Change.Group;
+            concernsRuns |=
+                    change instanceof Change.Operation
+                            || change instanceof Change.Group
+                            || (change instanceof Change.Resource test
+                                    && test.is(ResourceKind.TEST_FAILOVER));
         }
         if (concernsRuns) {
             open.forEach(queue::enqueue);
@@ -104,7 +117,9 @@ public final class RecoveryRuns implements Capability {
                 .filter(
                         run ->
                                 !RequestPolicy.hasEnded(run)
-                                        || run.finalizers().contains(ApiGroups.FINALIZER))
+                                        || run.finalizers().contains(ApiGroups.FINALIZER)
+                                        || (run.spec().path("release").asBoolean()
+                                                && Run.of(name, run).awaitsRelease()))
                 .isPresent()) {
             open.add(name);
         } else {
@@ -133,15 +148,40 @@ public final class RecoveryRuns implements Capability {
                 answers.isEmpty() ? objects.cached(RUN, name) : objects.read(RUN, name);
         Optional<Run> run = fact.map(found -> Run.of(name, found));
         if (run.isPresent() && run.get().hasStarted() && !run.get().hasEnded()) {
-            advance(run.get(), fact.orElseThrow(), answers);
-            return Optional.empty();
+            return advance(run.get(), fact.orElseThrow(), answers);
         }
         answers.forEach(answer -> answer(answer, Answers.withoutOpenRun(answer, run)));
         if (run.isPresent() && run.get().hasEnded()) {
+            effects.remove(run.get().meta().uid());
+            if (run.get().awaitsRelease()
+                    && !fact.orElseThrow().finalizers().contains(ApiGroups.FINALIZER)) {
+                return release(run.get(), fact.orElseThrow());
+            }
             statuses.removeFinalizer(objects.key(RUN, name), fact.orElseThrow());
             return Optional.empty();
         }
         return run.flatMap(unstarted -> start(unstarted, fact.orElseThrow()));
+    }
+
+    /** Nothing else in the status of a finished run may change, since its report has a digest. */
+    private Optional<Instant> release(Run run, CustomResourceFact fact) {
+        List<String> problems =
+                new RunEffects(services, () -> {})
+                        .carryOut(run, new RunEffect.ResumeVms(run.target(), run.suspended()));
+        if (!problems.isEmpty()) {
+            reports.notReleased(run, problems, runtime.now());
+            return Optional.of(runtime.now().plus(Attendance.INTERVAL));
+        }
+        ObjectNode status =
+                ResourceJson.write(run.status())
+                        .put("observedGeneration", run.meta().generation())
+                        .put("releasedAt", runtime.now().toString());
+        objects.writeStatus(
+                RUN,
+                run.name(),
+                fact,
+                ResourceJson.read("status", status, RecoveryRunStatus.class));
+        return Optional.empty();
     }
 
     private Optional<Instant> start(Run run, CustomResourceFact fact) {
@@ -157,6 +197,17 @@ public final class RecoveryRuns implements Capability {
                                                 OrdererPolicy.CENTRAL,
                                                 DECISION))
                                 .isPresent();
+        HookChecks checks =
+                plan.filter(_ -> !run.isEmergency() || run.isDryRun())
+                        .map(
+                                found ->
+                                        hooks.check(
+                                                String.valueOf(run.spec().plan()),
+                                                ResourceJson.read(
+                                                        "spec",
+                                                        found.spec(),
+                                                        RecoveryPlanSpec.class)))
+                        .orElseGet(hooks::unread);
         Instant now = runtime.now();
         Optional<RecoveryRunStatus> first =
                 RunStart.decide(
@@ -167,7 +218,8 @@ public final class RecoveryRuns implements Capability {
                                 observer.inventory(now),
                                 requester,
                                 RequestPolicy.isRestored(fact),
-                                approversVerified));
+                                approversVerified,
+                                checks));
         if (first.isEmpty()) {
             return observer.nextInventory(now)
                     .or(() -> Optional.of(run.meta().createdAt().plus(RunStart.LIST_TIMEOUT)));
@@ -176,30 +228,22 @@ public final class RecoveryRuns implements Capability {
         return Optional.empty();
     }
 
-    private void advance(Run run, CustomResourceFact fact, List<Answer> answers) {
-        for (RecoveryRunStatus.Step step : run.steps()) {
-            // Only the API server can tell a deleted Failover from one that the view lacks.
-            if (step.seconds() == null
-                    && step.child() != null
-                    && step.childUid() != null
-                    && objects.cached(ResourceKind.FAILOVER, step.child()).isEmpty()) {
-                objects.read(ResourceKind.FAILOVER, step.child());
-            }
-        }
+    private Optional<Instant> advance(Run run, CustomResourceFact fact, List<Answer> answers) {
+        RunEffects outcomes =
+                effects.computeIfAbsent(
+                        run.meta().uid(),
+                        _ -> new RunEffects(services, () -> queue.enqueue(run.name())));
+        outcomes.readRoom(run);
+        confirmAbsences(run);
+        Map<String, HookState> jobs = hooks.read(run);
         Instant now = runtime.now();
         RunDecision decision =
-                services.decisions()
-                        .run(run, observer.observe(run, answers, Map.copyOf(rejected), now));
+                services.decisions().run(run, observer.observe(run, answers, jobs, outcomes, now));
         if (!decision.next().equals(run.status())) {
             store(run, fact, decision.next(), now);
         }
-        run.steps().forEach(step -> rejected.remove(step.child()));
         if (runtime.isActive()) {
-            await(
-                    Future.join(
-                            decision.effects().stream()
-                                    .map(effect -> execute(run, effect))
-                                    .toList()));
+            outcomes.execute(run, decision.effects());
             answers.forEach(
                     answer ->
                             answer(
@@ -207,33 +251,22 @@ public final class RecoveryRuns implements Capability {
                                     Objects.requireNonNull(
                                             decision.answered().get(answer.name()))));
         }
+        return run.with(decision.next()).runningHooks().isEmpty()
+                ? observer.nextInventory(now).or(() -> Optional.of(now.plus(Attendance.INTERVAL)))
+                : Optional.of(now.plus(HOOK_INTERVAL));
     }
 
-    /**
-     * A create that the API server forbids fails its step, so that the other groups do not stay
-     * stopped.
-     */
-    private Future<?> execute(Run run, RunEffect effect) {
-        return objects.execute(effect)
-                .recover(
-                        e -> {
-                            if (!(effect instanceof RunEffect.CreateFailover create
-                                    && e instanceof KubernetesFailure failure
-                                    && (failure.reason() == Reason.FORBIDDEN
-                                            || failure.reason() == Reason.INVALID))) {
-                                return Future.failedFuture(e);
-                            }
-                            // An earlier create may have succeeded without an answer.
-                            return objects.get(ResourceKind.FAILOVER, create.name())
-                                    .onSuccess(
-                                            found -> {
-                                                if (found.isEmpty()) {
-                                                    rejected.put(create.name(), failure.message());
-                                                }
-                                                queue.enqueue(run.name());
-                                            })
-                                    .mapEmpty();
-                        });
+    /** Only the API server can tell a deleted child from one that the view lacks. */
+    private void confirmAbsences(Run run) {
+        ResourceKind kind = run.isTest() ? ResourceKind.TEST_FAILOVER : ResourceKind.FAILOVER;
+        for (RecoveryRunStatus.Step step : run.steps()) {
+            if (step.isGroup()
+                    && step.child() != null
+                    && (run.isTest() || (step.seconds() == null && step.childUid() != null))
+                    && objects.cached(kind, step.child()).isEmpty()) {
+                objects.read(kind, step.child());
+            }
+        }
     }
 
     private void store(Run run, CustomResourceFact fact, RecoveryRunStatus next, Instant now) {

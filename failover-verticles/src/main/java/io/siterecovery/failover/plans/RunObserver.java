@@ -14,6 +14,7 @@ import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.ownership.Ownership.DesiredPower;
+import io.siterecovery.failover.core.plan.HookState;
 import io.siterecovery.failover.core.plan.Inventory;
 import io.siterecovery.failover.core.plan.Run;
 import io.siterecovery.failover.core.plan.RunObservation;
@@ -97,7 +98,11 @@ final class RunObserver {
     }
 
     RunObservation observe(
-            Run run, List<Answer> answers, Map<String, String> rejected, Instant now) {
+            Run run,
+            List<Answer> answers,
+            Map<String, HookState> jobs,
+            RunEffects outcomes,
+            Instant now) {
         List<Run> others = new ArrayList<>();
         objects.cached(ResourceKind.RECOVERY_RUN)
                 .forEach(
@@ -111,19 +116,32 @@ final class RunObserver {
         return new RunObservation(
                 now,
                 name -> objects.cached(ResourceKind.FAILOVER, name),
-                rejected,
+                name -> objects.cached(ResourceKind.TEST_FAILOVER, name),
+                jobs,
+                Map.copyOf(outcomes.rejected),
+                Map.copyOf(outcomes.done),
+                outcomes.room,
                 group -> state(group, now),
-                source(run.source()),
+                source(run.source(), now),
                 others,
                 answers);
     }
 
-    private Source source(ClusterId site) {
+    static boolean isUnreachable(DeploymentServices services, ClusterId site) {
+        return services.views().isUnreachable(site, services.runtime().now());
+    }
+
+    private Source source(ClusterId site, Instant now) {
         return services.view()
                 .reachability(site.name())
-                .filter(reach -> !reach.reachable())
-                .<Source>map(reach -> new Source.Unreachable(reach.since()))
-                .orElseGet(() -> views.known(site) ? new Source.Reachable() : new Source.Unknown());
+                .<Source>map(
+                        reach ->
+                                views.isUnreachable(site, now)
+                                        ? new Source.Unreachable(reach.since())
+                                        : views.known(site)
+                                                ? new Source.Reachable(reach.since())
+                                                : new Source.Unknown())
+                .orElseGet(Source.Unknown::new);
     }
 
     private GroupState state(GroupId group, Instant now) {

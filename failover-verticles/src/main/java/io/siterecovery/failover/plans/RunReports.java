@@ -18,6 +18,7 @@ import io.siterecovery.model.RunReport;
 import io.siterecovery.platform.Metric;
 import io.siterecovery.platform.Metric.Label;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -85,6 +86,21 @@ final class RunReports {
         if (run.hasEnded()) {
             ended(run, now);
         }
+    }
+
+    void notReleased(Run run, List<String> problems, Instant now) {
+        events.write(
+                ports.quorum(),
+                new Events.InvolvedObject(
+                        ResourceKind.RECOVERY_RUN,
+                        ports.tenant().namespace(),
+                        run.name(),
+                        run.meta().uid()),
+                "ReleaseFailed",
+                "suspended VMs were not restarted, and the run will try again: "
+                        + problems.getFirst(),
+                true,
+                now);
     }
 
     private void entered(Run run, Instant now) {

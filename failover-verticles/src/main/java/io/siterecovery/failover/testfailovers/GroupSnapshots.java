@@ -3,6 +3,7 @@ package io.siterecovery.failover.testfailovers;
 import static io.vertx.core.Future.await;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.failover.adapter.TestObjects;
 import io.siterecovery.failover.core.testfailover.ReplicaPreflight;
 import io.siterecovery.failover.core.testfailover.ReplicaPreflight.SnapshotClass;
 import io.siterecovery.model.ApiGroups;

@@ -4,6 +4,7 @@ import static io.vertx.core.Future.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.siterecovery.failover.adapter.TestObjects;
 import io.siterecovery.failover.core.testfailover.IsolationCheck;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.TestFailoverStatus;
@@ -45,7 +46,7 @@ record IsolationJob(TestIsolation settings) {
     }
 
     private TestFailoverStatus start(TestContext test, KubernetesApi cluster) {
-        TestObjects objects = new TestObjects(cluster, test.namespace(), test.uid());
+        TestObjects objects = test.objects(cluster);
         try {
             objects.createJob(
                     IsolationCheck.JOB, IsolationCheck.job(settings, objects.readNamespace()));

@@ -1,6 +1,7 @@
 package io.siterecovery.failover.testfailovers;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.failover.adapter.TestObjects;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.testfailover.ReplicaPreflight;
@@ -171,7 +172,7 @@ final class OperatorDisks implements TestDisks {
     }
 
     private TestObjects objects(TestContext test, String cluster) {
-        return new TestObjects(ports.cluster(cluster), test.namespace(), test.uid());
+        return test.objects(ports.cluster(cluster));
     }
 
     private SnapshotObjects snapshots(TestContext test, String cluster) {

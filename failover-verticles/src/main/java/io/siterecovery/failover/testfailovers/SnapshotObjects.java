@@ -4,6 +4,7 @@ import static io.vertx.core.Future.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.failover.adapter.TestObjects;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesApi;
@@ -120,7 +121,7 @@ final class SnapshotObjects {
      * while volumes depend on it.
      */
     boolean remove(TestCleanup cleanup, String name, String pvc) {
-        return cleanup.remove(ResourceKind.PERSISTENT_VOLUME_CLAIM, test, pvc)
+        return cleanup.remove(ResourceKind.PERSISTENT_VOLUME_CLAIM, test, cleanup.copies().of(pvc))
                 && cleanup.remove(ResourceKind.VOLUME_SNAPSHOT, test, name)
                 && cleanup.remove(ResourceKind.VOLUME_SNAPSHOT_CONTENT, "", name)
                 && cleanup.remove(ResourceKind.VOLUME_SNAPSHOT, origin, name);

@@ -4,7 +4,9 @@ import static io.vertx.core.Future.await;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.failover.adapter.Deletions;
+import io.siterecovery.failover.adapter.TestObjects;
 import io.siterecovery.failover.core.deletion.DeletionReason;
+import io.siterecovery.failover.core.testfailover.CopyNames;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.TestFailoverStatus.Disk;
 import io.siterecovery.platform.KubernetesApi;
@@ -16,9 +18,14 @@ import java.util.Optional;
  * Deletes the objects of one test failover: those that have the name in its status and its uid as a
  * label, and the VMs and PVCs that it created in its own namespace.
  *
- * @param test uid of the TestFailover
+ * @param test the label value of its objects
  */
-record TestCleanup(Deletions deletions, KubernetesApi cluster, String namespace, String test) {
+record TestCleanup(
+        Deletions deletions,
+        KubernetesApi cluster,
+        String namespace,
+        String test,
+        CopyNames copies) {
 
     /** Deletes all test VMs. Returns whether they and their pods are gone. */
     boolean removeMachines(List<String> names) {
@@ -52,8 +59,9 @@ record TestCleanup(Deletions deletions, KubernetesApi cluster, String namespace,
     }
 
     /** Ignores labels, so that an object that lost its label cannot pin the snapshots forever. */
-    private void removeInside(ResourceKind kind, String name) {
-        await(cluster.get(kind, namespace, name)).ifPresent(copy -> delete(kind, namespace, copy));
+    private void removeInside(ResourceKind kind, String original) {
+        await(cluster.get(kind, namespace, copies.of(original)))
+                .ifPresent(copy -> delete(kind, namespace, copy));
     }
 
     private boolean ownsNamespace() {

@@ -1,14 +1,21 @@
 package io.siterecovery.failover.testfailovers;
 
 import io.siterecovery.events.cluster.CustomResourceFact;
+import io.siterecovery.failover.adapter.TestObjects;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.testfailover.CopyNames;
+import io.siterecovery.failover.core.testfailover.TestNetwork;
+import io.siterecovery.failover.core.testfailover.TestObservation.Sharing;
 import io.siterecovery.model.TestFailoverSpec;
 import io.siterecovery.model.TestFailoverSpec.Probe;
+import io.siterecovery.model.TestFailoverSpec.Shared;
 import io.siterecovery.model.TestFailoverStatus;
+import io.siterecovery.platform.KubernetesApi;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /** The input for one reconcile of a test: its spec, status and group. */
 record TestContext(
@@ -20,10 +27,32 @@ record TestContext(
         GroupObservation observed,
         Instant now) {
 
-    private static final String DEFAULT_NAMESPACE = "dr-test-isolated";
-
     String uid() {
         return fact.meta().uid();
+    }
+
+    /** A run exists only on the quorum cluster, so a test at a site cannot be part of one. */
+    Optional<Shared> shared() {
+        return Optional.ofNullable(spec.shared()).filter(_ -> id.isOnQuorum());
+    }
+
+    /** The label value of the test's objects, which the tests of one run share. */
+    String owner() {
+        return shared().map(run -> TestNetwork.owner(id.namespace(), run.runUid()))
+                .orElseGet(this::uid);
+    }
+
+    CopyNames names() {
+        return shared().map(Shared::nameSuffix).map(CopyNames::new).orElse(CopyNames.UNCHANGED);
+    }
+
+    Sharing sharing() {
+        return shared().map(run -> run.hold() ? Sharing.HELD : Sharing.RELEASED)
+                .orElse(Sharing.NONE);
+    }
+
+    TestObjects objects(KubernetesApi cluster) {
+        return new TestObjects(cluster, namespace(), owner(), names());
     }
 
     /** The name of the test's snapshots, with which the names of its copies begin. */
@@ -36,7 +65,7 @@ record TestContext(
     }
 
     String namespace() {
-        return Objects.requireNonNullElse(spec.testNamespace(), DEFAULT_NAMESPACE);
+        return Objects.requireNonNullElse(spec.testNamespace(), CopyNames.DEFAULT_NAMESPACE);
     }
 
     /** Whether the test is still queued. */

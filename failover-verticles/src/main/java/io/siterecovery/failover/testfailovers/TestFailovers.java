@@ -3,6 +3,7 @@ package io.siterecovery.failover.testfailovers;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.failover.adapter.Deletions;
 import io.siterecovery.failover.adapter.RequesterLookup;
+import io.siterecovery.failover.adapter.TestObjects;
 import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
@@ -184,7 +185,8 @@ public final class TestFailovers implements Capability {
                 observed.pausedMillis(),
                 observed.resumed(),
                 "Automatic".equals(test.spec().cleanupPolicy()),
-                RetentionTime.parse(test.spec().retentionTime()));
+                RetentionTime.parse(test.spec().retentionTime()),
+                test.sharing());
     }
 
     private Optional<String> interruption(TestContext test) {
@@ -276,7 +278,12 @@ public final class TestFailovers implements Capability {
      */
     private boolean isRemoved(TestContext test) {
         TestCleanup cleanup =
-                new TestCleanup(new Deletions(ports), site(test), test.namespace(), test.uid());
+                new TestCleanup(
+                        new Deletions(ports),
+                        site(test),
+                        test.namespace(),
+                        test.owner(),
+                        test.names());
         List<String> copies =
                 TestMachines.machines(test.status()).stream().map(Machine::name).toList();
         return cleanup.removeMachines(copies)
@@ -285,7 +292,7 @@ public final class TestFailovers implements Capability {
     }
 
     private TestObjects objects(TestContext test) {
-        return new TestObjects(site(test), test.namespace(), test.uid());
+        return test.objects(site(test));
     }
 
     private KubernetesApi site(TestContext test) {

@@ -76,7 +76,15 @@ final class TestMachines {
                                 ResourceKind.VIRTUAL_MACHINE_INSTANCE, test.namespace(), null))) {
             guests.put(instance.getMetadata().getName(), Guest.of(KubernetesJson.tree(instance)));
         }
-        return guests;
+        Map<String, Guest> byOriginal = new HashMap<>();
+        machines(test.status())
+                .forEach(
+                        vm ->
+                                byOriginal.put(
+                                        vm.name(),
+                                        guests.getOrDefault(
+                                                test.names().of(vm.name()), Guest.NONE)));
+        return byOriginal;
     }
 
     /** Starts the test VMs that are next in the boot order, and records which are running. */
@@ -129,12 +137,13 @@ final class TestMachines {
                         .flatMap(site -> site.members().stream())
                         .filter(each -> each.name().equals(machine.name()))
                         .findFirst();
-        new TestObjects(cluster, test.namespace(), test.uid())
+        test.objects(cluster)
                 .createMachine(
                         test.group().namespace(),
                         machine.name(),
                         member.map(Member::localDiscs).orElse(Set.of()),
-                        test.disks().stream().map(Disk::claim).collect(Collectors.toSet()));
+                        test.disks().stream().map(Disk::claim).collect(Collectors.toSet()),
+                        test.shared().isPresent());
         return with(
                 machine,
                 MachineState.STARTING,
@@ -169,7 +178,11 @@ final class TestMachines {
             return machine;
         }
         String status =
-                await(cluster.get(ResourceKind.VIRTUAL_MACHINE, test.namespace(), machine.name()))
+                await(
+                                cluster.get(
+                                        ResourceKind.VIRTUAL_MACHINE,
+                                        test.namespace(),
+                                        test.names().of(machine.name())))
                         .map(vm -> KubernetesJson.tree(vm).at("/status/printableStatus").asText())
                         .orElse("unknown");
         return with(
@@ -245,7 +258,7 @@ final class TestMachines {
                 "/apis/subresources.kubevirt.io/v1/namespaces/"
                         + test.namespace()
                         + "/virtualmachineinstances/"
-                        + vm;
+                        + test.names().of(vm);
         try {
             return await(cluster.read(guest + "/filesystemlist")).path("items").size();
         } catch (KubernetesFailure notYet) {

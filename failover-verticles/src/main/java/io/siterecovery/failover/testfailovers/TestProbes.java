@@ -4,6 +4,7 @@ import static io.vertx.core.Future.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.siterecovery.failover.adapter.TestObjects;
 import io.siterecovery.failover.core.testfailover.IsolationCheck;
 import io.siterecovery.failover.core.testfailover.ProbeJob;
 import io.siterecovery.failover.core.testfailover.ProbeState;
@@ -36,7 +37,7 @@ final class TestProbes {
         if (test.probes().isEmpty()) {
             return status;
         }
-        TestObjects objects = new TestObjects(cluster, test.namespace(), test.uid());
+        TestObjects objects = test.objects(cluster);
         List<ProbeResult> before = TestEvaluation.probes(status);
         List<ProbeResult> results = new ArrayList<>();
         for (Probe probe : test.probes()) {

@@ -3,6 +3,7 @@ package io.siterecovery.failover.testfailovers;
 import static io.vertx.core.Future.await;
 
 import io.siterecovery.events.cluster.CustomResourceFact;
+import io.siterecovery.failover.adapter.TestObjects;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.GroupViews;
@@ -58,7 +59,7 @@ final class TestQueue {
             }
         }
         String site = TestPlanner.site(test.observed()).orElseThrow().name();
-        return in(ports.cluster(site), test.namespace(), test.uid());
+        return in(ports.cluster(site), test.namespace(), test.owner());
     }
 
     private static Optional<String> waitsFor(
@@ -74,6 +75,17 @@ final class TestQueue {
         boolean hasNamespace =
                 status.cluster() != null
                         && status.removedAt() == null
+                        && !(other.isOnQuorum()
+                                && test.shared()
+                                        .filter(
+                                                run ->
+                                                        run.runUid()
+                                                                .equals(
+                                                                        fact.spec()
+                                                                                .at(
+                                                                                        "/shared/runUid")
+                                                                                .asText()))
+                                        .isPresent())
                         && fact.spec().path("testNamespace").asText().equals(test.namespace());
         return hasNamespace
                 ? Optional.of(

@@ -1,5 +1,6 @@
 package io.siterecovery.failover.testfailovers;
 
+import io.siterecovery.failover.adapter.TestObjects;
 import io.siterecovery.model.TestFailoverStatus;
 import io.siterecovery.model.TestFailoverStatus.Disk;
 import java.util.LinkedHashSet;
@@ -25,7 +26,11 @@ final class TestVolumes {
                         disk.node(),
                         disk.copy(),
                         test.uid(),
-                        Map.of("namespace", test.namespace(), "name", disk.claim()));
+                        Map.of(
+                                "namespace",
+                                test.namespace(),
+                                "name",
+                                test.names().of(disk.claim())));
             }
             objects.createDisk(disk, test.group().namespace(), size(disk, snapshot, taken));
         }

@@ -4,6 +4,7 @@ import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.FenceFact;
 import io.siterecovery.events.cluster.ReachabilityFact;
+import io.siterecovery.events.cluster.VirtualMachineDefinition;
 import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.definition.Findings;
 import io.siterecovery.failover.core.diagnosis.Diagnosis;
@@ -23,6 +24,8 @@ import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.failover.core.plan.ObjectName;
+import io.siterecovery.failover.core.plan.Room;
 import io.siterecovery.failover.core.proof.Replication;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.core.request.RequestPolicy;
@@ -179,6 +182,11 @@ public final class GroupViews {
                 : register.definition(group).map(d -> d.spec().virtualMachines().size()).orElse(0);
     }
 
+    /** What a VM needs of a site, and the nodes that accept it. */
+    public Room.Vm demand(ClusterId site, ObjectName vm, VirtualMachineDefinition definition) {
+        return members.demand(site, vm, definition);
+    }
+
     /** The group of a VM. */
     public Optional<GroupId> memberOf(String namespace, String vm) {
         return rosters.memberOf(namespace, vm);
@@ -195,7 +203,10 @@ public final class GroupViews {
                 && sites().stream().allMatch(site -> known(site) || isUnreachable(site, now));
     }
 
-    private boolean isUnreachable(ClusterId site, Instant now) {
+    /**
+     * Whether a site is confirmed to be unreachable. A new instance first reports every site so.
+     */
+    public boolean isUnreachable(ClusterId site, Instant now) {
         return view.reachability(site.name())
                 .filter(r -> !r.reachable())
                 .filter(r -> r.since().plus(Diagnosis.TO_CONFIRM).isBefore(now))

@@ -8,6 +8,8 @@ import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.plan.ObjectName;
+import io.siterecovery.failover.core.plan.Room;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ResourceKind;
 import java.util.Collection;
@@ -131,6 +133,14 @@ final class MemberViews {
                                                 (other, needs) ->
                                                         fit(cluster, needs, namespace, other))
                                         .lackingFor(name, definition));
+    }
+
+    Room.Vm demand(ClusterId cluster, ObjectName vm, VirtualMachineDefinition definition) {
+        NodeFit fit = fit(cluster, definition, vm.namespace(), vm.name());
+        return new Room.Vm(
+                vm,
+                fit.amounts(),
+                fit.readyNodes(view.list(cluster.name(), ResourceKind.NODE, "")));
     }
 
     private NodeFit fit(

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Whether any node of a site can run a VM, following the scheduler's rules. Only persistent reasons
@@ -69,6 +70,23 @@ final class NodeFit {
             }
         }
         return Optional.ofNullable(fewest).map(all -> String.join(" and ", all));
+    }
+
+    Map<String, Long> amounts() {
+        return Map.copyOf(amounts);
+    }
+
+    /** The nodes that could take the VM now, if they were empty. */
+    Set<String> readyNodes(Map<String, ClusterFact> nodes) {
+        return nodes.entrySet().stream()
+                .filter(
+                        fact ->
+                                fact.getValue() instanceof NodeFact node
+                                        && node.ready()
+                                        && !node.unschedulable()
+                                        && lackingOn(fact.getKey(), node).isEmpty())
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
     }
 
     /** Whether another VM has the same needs, and so accepts the same nodes. */

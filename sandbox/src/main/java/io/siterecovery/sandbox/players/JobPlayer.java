@@ -1,7 +1,10 @@
 package io.siterecovery.sandbox.players;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.HostAlias;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.siterecovery.sandbox.players.ClusterApi.Response;
 import java.io.IOException;
@@ -9,12 +12,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Simulates the Job controller and the kubelet. No container runs: {@code false} fails, and so does
- * a check that expects the API service to be blocked when it is not. Every other program succeeds.
+ * Simulates the Job controller and the kubelet. In a namespace with {@link
+ * WorkloadPlayers#RUNS_JOBS}, a Job's command really runs, as a {@link LocalContainer}. Elsewhere
+ * no container runs: {@code false} fails, and so does a check that expects the API service to be
+ * blocked when it is not. A probe fails unless its addresses are those of VMs in its namespace.
+ * Every other program succeeds.
  */
-final class JobPlayer implements WorkQueue.Work {
+final class JobPlayer implements WorkQueue.Work, AutoCloseable {
+
+    private static final Map<String, ?> KILLED = Map.of("exitCode", 137);
+
+    /** By the key of their Job. */
+    private final Map<String, LocalContainer> running = new ConcurrentHashMap<>();
 
     private final ClusterApi api;
     private final ClusterView view;
@@ -29,11 +42,22 @@ final class JobPlayer implements WorkQueue.Work {
         VmKey name = VmKey.parse(key);
         Optional<Job> found = view.jobs.get(name.namespace(), name.name());
         if (found.isEmpty() || hasEnded(found.get()) || KubeVirt.isDeleting(found.get())) {
+            Optional.ofNullable(running.remove(key)).ifPresent(LocalContainer::close);
             return true;
         }
         Job job = found.get();
-        Container container = job.getSpec().getTemplate().getSpec().getContainers().getFirst();
-        Map<String, ?> terminated = run(container, name.namespace());
+        PodSpec spec = job.getSpec().getTemplate().getSpec();
+        Container container = spec.getContainers().getFirst();
+        // Simulated guests have no ports, and their addresses must never be called.
+        Map<String, ?> terminated =
+                !spec.getHostAliases().isEmpty() && !findsVms(spec, name.namespace())
+                        ? Map.of("exitCode", 1, "message", "no answer")
+                        : spec.getHostAliases().isEmpty() && runsJobs(name.namespace())
+                                ? runLocally(key, job)
+                                : run(container, name.namespace());
+        if (terminated == null) {
+            return false;
+        }
         boolean fails = !Objects.equals(terminated.get("exitCode"), 0);
         String pods = "/api/v1/namespaces/%s/pods".formatted(name.namespace());
         String pod = name.name() + "-1";
@@ -55,9 +79,65 @@ final class JobPlayer implements WorkQueue.Work {
                                                         Map.of(
                                                                 "type",
                                                                 fails ? "Failed" : "Complete",
+                                                                "reason",
+                                                                terminated.equals(KILLED)
+                                                                        ? "DeadlineExceeded"
+                                                                        : fails
+                                                                                ? "BackoffLimitExceeded"
+                                                                                : "CompletionsReached",
                                                                 "status",
                                                                 "True"))))));
         return answer.ok() || answer.missing();
+    }
+
+    @Override
+    public void close() {
+        running.values().forEach(LocalContainer::close);
+    }
+
+    private boolean runsJobs(String namespace) throws IOException, InterruptedException {
+        return read("/api/v1/namespaces/" + namespace)
+                .at("/metadata/annotations")
+                .has(WorkloadPlayers.RUNS_JOBS);
+    }
+
+    private boolean findsVms(PodSpec pod, String namespace)
+            throws IOException, InterruptedException {
+        return read("/apis/kubevirt.io/v1/namespaces/%s/virtualmachineinstances"
+                        .formatted(namespace))
+                .findValuesAsText("ipAddress")
+                .containsAll(pod.getHostAliases().stream().map(HostAlias::getIp).toList());
+    }
+
+    private JsonNode read(String path) throws IOException, InterruptedException {
+        Response answer = ClusterApi.await(api.get(path));
+        if (!answer.ok() && !answer.missing()) {
+            throw new IOException("cannot read " + path);
+        }
+        return new ObjectMapper().readTree(answer.body());
+    }
+
+    /** Null while the container runs. */
+    private @Nullable Map<String, ?> runLocally(String key, Job job)
+            throws IOException, InterruptedException {
+        LocalContainer container = running.get(key);
+        if (container == null) {
+            container = new LocalContainer(api, job.getMetadata().getNamespace());
+            try {
+                container.start(job.getSpec().getTemplate().getSpec());
+            } catch (IOException e) {
+                container.close();
+                throw e;
+            }
+            running.put(key, container);
+        }
+        Optional<Map<String, ?>> terminated = container.terminated();
+        Long deadline = job.getSpec().getActiveDeadlineSeconds();
+        if (terminated.isEmpty() && deadline != null && container.age().toSeconds() >= deadline) {
+            container.close();
+            return KILLED;
+        }
+        return terminated.orElse(null);
     }
 
     private Map<String, ?> run(Container container, String namespace)

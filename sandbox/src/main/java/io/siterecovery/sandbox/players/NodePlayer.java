@@ -79,7 +79,8 @@ final class NodePlayer implements WorkQueue.Work {
     }
 
     private static Map<String, ?> status(String name, String ready) {
-        Map<String, String> resources = Map.of("cpu", "16", "memory", "64Gi", "pods", "250");
+        // Has room for the VMs of the largest benchmark.
+        Map<String, String> resources = Map.of("cpu", "16", "memory", "1Ti", "pods", "250");
         return Map.of(
                 "status",
                 Map.of(

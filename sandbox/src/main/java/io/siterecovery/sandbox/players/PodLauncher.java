@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -137,6 +138,9 @@ final class PodLauncher {
         for (String claim : claims) {
             volumes.add(Map.of("name", claim, "persistentVolumeClaim", Map.of("claimName", claim)));
         }
+        Object requests =
+                Objects.requireNonNullElse(
+                        vmi.get("spec", "domain", "resources", "requests"), Map.of());
         String uid = vmi.getMetadata().getUid();
         return Map.of(
                 "apiVersion",
@@ -168,7 +172,14 @@ final class PodLauncher {
                         "restartPolicy",
                         "Never",
                         "containers",
-                        List.of(Map.of("name", "compute", "image", "sandbox/virt-launcher")),
+                        List.of(
+                                Map.of(
+                                        "name",
+                                        "compute",
+                                        "image",
+                                        "sandbox/virt-launcher",
+                                        "resources",
+                                        Map.of("requests", requests))),
                         "volumes",
                         volumes));
     }

@@ -29,6 +29,9 @@ public final class WorkloadPlayers implements AutoCloseable {
     /** An annotation of a VMI: while it is there its guest does not shut down. */
     public static final String HANGS = "sandbox.siterecovery.trilio.io/hangs";
 
+    /** On a Namespace: the commands of its Jobs run on this machine, with the sandbox's rights. */
+    public static final String RUNS_JOBS = "sandbox.siterecovery.trilio.io/run-jobs";
+
     /** VMI annotation that gives its guest a working guest agent. */
     public static final String AGENT = "sandbox.siterecovery.trilio.io/guest-agent";
 
@@ -57,6 +60,7 @@ public final class WorkloadPlayers implements AutoCloseable {
     private final WorkQueue storage;
     private final WorkQueue nodes;
     private final WorkQueue jobs;
+    private final JobPlayer jobPlayer;
     private final QuorumTaints taints;
     private final DrbdHosts.Listener hardware = new Hardware();
     private final ScheduledExecutorService timer =
@@ -81,7 +85,8 @@ public final class WorkloadPlayers implements AutoCloseable {
         storage = new WorkQueue("storage", 4, timer, new StorageWork(binder));
         taints = new QuorumTaints(api, view, drbd, this.machines);
         nodes = new WorkQueue("nodes", 2, timer, new NodePlayer(site, api, view, drbd));
-        jobs = new WorkQueue("jobs", 2, timer, new JobPlayer(api, view));
+        jobPlayer = new JobPlayer(api, view);
+        jobs = new WorkQueue("jobs", 2, timer, jobPlayer);
     }
 
     /**
@@ -137,6 +142,7 @@ public final class WorkloadPlayers implements AutoCloseable {
         drbd.removeListener(hardware);
         timer.shutdownNow();
         List.of(vms, statuses, storage, nodes, jobs).forEach(WorkQueue::close);
+        jobPlayer.close();
         view.close();
         api.close();
     }

@@ -246,7 +246,14 @@ public final class Preflight {
         if (all.isEmpty()) {
             return ok(Check.RIGHTS, "all permissions in rbac-workload.yaml are granted");
         }
-        List<RequiredPermission> denied = all.stream().filter(right -> !isForTests(right)).toList();
+        if (all.stream().allMatch(Preflight::isForPlans)) {
+            return new Finding(
+                    Check.RIGHTS,
+                    Outcome.WARNING,
+                    "missing permissions for the hooks and tests of RecoveryPlans; apply rbac-workload.yaml");
+        }
+        List<RequiredPermission> denied =
+                all.stream().filter(right -> !isForTests(right) && !isForPlans(right)).toList();
         if (denied.isEmpty()) {
             return new Finding(
                     Check.RIGHTS,
@@ -318,6 +325,13 @@ public final class Preflight {
                 || right.resource().equals("jobs")
                 || right.resource().equals("virtualmachineinstances/filesystemlist")
                 || (right.resource().equals("namespaces") && !right.name().equals("kube-system"));
+    }
+
+    /** Permissions that only RecoveryPlans need. ClusterRoles from older releases lack them. */
+    private static boolean isForPlans(RequiredPermission right) {
+        return right.resource().equals("cronjobs")
+                || right.resource().equals("services")
+                || (right.resource().equals("jobs") && right.verb().equals("patch"));
     }
 
     /** Permissions that only a removal needs. ClusterRoles from older releases lack them. */

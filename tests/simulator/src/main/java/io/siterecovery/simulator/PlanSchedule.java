@@ -1,10 +1,10 @@
 package io.siterecovery.simulator;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.OrdererPolicy;
-import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.Interruption.Mode;
@@ -16,23 +16,28 @@ import io.siterecovery.simulator.control.ProcessEnvironment;
 import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.engine.RandomSource;
 import io.siterecovery.simulator.engine.RunTrace;
+import io.siterecovery.simulator.oracle.HookRules;
 import io.siterecovery.simulator.oracle.Oracle;
 import io.siterecovery.simulator.oracle.PlanRules;
+import io.siterecovery.simulator.oracle.TestFailoverRules;
+import io.siterecovery.simulator.oracle.Violation;
 import io.siterecovery.simulator.world.ApiServer;
 import io.siterecovery.simulator.world.Author;
 import io.siterecovery.simulator.world.Layout;
 import io.siterecovery.simulator.world.ObjectKey;
 import io.siterecovery.simulator.world.Objects;
+import io.siterecovery.simulator.world.PlanSurroundings;
 import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Carries out a plan of two stages, interrupted at one write at most. The first stage has one group
- * and an approval, the second has two groups.
+ * with a hook that fails once and an approval, the second has two groups. The target lacks room.
  */
 final class PlanSchedule {
 
@@ -53,7 +58,11 @@ final class PlanSchedule {
         /** The source is lost before an emergency run. */
         EMERGENCY,
         /** The source is lost while the first stage stops, and an emergency run takes over. */
-        SUPERSEDED
+        SUPERSEDED,
+        /** A hook's owner withdraws consent after the run has started, and the step is skipped. */
+        WITHDRAWN,
+        /** The run is a test. */
+        TEST
     }
 
     private static final String HOME = "dr-prod";
@@ -62,6 +71,19 @@ final class PlanSchedule {
     private static final long QUIET = 10 * SECOND;
     private static final long SEED = 1;
 
+    private static final String PLAN =
+            """
+            {"suspend": {"namespaces": ["shop"]},
+             "beforeStop": [{"name": "drain", "job": {"cronJob": "shop/drain"}}],
+             "stages": [
+               {"name": "data", "groups": [{"namespace": "shop", "name": "app1"}],
+                "after": [{"name": "recover", "job": {"cronJob": "shop/recover"}, "retries": 1},
+                          {"name": "dba", "approval": {"users": ["APPROVER"], "notRequester": true}}]},
+               {"name": "web", "groups": [{"namespace": "shop", "name": "app2"}, {"namespace": "shop", "name": "app3"}]}],
+             "verify": [{"name": "check", "job": {"cronJob": "shop/check"}, "when": {"types": ["planned", "emergency", "test"]}}],
+             "afterRollback": [{"name": "undrain", "job": {"cronJob": "shop/undrain"}}]}
+            """;
+
     private final Course course;
     private final EventQueue events = new EventQueue();
     private final Layout layout = Layout.of(3);
@@ -69,10 +91,16 @@ final class PlanSchedule {
     private final World world;
     private final ApiServer quorum;
     private final Network network;
-    private final Oracle oracle;
+    private final PlanSurroundings surroundings;
+
+    /** The rules of failovers know nothing about copies, so a test has its own. */
+    private final @Nullable Oracle oracle;
+
+    private final @Nullable TestFailoverRules testRules;
     private final PlanRules rules;
     private final ControlPlane control;
     private final Interruption interruption;
+    private @Nullable Violation first;
     private boolean disturbed;
     private long steps;
 
@@ -82,8 +110,19 @@ final class PlanSchedule {
         trace = new RunTrace(events, tell);
         world = new World(layout, events, random.fork(), trace);
         quorum = world.at(World.QUORUM);
-        oracle = new Oracle(world, events, trace);
-        rules = new PlanRules(world, events, oracle::found);
+        surroundings =
+                new PlanSurroundings(
+                        world,
+                        events,
+                        List.of("drain", PlanSurroundings.FLAKY, "check", "undrain"));
+        if (course == Course.TEST) {
+            world.playLinstor();
+        } else {
+            surroundings.fillTarget();
+        }
+        oracle = course == Course.TEST ? null : new Oracle(world, events, trace);
+        rules = new PlanRules(world, events, this::found);
+        new HookRules(world, this::found);
         network = new Network(random.fork());
         interruption = new Interruption(events, at, how, who);
         control =
@@ -98,9 +137,31 @@ final class PlanSchedule {
                                 bugs,
                                 () -> 0,
                                 () -> 0,
-                                oracle::called,
-                                oracle.isolation()::published));
+                                oracle == null ? (_, _, _) -> called() : oracle::called,
+                                oracle == null ? (_, _, _) -> {} : oracle.isolation()::published));
+        testRules =
+                oracle == null
+                        ? new TestFailoverRules(world, events, control::anyAtWork, this::found)
+                        : null;
         quorum.listen(this::disturb);
+    }
+
+    private void called() {
+        if (testRules != null) {
+            testRules.called();
+        }
+    }
+
+    private void found(String rule, String what) {
+        if (violation().isEmpty()) {
+            first = new Violation(rule, what);
+            trace.log("ORACLE", () -> rule + ": " + what);
+        }
+    }
+
+    private Optional<Violation> violation() {
+        return Optional.ofNullable(first)
+                .or(() -> Optional.ofNullable(oracle).flatMap(Oracle::violation));
     }
 
     /** The outcome holds the final state, and the writes as the trace. */
@@ -117,7 +178,7 @@ final class PlanSchedule {
         }
         createRun("first", course == Course.EMERGENCY);
         long deadline = events.micros() + TIMEOUT;
-        while (oracle.violation().isEmpty() && events.micros() < deadline && !isOver()) {
+        while (violation().isEmpty() && events.micros() < deadline && !isOver()) {
             until(events.micros() + SECOND);
             quorum.list(ResourceKind.RECOVERY_RUN, HOME).forEach(this::answer);
             rules.checkSecond();
@@ -125,7 +186,7 @@ final class PlanSchedule {
         rules.checkEnd();
         return new Outcome(
                 interruption.writes().size(),
-                oracle.violation(),
+                violation(),
                 steps,
                 events.micros() / 1e6,
                 Map.of(end(), 1),
@@ -135,13 +196,18 @@ final class PlanSchedule {
     private boolean isOver() {
         return quorum.list(ResourceKind.RECOVERY_RUN, HOME)
                         .allMatch(run -> !run.text("status", "state").isEmpty())
-                && oracle.end().open().isEmpty()
-                && events.micros() - oracle.lastWrite() > QUIET;
+                && (oracle == null
+                        || (oracle.end().open().isEmpty()
+                                && events.micros() - oracle.lastWrite() > QUIET));
     }
 
     private void until(long micros) {
-        while (oracle.violation().isEmpty() && events.step(micros)) {
-            oracle.checkStep();
+        while (violation().isEmpty() && events.step(micros)) {
+            if (oracle != null) {
+                oracle.checkStep();
+            } else if (testRules != null) {
+                testRules.checkStep();
+            }
             steps++;
         }
     }
@@ -166,14 +232,16 @@ final class PlanSchedule {
                 events.after(1, this::loseSource);
                 events.after(SECOND, () -> createRun("second", true));
             }
-            case APPROVED, REJECTED, EXPIRED, PREEMPTED, EMERGENCY -> {}
+            case WITHDRAWN ->
+                    events.after(1, () -> surroundings.withdrawConsent(PlanSurroundings.FLAKY));
+            case APPROVED, REJECTED, EXPIRED, PREEMPTED, EMERGENCY, TEST -> {}
         }
     }
 
     private void answer(Stored run) {
         for (JsonNode step : run.at("status", "steps")) {
             if (step.path("paused").asBoolean()) {
-                decide("operator", run, step, "Retry");
+                decide("operator", run, step, course == Course.WITHDRAWN ? "Skip" : "Retry");
             } else if (step.path("state").asText().equals("Waiting")) {
                 answerApproval(run, step);
             }
@@ -183,7 +251,7 @@ final class PlanSchedule {
     private void answerApproval(Stored run, JsonNode step) {
         boolean anyHeld = run.at("status", "steps").findValuesAsText("state").contains("Held");
         switch (course) {
-            case APPROVED, CANCELLED, UNVERIFIABLE -> {
+            case APPROVED, CANCELLED, UNVERIFIABLE, WITHDRAWN, TEST -> {
                 if (decide("stranger", run, step, "Approve")) {
                     decide(PlanRules.APPROVER, run, step, "Approve");
                 }
@@ -246,35 +314,17 @@ final class PlanSchedule {
     }
 
     private void createPlan() {
-        List<RecoveryPlanSpec.GroupRef> groups =
-                layout.groups().stream()
-                        .map(
-                                group ->
-                                        new RecoveryPlanSpec.GroupRef(
-                                                group.namespace(), group.name()))
-                        .toList();
-        var approval =
-                new RecoveryPlanSpec.Approval(
-                        List.of(Author.person(PlanRules.APPROVER).user()), true, null);
-        RecoveryPlanSpec spec =
-                new RecoveryPlanSpec(
-                        List.of(
-                                new RecoveryPlanSpec.Stage(
-                                        "data",
-                                        groups.subList(0, 1),
-                                        null,
-                                        null,
-                                        List.of(new RecoveryPlanSpec.Step("dba", null, approval)),
-                                        null),
-                                new RecoveryPlanSpec.Stage(
-                                        "web",
-                                        groups.subList(1, groups.size()),
-                                        null,
-                                        null,
-                                        null,
-                                        null)));
         ObjectNode plan = Objects.object(ResourceKind.RECOVERY_PLAN, HOME, "shop");
-        plan.set("spec", ResourceJson.write(spec));
+        try {
+            plan.set(
+                    "spec",
+                    ResourceJson.mapper()
+                            .readTree(
+                                    PLAN.replace(
+                                            "APPROVER", Author.person(PlanRules.APPROVER).user())));
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException(e);
+        }
         quorum.create(Author.person("author"), ResourceKind.RECOVERY_PLAN, plan);
     }
 
@@ -287,7 +337,7 @@ final class PlanSchedule {
         run.putObject("spec")
                 .put("plan", "shop")
                 .put("targetCluster", World.WEST)
-                .put("type", emergency ? "emergency" : "planned")
+                .put("type", emergency ? "emergency" : course == Course.TEST ? "test" : "planned")
                 .put("force", emergency);
         quorum.create(Author.person("operator"), ResourceKind.RECOVERY_RUN, run);
     }
@@ -322,7 +372,11 @@ final class PlanSchedule {
                                 end.add(
                                         run.text("status", "state")
                                                 + " "
-                                                + run.text("status", "result")));
+                                                + run.text("status", "result")
+                                                + (run.text("status", "failure")
+                                                                .contains("snapshot")
+                                                        ? " in a snapshot"
+                                                        : "")));
         for (String site : List.of(World.EAST, World.WEST)) {
             end.add(
                     layout.groups().stream().filter(group -> rules.runsAt(group, site)).count()

@@ -43,8 +43,17 @@ class PlanRulesTest {
     void a_planted_bug_is_found_by_its_invariant(String mutant) {
         String rule = mutant.split("-", 2)[0];
         Course course =
-                Map.of("returned", Course.CANCELLED, "rescue", Course.PREEMPTED)
-                        .getOrDefault(rule, Course.APPROVED);
+                mutant.equals("consent-hook")
+                        ? Course.WITHDRAWN
+                        : Map.of(
+                                        "returned",
+                                        Course.CANCELLED,
+                                        "rescue",
+                                        Course.PREEMPTED,
+                                        "bubble",
+                                        Course.TEST)
+                                .getOrDefault(rule, Course.APPROVED);
+
         assertThat(undisturbed(course, mutant).violation())
                 .map(Violation::rule)
                 .hasValueSatisfying(found -> assertThat(found).isEqualToIgnoringCase(rule));
@@ -52,12 +61,23 @@ class PlanRulesTest {
 
     private static String expected(Course course) {
         return switch (course) {
-            case APPROVED, EXPIRED, PREEMPTED, EMERGENCY ->
-                    "Completed Unverified, 0 at east, 3 at west";
+            case APPROVED, EXPIRED, PREEMPTED -> "Completed Verified, 0 at east, 3 at west";
+            case EMERGENCY, WITHDRAWN -> "Completed Unverified, 0 at east, 3 at west";
+            case TEST -> "Completed Verified, 3 at east, 0 at west";
             case CANCELLED, UNVERIFIABLE -> "Failed RolledBack, 3 at east, 0 at west";
             case REJECTED -> "Failed Unverified, 0 at east, 3 at west";
             case SUPERSEDED -> "Failed Partial, Completed Unverified, 0 at east, 3 at west";
         };
+    }
+
+    /**
+     * A test gives up if its instance ends during a snapshot, so that production's writes resume.
+     */
+    private static boolean isExpected(Course course, Outcome outcome) {
+        return outcome.results().containsKey(expected(course))
+                || (course == Course.TEST
+                        && outcome.results()
+                                .containsKey("Failed Partial in a snapshot, 3 at east, 0 at west"));
     }
 
     private static void interrupt(Course course, int oneOf) {
@@ -79,8 +99,7 @@ class PlanRulesTest {
         Workers.ALL.run(
                 jobs.iterator(),
                 (job, outcome) -> {
-                    if (outcome.violation().isPresent()
-                            || !outcome.results().containsKey(expected(course))) {
+                    if (outcome.violation().isPresent() || !isExpected(course, outcome)) {
                         wrong.add(
                                 "%s: %s %s"
                                         .formatted(

@@ -45,6 +45,13 @@ public record RemainingQuota(List<Bound> bounds) {
      * @param sizes what each VM takes at least, by its name
      */
     public List<String> exceededBy(Map<String, Map<String, Long>> sizes) {
+        return exceededBy("the group's VMs", sizes);
+    }
+
+    /**
+     * @param vms what the messages call the VMs together
+     */
+    public List<String> exceededBy(String vms, Map<String, Map<String, Long>> sizes) {
         List<String> exceeded = new ArrayList<>();
         for (Bound bound : bounds) {
             long all = 0;
@@ -66,9 +73,12 @@ public record RemainingQuota(List<Bound> bounds) {
             }
             if (!bound.each() && all > bound.left()) {
                 exceeded.add(
-                        "the group's VMs need %s, but %s has only %s available"
+                        "%s need %s, but %s has only %s available"
                                 .formatted(
-                                        bound.shown(all), bound.from(), bound.shown(bound.left())));
+                                        vms,
+                                        bound.shown(all),
+                                        bound.from(),
+                                        bound.shown(bound.left())));
             }
         }
         return exceeded;

@@ -55,12 +55,23 @@ public final class Answers {
         String by = answer.user().orElse("an unknown user");
         switch (spec.action()) {
             case APPROVE -> draft.finish(step, StepState.SUCCEEDED, "approved by " + by);
-            case REJECT -> draft.fail(step, true, "rejected by " + by);
-            case SKIP -> draft.skip(step, "skipped by " + by);
+            case REJECT -> actions.giveUp(step, StepState.FAILED, "rejected by " + by);
+            case SKIP ->
+                    draft.skip(
+                            step,
+                            "skipped by "
+                                    + by
+                                    + (RunDraft.hasFailed(step)
+                                            ? " after it failed: " + step.message()
+                                            : ""));
             case RETRY -> draft.reset(step);
             case CONFIRM -> {
-                draft.force = Force.CONFIRMED;
-                draft.reset(step);
+                draft.force = draft.force == null ? null : Force.CONFIRMED;
+                if (draft.needsConfirmation) {
+                    Attendance.resume(draft);
+                } else {
+                    draft.reset(step);
+                }
             }
         }
         draft.decisions.add(
@@ -139,6 +150,9 @@ public final class Answers {
     }
 
     private List<Action> allowed(Step step) {
+        if (draft.needsConfirmation) {
+            return List.of(Action.CONFIRM);
+        }
         List<Action> allowed =
                 new ArrayList<>(
                         step.state() == StepState.WAITING

@@ -5,6 +5,9 @@ import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.failover.core.failover.FailoverStep;
 import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.DataLossText;
+import io.siterecovery.model.FailoverStatus;
+import io.siterecovery.model.ResourceJson;
 import java.util.Optional;
 
 /** What a run reads from one of its Failovers. */
@@ -51,8 +54,19 @@ record ChildFailover(CustomResourceFact fact) {
                 : operation.path("refusalReason").asText().equals("AlreadyThere");
     }
 
-    Optional<String> dataLoss() {
-        return Optional.ofNullable(fact.status().at("/dataLoss/verdict").textValue());
+    /**
+     * Records the evidence. A retry that only starts VMs must not hide an earlier loss or override.
+     */
+    void record(StepEdit step) {
+        FailoverStatus status = ResourceJson.read("status", fact.status(), FailoverStatus.class);
+        if (status.dataLoss() != null
+                && (step.dataLoss == null || step.dataLoss.equals("NoLoss"))) {
+            step.dataLoss = status.dataLoss().verdict();
+            step.dataLossDetail = DataLossText.of(status);
+        }
+        step.rule = fact.status().at("/operation/rule").asText(step.rule);
+        condition("SafetyOverridden")
+                .ifPresent(found -> step.overrides = found.path("message").asText());
     }
 
     String message() {
@@ -60,12 +74,17 @@ record ChildFailover(CustomResourceFact fact) {
     }
 
     private boolean is(String condition) {
+        return condition(condition).isPresent();
+    }
+
+    private Optional<JsonNode> condition(String condition) {
         return fact.status()
                 .path("conditions")
                 .valueStream()
-                .anyMatch(
+                .filter(
                         c ->
                                 c.path("type").asText().equals(condition)
-                                        && c.path("status").asText().equals("True"));
+                                        && c.path("status").asText().equals("True"))
+                .findFirst();
     }
 }

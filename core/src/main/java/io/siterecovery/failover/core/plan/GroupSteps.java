@@ -7,6 +7,7 @@ import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.FailoverSpec;
 import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.RecoveryPlanSpec.Stage;
+import io.siterecovery.model.RecoveryRunSpec;
 import io.siterecovery.model.RecoveryRunStatus.Force;
 import io.siterecovery.model.RecoveryRunStatus.Step;
 import io.siterecovery.model.RecoveryRunStatus.StepState;
@@ -20,7 +21,7 @@ import java.util.TreeMap;
  * Moves the groups of a run, each with one Failover per attempt. The methods that take a stage
  * return whether the run may go on to the next one.
  */
-final class GroupSteps {
+final class GroupSteps implements StageSteps {
 
     /** The attempt that is a dry run. */
     private static final int CHECK = 0;
@@ -35,8 +36,8 @@ final class GroupSteps {
         this.observed = observed;
     }
 
-    /** Copies the progress of the Failovers into their steps. */
-    void observe() {
+    @Override
+    public void observe() {
         for (Step step : draft.groups()) {
             if (isActive(step)) {
                 Optional<ChildFailover> child = child(step);
@@ -74,7 +75,7 @@ final class GroupSteps {
                         : child.isHeld() ? StepState.HELD : StepState.RUNNING;
         draft.proceed(step, state, child.uid());
         if (child.hasEnded()) {
-            child.dataLoss().ifPresent(loss -> draft.recordLoss(draft.step(step.name()), loss));
+            draft.edit(step, child::record);
             ended(draft.step(step.name()), child);
         }
     }
@@ -93,7 +94,10 @@ final class GroupSteps {
         if (isHolding(step)) {
             draft.abort("%s: %s".formatted(step.name(), why));
         }
-        draft.fail(step, draft.committedAt != null && pausesOnFailure(step), why);
+        draft.fail(
+                step,
+                draft.committedAt != null && !run.isIndependent() && pausesOnFailure(step),
+                why);
     }
 
     /** After {@code force} has lapsed, the run waits so that a user can confirm it again. */
@@ -107,8 +111,9 @@ final class GroupSteps {
                         .orElse(!run.isEmergency());
     }
 
-    /** Dry-runs all groups at once, and returns whether all results are in. */
-    boolean check() {
+    /** Dry-runs all groups at once. */
+    @Override
+    public boolean check() {
         for (Step step : draft.groups()) {
             if (step.state() == StepState.PENDING) {
                 startUnlessRecovered(step, CHECK);
@@ -128,7 +133,8 @@ final class GroupSteps {
     }
 
     /** Releases the groups that are held, and fails over the others. */
-    boolean recover(Stage stage) {
+    @Override
+    public boolean recover(Stage stage) {
         for (Step step : draft.groups(stage)) {
             if (step.state() == StepState.HELD) {
                 draft.proceed(step, StepState.RUNNING, step.childUid());
@@ -142,7 +148,7 @@ final class GroupSteps {
     private void recover(Step step) {
         if (draft.failure != null && !group(step).runsAt(run.target())) {
             draft.skip(step, "the run ended early");
-        } else if (draft.failure != null || !group(step).busy()) {
+        } else if (draft.failure != null || run.isIndependent() || !group(step).busy()) {
             // A busy group would refuse the Failover. The other one may be recovering it.
             startUnlessRecovered(step, step.attempt() + 1);
         }
@@ -172,7 +178,8 @@ final class GroupSteps {
     }
 
     /** The groups that were not recovered, or have left the target since. */
-    List<Step> notRecovered() {
+    @Override
+    public List<Step> notRecovered() {
         return draft.groups().stream()
                 .filter(
                         step ->
@@ -197,8 +204,8 @@ final class GroupSteps {
                 run.childName(GroupId.parse(step.name()), attempt));
     }
 
-    /** The writes that make the Failovers match their steps. */
-    List<RunEffect> effects() {
+    @Override
+    public List<RunEffect> effects() {
         return draft.groups().stream()
                 .filter(GroupSteps::isActive)
                 .flatMap(step -> effect(step).stream())
@@ -234,13 +241,23 @@ final class GroupSteps {
                 group.namespace(),
                 run.target().name(),
                 run.type(),
-                draft.force != null && draft.force != Force.LAPSED,
+                isForced(group) && draft.force != Force.LAPSED,
                 reason,
                 step.attempt() == CHECK,
                 step.state() == StepState.ROLLING_BACK,
-                null,
+                Boolean.TRUE.equals(run.spec().partial()) ? "Allow" : null,
                 null,
                 isHolding(step) ? true : null);
+    }
+
+    private boolean isForced(GroupId group) {
+        return Boolean.TRUE.equals(run.spec().force())
+                || (run.spec().groups() != null
+                        && run.spec()
+                                .groups()
+                                .contains(
+                                        new RecoveryRunSpec.Group(
+                                                group.namespace(), group.name(), true)));
     }
 
     /** The Failovers inherit the run's timeouts. */

@@ -36,8 +36,9 @@ public final class PlanReadiness {
             RecoveryPlanStatus before,
             Inventory inventory,
             List<Run> completed,
+            HookChecks hooks,
             Instant now) {
-        PlanResolver.Resolution resolved = PlanResolver.resolve(plan, inventory, _ -> true);
+        PlanResolver.Resolution resolved = PlanResolver.inspect(plan, inventory, hooks);
         boolean valid = resolved.problems().isEmpty();
         Verdict ready =
                 valid
@@ -120,7 +121,7 @@ public final class PlanReadiness {
         return PlanResolver.resolve(
                         plan,
                         inventory,
-                        PlanResolver.appliesTo(RecoveryRunSpec.EMERGENCY, target, inventory))
+                        PlanResolver.appliesTo(plan, RecoveryRunSpec.EMERGENCY, target, inventory))
                 .plan();
     }
 

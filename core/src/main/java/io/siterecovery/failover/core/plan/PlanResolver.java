@@ -2,12 +2,14 @@ package io.siterecovery.failover.core.plan;
 
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.testfailover.ScheduledTestPolicy;
 import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.RecoveryPlanSpec.GroupRef;
 import io.siterecovery.model.RecoveryPlanSpec.Selector;
 import io.siterecovery.model.RecoveryPlanSpec.Stage;
 import io.siterecovery.model.RecoveryPlanSpec.Step;
 import io.siterecovery.model.RecoveryPlanSpec.When;
+import io.siterecovery.model.RecoveryRunSpec;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -20,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Validates a plan, and replaces its selectors with the groups that they select. */
 public final class PlanResolver {
@@ -60,6 +63,22 @@ public final class PlanResolver {
         return new PlanResolver(inventory).resolve(plan, applies);
     }
 
+    /**
+     * Also finds what only some runs would be refused for, and what keeps scheduled tests from
+     * starting.
+     */
+    static Resolution inspect(RecoveryPlanSpec plan, Inventory inventory, HookChecks hooks) {
+        Resolution resolved = resolve(plan, inventory, _ -> true);
+        List<String> problems = new ArrayList<>(resolved.problems());
+        problems.addAll(hooks.problems(plan, resolved.plan(), inventory));
+        try {
+            Optional.ofNullable(plan.testSchedule()).ifPresent(ScheduledTestPolicy::times);
+        } catch (IllegalArgumentException e) {
+            problems.add("spec.testSchedule." + e.getMessage());
+        }
+        return new Resolution(resolved.plan(), problems);
+    }
+
     /** The plan of a run with {@code allGroups}: one stage for each priority. */
     static Resolution allGroups(ClusterId from, Inventory inventory) {
         Map<Integer, List<GroupRef>> byPriority = new TreeMap<>();
@@ -96,20 +115,50 @@ public final class PlanResolver {
                                                 RecoveryPlanSpec.MAX_GROUPS)));
     }
 
-    /** Whether a run of this type and target includes a step. */
-    static Predicate<Step> appliesTo(String type, ClusterId target, Inventory inventory) {
+    /**
+     * The plan of a run with {@code groups}. A group that does not exist fails only its own step.
+     */
+    static Resolution independent(List<RecoveryRunSpec.Group> groups) {
+        List<GroupRef> named =
+                groups.stream()
+                        .map(group -> new GroupRef(group.namespace(), group.name()))
+                        .distinct()
+                        .toList();
+        return new Resolution(
+                new RecoveryPlanSpec(List.of(new Stage("all", named, null, null, null, null))),
+                List.of());
+    }
+
+    /**
+     * Whether a run of this type and target includes a step. Hooks act on production, so a test
+     * includes only probes, and the steps that ask for it.
+     */
+    static Predicate<Step> appliesTo(
+            RecoveryPlanSpec plan, String type, ClusterId target, Inventory inventory) {
         return step -> {
-            When when = step.when();
-            return when == null
-                    || ((when.types() == null || when.types().contains(type))
-                            && (when.targets() == null
-                                    || when.targets().stream()
-                                            .map(inventory.siteOf())
-                                            .anyMatch(Optional.of(target)::equals)));
+            List<String> types = step.when() == null ? null : step.when().types();
+            boolean atSource =
+                    plan.stepsBeforeStop().contains(step)
+                            || plan.stepsAfterRollback().contains(step);
+            return (!atSource || type.equals(RecoveryRunSpec.PLANNED))
+                    && (types == null
+                            ? !type.equals(RecoveryRunSpec.TEST) || step.probe() != null
+                            : types.contains(type))
+                    && isFor(step, target, inventory);
         };
     }
 
+    static boolean isFor(Step step, ClusterId target, Inventory inventory) {
+        When when = step.when();
+        return when == null
+                || when.targets() == null
+                || when.targets().stream()
+                        .map(inventory.siteOf())
+                        .anyMatch(Optional.of(target)::equals);
+    }
+
     private Resolution resolve(RecoveryPlanSpec plan, Predicate<Step> applies) {
+        List<Step> beforeStop = steps("spec.beforeStop", plan.stepsBeforeStop(), applies);
         List<Stage> stages = new ArrayList<>();
         for (Stage stage : plan.stages()) {
             String field = "spec.stages[%d]".formatted(stages.size());
@@ -122,16 +171,31 @@ public final class PlanResolver {
                             steps(field + ".after", stage.stepsAfter(), applies),
                             stage.onFailure()));
         }
+        List<Step> verify = steps("spec.verify", plan.stepsToVerify(), applies);
+        List<Step> afterRollback = steps("spec.afterRollback", plan.stepsAfterRollback(), applies);
+        for (int i = 0; i < plan.stepsAfterRollback().size(); i++) {
+            if (plan.stepsAfterRollback().get(i).approval() != null) {
+                problems.add(
+                        "spec.afterRollback[%d].approval: a rollback waits for nobody. Remove the step"
+                                .formatted(i));
+            }
+        }
         checkLimit("groups", placed.size(), RecoveryPlanSpec.MAX_GROUPS);
-        checkLimit(
-                "steps",
-                plan.stages().stream().flatMap(Stage::steps).count(),
-                RecoveryPlanSpec.MAX_STEPS);
+        checkLimit("steps", plan.steps().count(), RecoveryPlanSpec.MAX_STEPS);
         if (placed.isEmpty() && problems.isEmpty()) {
             problems.add(
                     "spec.stages: the plan has no groups. Add groups or a selector to a stage");
         }
-        return new Resolution(new RecoveryPlanSpec(stages), List.copyOf(problems));
+        return new Resolution(
+                new RecoveryPlanSpec(
+                        stages,
+                        plan.rtoSeconds(),
+                        plan.suspend(),
+                        beforeStop,
+                        verify,
+                        afterRollback,
+                        null),
+                List.copyOf(problems));
     }
 
     private List<GroupRef> groups(String field, Stage stage) {
@@ -190,9 +254,11 @@ public final class PlanResolver {
                     "%s.name: %s is already the name of %s. Rename one of them"
                             .formatted(field, step.name(), earlier));
         }
-        if (step.approval() == null) {
+        if (Stream.of(step.approval(), step.job(), step.http(), step.probe())
+                .allMatch(Objects::isNull)) {
             problems.add(
-                    field + ": the step has no action that this release supports. Set approval");
+                    field
+                            + ": the step has no action that this release supports. Set approval, job, http or probe");
         }
         Optional.ofNullable(step.when()).map(When::targets).orElse(List.of()).stream()
                 .filter(site -> inventory.siteOf().apply(site).isEmpty())

@@ -17,6 +17,9 @@ final class RunConflicts {
     /** Why a run that is still being checked must not go on. */
     static Optional<String> refusal(Run run, List<Run> others) {
         return others.stream()
+                .filter(
+                        other ->
+                                !run.isIndependent() && other.status().phase() != Phase.CLEANING_UP)
                 .filter(other -> !other.isDryRun() && (other.isEmergency() || !run.isEmergency()))
                 .filter(
                         other ->
@@ -33,13 +36,14 @@ final class RunConflicts {
                 .findFirst();
     }
 
-    /** The emergency runs that take over groups of a planned run. */
+    /** The emergency runs that take over groups of a planned run or a test. */
     static List<Run> superseding(Run run, List<Run> others) {
         return others.stream()
                 .filter(
                         other ->
                                 !run.isEmergency()
                                         && !run.isDryRun()
+                                        && !run.isIndependent()
                                         && other.isEmergency()
                                         && other.status().committedAt() != null
                                         && !shared(run, other).isEmpty())

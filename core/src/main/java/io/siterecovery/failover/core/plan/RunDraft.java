@@ -14,10 +14,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The next status of a run, while one decision builds it. It never outlives that decision. */
@@ -35,6 +38,16 @@ final class RunDraft {
     @Nullable Force force;
     @Nullable Instant outageSince;
     @Nullable Instant committedAt;
+    @Nullable Long rtoSeconds;
+    @Nullable Instant releasedAt;
+    boolean needsConfirmation;
+
+    /** Null until the target's capacity has been checked. */
+    @Nullable List<String> suspended;
+
+    private final List<Step> earlierAttempts;
+    private final Set<String> warnings;
+    private final Set<RunEffect> batches = new LinkedHashSet<>();
 
     private final Map<String, Step> steps = new LinkedHashMap<>();
     private Phase phase;
@@ -54,6 +67,13 @@ final class RunDraft {
         force = stored.force();
         outageSince = stored.outageSince();
         committedAt = stored.committedAt();
+        rtoSeconds = stored.rtoSeconds();
+        releasedAt = stored.releasedAt();
+        needsConfirmation = Boolean.TRUE.equals(stored.needsConfirmation());
+        suspended = stored.suspended();
+        earlierAttempts =
+                new ArrayList<>(Objects.requireNonNullElse(stored.earlierAttempts(), List.of()));
+        warnings = new LinkedHashSet<>(Objects.requireNonNullElse(stored.warnings(), List.of()));
         phase = Objects.requireNonNullElse(stored.phase(), Phase.CHECKING);
         message = stored.message();
         run.steps().forEach(step -> steps.put(step.name(), step));
@@ -77,15 +97,34 @@ final class RunDraft {
                 outageSince,
                 committedAt,
                 ended ? now : null,
-                phase == Phase.COMPLETED && outageSince != null
-                        ? Math.max(0, Duration.between(outageSince, now).toSeconds())
-                        : null,
+                rtoSeconds,
                 steps(),
                 List.copyOf(decisions),
-                null,
-                null,
-                null,
-                null);
+                earlierAttempts.isEmpty() ? null : List.copyOf(earlierAttempts),
+                suspended,
+                releasedAt,
+                warnings.isEmpty() ? null : List.copyOf(warnings),
+                ended ? null : Attendance.heartbeat(run, now),
+                needsConfirmation ? true : null);
+    }
+
+    /** Asks for a batch unless it is done. Returns what it could not do, once it is. */
+    Optional<List<String>> await(RunEffect.Batch batch, RunObservation observed) {
+        Optional<List<String>> problems = Optional.ofNullable(observed.done().get(batch));
+        if (problems.isEmpty()) {
+            batches.add(batch);
+        }
+        return problems;
+    }
+
+    List<RunEffect> batches() {
+        return List.copyOf(batches);
+    }
+
+    void warn(String text) {
+        if (warnings.size() < RecoveryRunStatus.MAX_WARNINGS) {
+            warnings.add(StepEdit.shortened(text));
+        }
     }
 
     Phase phase() {
@@ -104,6 +143,7 @@ final class RunDraft {
 
     void refuse(String why) {
         abort(why);
+        suspended = null;
         end(Phase.FAILED, Result.REFUSED, "nothing was changed: " + why);
     }
 
@@ -139,6 +179,10 @@ final class RunDraft {
         return new GroupId(group.namespace(), group.name()).toString();
     }
 
+    static boolean hasFailed(Step step) {
+        return step.state() == StepState.FAILED || step.state() == StepState.UNKNOWN;
+    }
+
     /** Whether the run may go on to what follows the step. */
     static boolean isDone(Step step) {
         return switch (step.state()) {
@@ -147,109 +191,45 @@ final class RunDraft {
         };
     }
 
-    void add(String name, String stage) {
-        put(
-                new Step(
-                        name,
-                        stage,
-                        StepState.PENDING,
-                        0,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null));
+    void add(String name, @Nullable String stage) {
+        steps.put(name, new StepEdit(name, stage).step());
+    }
+
+    void edit(Step step, Consumer<StepEdit> change) {
+        StepEdit edit = StepEdit.of(step(step.name()));
+        change.accept(edit);
+        steps.put(step.name(), edit.step());
     }
 
     /** Makes the step start again when its turn comes, with the next attempt. */
     void reset(Step step) {
-        put(
-                new Step(
-                        step.name(),
-                        step.stage(),
-                        StepState.PENDING,
-                        step.attempt(),
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        step.dataLoss(),
-                        null,
-                        null,
-                        null,
-                        null,
-                        null));
+        edit(step, edit -> edit.paused = false);
+        earlierAttempts.add(step(step.name()));
+        if (earlierAttempts.size() > RecoveryRunStatus.MAX_EARLIER_ATTEMPTS) {
+            earlierAttempts.removeFirst();
+        }
+        steps.put(step.name(), StepEdit.after(step(step.name())).step());
     }
 
     void begin(Step step, StepState state, int attempt, @Nullable String child) {
-        put(
-                new Step(
-                        step.name(),
-                        step.stage(),
-                        state,
-                        attempt,
-                        null,
-                        child,
-                        null,
-                        now,
-                        null,
-                        step.dataLoss(),
-                        null,
-                        null,
-                        null,
-                        null,
-                        null));
+        edit(
+                step,
+                edit -> {
+                    edit.state = state;
+                    edit.attempt = attempt;
+                    edit.child = child;
+                    edit.startedAt = now;
+                });
     }
 
     /** Changes the state of an attempt that goes on. */
     void proceed(Step step, StepState state, @Nullable String childUid) {
-        put(
-                new Step(
-                        step.name(),
-                        step.stage(),
-                        state,
-                        step.attempt(),
-                        null,
-                        step.child(),
-                        childUid,
-                        step.startedAt(),
-                        null,
-                        step.dataLoss(),
-                        null,
-                        null,
-                        null,
-                        null,
-                        null));
-    }
-
-    /** A retry that only starts VMs reports no data loss, and must not hide an earlier one. */
-    void recordLoss(Step step, String dataLoss) {
-        if (step.dataLoss() == null || step.dataLoss().equals("NoLoss")) {
-            put(
-                    new Step(
-                            step.name(),
-                            step.stage(),
-                            step.state(),
-                            step.attempt(),
-                            step.paused(),
-                            step.child(),
-                            step.childUid(),
-                            step.startedAt(),
-                            step.seconds(),
-                            dataLoss,
-                            step.message(),
-                            null,
-                            null,
-                            null,
-                            null));
-        }
+        edit(
+                step,
+                edit -> {
+                    edit.state = state;
+                    edit.childUid = childUid;
+                });
     }
 
     void finish(Step step, StepState state, String text) {
@@ -260,39 +240,25 @@ final class RunDraft {
      * @param pauses whether the run waits for a decision about the step
      */
     void fail(Step step, boolean pauses, String text) {
-        finish(step, StepState.FAILED, pauses && failure == null, text);
+        finish(step, StepState.FAILED, pauses, text);
     }
 
     void skip(Step step, String why) {
         finish(step, StepState.SKIPPED, why);
     }
 
-    private void finish(Step step, StepState state, boolean paused, String text) {
-        Double seconds = step.seconds();
-        if (seconds == null && step.startedAt() != null) {
-            seconds = Duration.between(step.startedAt(), now).toMillis() / 1000.0;
-        }
-        int limit = RecoveryRunStatus.MAX_STEP_MESSAGE;
-        put(
-                new Step(
-                        step.name(),
-                        step.stage(),
-                        state,
-                        step.attempt(),
-                        paused ? true : null,
-                        step.child(),
-                        step.childUid(),
-                        step.startedAt(),
-                        seconds,
-                        step.dataLoss(),
-                        text.length() <= limit ? text : text.substring(0, limit - 3) + "...",
-                        null,
-                        null,
-                        null,
-                        null));
-    }
-
-    private void put(Step step) {
-        steps.put(step.name(), step);
+    void finish(Step step, StepState state, boolean pauses, String text) {
+        edit(
+                step,
+                edit -> {
+                    edit.state = state;
+                    edit.paused = pauses && failure == null;
+                    edit.message = text;
+                    if (edit.seconds == null && edit.startedAt != null) {
+                        edit.seconds =
+                                Math.max(0, Duration.between(edit.startedAt, now).toMillis())
+                                        / 1000.0;
+                    }
+                });
     }
 }

@@ -14,14 +14,23 @@ import java.util.function.Function;
  * The facts that a decision about a started run may depend on.
  *
  * @param failovers the Failovers in {@code dr-<d>}, by name
- * @param rejected why the API server refused to create a Failover, by its name
+ * @param tests the TestFailovers in {@code dr-<d>}, by name
+ * @param jobs the Jobs of the hooks that are running, by {@code <namespace>/<name>}; no entry if
+ *     the site did not respond
+ * @param rejected why a Failover, TestFailover or Job cannot be created, by its name
+ * @param done the batches that this instance has carried out, each with what it could not do
+ * @param room empty until the target has been read
  * @param otherRuns those that have started and not ended
  * @param answers the RecoveryDecisions for this run that have no status yet, oldest first
  */
 public record RunObservation(
         Instant now,
         Function<String, Optional<CustomResourceFact>> failovers,
+        Function<String, Optional<CustomResourceFact>> tests,
+        Map<String, HookState> jobs,
         Map<String, String> rejected,
+        Map<RunEffect.Batch, List<String>> done,
+        Optional<Room> room,
         Function<GroupId, GroupState> groups,
         Source source,
         List<Run> otherRuns,
@@ -45,7 +54,7 @@ public record RunObservation(
 
     /** Whether the run's source site is reachable. */
     public sealed interface Source {
-        record Reachable() implements Source {}
+        record Reachable(Instant since) implements Source {}
 
         record Unreachable(Instant since) implements Source {}
 

@@ -8,10 +8,13 @@ import io.siterecovery.model.RecoveryRunStatus.Phase;
 import io.siterecovery.model.RecoveryRunStatus.Result;
 import io.siterecovery.model.RecoveryRunStatus.Step;
 import io.siterecovery.model.RecoveryRunStatus.StepState;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Decides the progress of a run that has started. Pure.
@@ -25,8 +28,12 @@ public final class RunPolicy {
     private final Run run;
     private final RunObservation observed;
     private final RunDraft draft;
+
     private final GroupSteps groups;
+    private final CopySteps copies;
+    private final StageSteps stages;
     private final ActionSteps actions;
+    private final RoomSteps room;
     private final Answers answers;
 
     private RunPolicy(Run run, RunObservation observed) {
@@ -34,7 +41,10 @@ public final class RunPolicy {
         this.observed = observed;
         this.draft = new RunDraft(run, observed.now());
         this.groups = new GroupSteps(draft, observed);
-        this.actions = new ActionSteps(draft);
+        this.copies = new CopySteps(draft, observed);
+        this.stages = run.isTest() ? copies : groups;
+        this.actions = new ActionSteps(draft, observed);
+        this.room = new RoomSteps(draft, observed);
         this.answers = new Answers(draft, actions);
     }
 
@@ -44,38 +54,75 @@ public final class RunPolicy {
 
     private RunDecision decide() {
         trackForce();
+        Attendance.check(draft);
         Map<String, RecoveryDecisionStatus> answered = new LinkedHashMap<>();
         observed.answers().forEach(answer -> answered.put(answer.name(), answers.apply(answer)));
-        if (run.isCancelled()) {
-            draft.abort("the run was cancelled");
+        List<Run> emergencies = RunConflicts.superseding(run, observed.otherRuns());
+        if (draft.phase() != Phase.CLEANING_UP) {
+            if (run.isCancelled()) {
+                draft.abort("the run was cancelled");
+            }
+            emergencies.forEach(
+                    other -> draft.abort("the emergency run %s took over".formatted(other.name())));
         }
-        groups.observe();
-        giveWayToEmergencies();
+        if (draft.needsConfirmation) {
+            if (draft.failure == null) {
+                return new RunDecision(draft.status(), List.of(), answered);
+            }
+            Attendance.resume(draft);
+        }
+        stages.observe();
+        actions.observe();
+        emergencies.forEach(this::giveWay);
         // Phases only lead forward, so this ends. One write stores all that needed no waiting.
         Phase before;
         do {
             before = draft.phase();
             advance();
         } while (draft.phase() != before);
-        return new RunDecision(draft.status(), groups.effects(), answered);
+        List<RunEffect> effects =
+                Stream.of(stages.effects(), actions.effects(), draft.batches())
+                        .flatMap(List::stream)
+                        .toList();
+        return new RunDecision(draft.status(), effects, answered);
     }
 
     private void advance() {
         switch (draft.phase()) {
             case CHECKING -> check();
-            case STOPPING -> stop();
-            case RECOVERING, WAITING -> recover();
+            case PREPARING, STOPPING, RECOVERING, VERIFYING, WAITING -> proceed();
             case ROLLING_BACK -> rollBack();
-            case PREPARING, VERIFYING, CLEANING_UP, COMPLETED, DRY_RUN_COMPLETED, FAILED -> {}
+            case CLEANING_UP -> cleanUp();
+            case COMPLETED, DRY_RUN_COMPLETED, FAILED -> {}
         }
     }
 
-    /** {@code force} confirms that a lost site is off. That is no longer known once it is back. */
+    private void proceed() {
+        if (run.isTest() && draft.failure != null) {
+            draft.enter(Phase.CLEANING_UP, "");
+        } else if (draft.committedAt != null) {
+            recover();
+        } else if (draft.failure != null) {
+            draft.enter(Phase.ROLLING_BACK, "");
+        } else if (run.isTest()) {
+            copy();
+        } else if (draft.outageSince == null) {
+            prepare();
+        } else {
+            stop();
+        }
+    }
+
+    /**
+     * {@code force} confirms that a lost site is off. That is no longer known once it is back. A
+     * new instance may first read that the site was reachable before the run, which does not count.
+     */
     private void trackForce() {
         if (draft.force == Force.CONFIRMED && observed.source() instanceof Source.Unreachable) {
             draft.force = Force.SOURCE_UNREACHABLE;
         } else if (draft.force == Force.SOURCE_UNREACHABLE
-                && observed.source() instanceof Source.Reachable) {
+                && observed.source() instanceof Source.Reachable(var since)
+                && since.isAfter(Objects.requireNonNull(run.status().startedAt()))) {
             draft.force = Force.LAPSED;
         }
     }
@@ -83,25 +130,26 @@ public final class RunPolicy {
     /**
      * A group that is released would refuse the emergency's Failover; one that is held gives way.
      */
-    private void giveWayToEmergencies() {
-        for (Run emergency : RunConflicts.superseding(run, observed.otherRuns())) {
-            draft.abort("the emergency run %s took over".formatted(emergency.name()));
-            RunConflicts.shared(run, emergency).stream()
-                    .map(draft::step)
-                    .filter(step -> draft.committedAt != null && step.state() == StepState.HELD)
-                    .forEach(groups::cancel);
-        }
+    private void giveWay(Run emergency) {
+        RunConflicts.shared(run, emergency).stream()
+                .map(draft::step)
+                .filter(
+                        step ->
+                                !run.isTest()
+                                        && draft.committedAt != null
+                                        && step.state() == StepState.HELD)
+                .forEach(groups::cancel);
     }
 
     private void check() {
         RunConflicts.refusal(run, observed.otherRuns()).ifPresent(draft::abort);
         if (draft.failure != null) {
             draft.refuse(draft.failure);
-        } else if (run.isEmergency() && !run.isDryRun()) {
+        } else if ((run.isEmergency() || run.isIndependent()) && !run.isDryRun()) {
             draft.outageSince =
                     observed.source() instanceof Source.Unreachable(var since) ? since : draft.now;
             commit();
-        } else if (groups.check()) {
+        } else if (stages.check() && room.check()) {
             checked();
         } else {
             draft.enter(
@@ -110,32 +158,55 @@ public final class RunPolicy {
     }
 
     private void checked() {
-        List<Step> failed =
-                draft.groups().stream().filter(step -> step.state() == StepState.FAILED).toList();
+        List<Step> failed = draft.groups().stream().filter(RunDraft::hasFailed).toList();
         if (!failed.isEmpty()) {
             draft.refuse(
                     "%d of %d groups failed the dry run. %s"
                             .formatted(
                                     failed.size(), draft.groups().size(), Lists.outcomes(failed)));
+        } else if (draft.failure != null) {
+            draft.refuse(draft.failure);
         } else if (run.isDryRun()) {
+            draft.suspended = List.of();
             draft.end(
                     Phase.DRY_RUN_COMPLETED,
                     Result.READY,
                     "dry run, nothing was changed: all groups are ready to fail over to "
                             + run.target());
         } else {
-            draft.groups()
-                    .forEach(step -> draft.add(step.name(), Objects.requireNonNull(step.stage())));
+            draft.groups().forEach(step -> draft.add(step.name(), step.stage()));
+            draft.enter(Phase.PREPARING, "");
+        }
+    }
+
+    private void prepare() {
+        if (!actions.run(run.plan().stepsBeforeStop()) || !room.suspend()) {
+            waitIn(Phase.PREPARING, "preparing to stop the service on " + run.source());
+        } else if (draft.failure != null) {
+            draft.enter(Phase.ROLLING_BACK, "");
+        } else {
             draft.outageSince = draft.now;
             draft.enter(Phase.STOPPING, "");
         }
     }
 
-    private void stop() {
-        if (draft.failure != null) {
-            draft.enter(Phase.ROLLING_BACK, "");
+    private void copy() {
+        Optional<List<String>> omitted =
+                copies.snapshot()
+                        ? draft.await(
+                                new RunEffect.CopyServices(run.target(), run.namespaces()),
+                                observed)
+                        : Optional.empty();
+        if (omitted.isEmpty()) {
+            draft.enter(Phase.PREPARING, "copying the disks of all groups on " + run.target());
             return;
         }
+        omitted.get().forEach(draft::warn);
+        draft.outageSince = draft.now;
+        commit();
+    }
+
+    private void stop() {
         for (Stage stage : run.plan().stages().reversed()) {
             if (!groups.stop(stage)) {
                 draft.enter(
@@ -155,49 +226,56 @@ public final class RunPolicy {
 
     private void recover() {
         if (draft.failure != null) {
-            draft.steps().stream()
-                    .filter(step -> Boolean.TRUE.equals(step.paused()))
-                    .forEach(step -> draft.fail(step, false, String.valueOf(step.message())));
+            draft.steps().forEach(step -> draft.edit(step, edit -> edit.paused = false));
+        }
+        // An emergency starts its groups without waiting for room. Their pods wait instead.
+        if (run.isEmergency() && draft.failure == null && room.check()) {
+            room.suspend();
         }
         for (Stage stage : run.plan().stages()) {
             if (!actions.run(stage.stepsBefore())
-                    || !groups.recover(stage)
+                    || !stages.recover(stage)
                     || !actions.run(stage.stepsAfter())) {
-                draft.steps().stream()
-                        .filter(step -> step.awaitsDecision() && draft.failure == null)
-                        .findFirst()
-                        .ifPresentOrElse(
-                                step -> draft.enter(Phase.WAITING, answers.request(step)),
-                                () ->
-                                        draft.enter(
-                                                Phase.RECOVERING,
-                                                "recovering stage %s on %s"
-                                                        .formatted(stage.name(), run.target())));
+                waitIn(
+                        Phase.RECOVERING,
+                        "recovering stage %s on %s".formatted(stage.name(), run.target()));
                 return;
             }
         }
-        recovered();
+        if (!actions.run(run.plan().stepsToVerify())) {
+            waitIn(Phase.VERIFYING, "verifying the service on " + run.target());
+            return;
+        }
+        if (draft.failure == null
+                && stages.notRecovered().isEmpty()
+                && RunEnding.failedChecks(draft).isEmpty()) {
+            draft.rtoSeconds =
+                    Math.max(
+                            0,
+                            Duration.between(Objects.requireNonNull(draft.outageSince), draft.now)
+                                    .toSeconds());
+        }
+        draft.enter(Phase.CLEANING_UP, "");
     }
 
-    private void recovered() {
-        List<Step> missing = groups.notRecovered();
-        String early = draft.failure == null ? "" : draft.failure + "; ";
-        if (missing.isEmpty()) {
-            draft.end(
-                    draft.failure == null ? Phase.COMPLETED : Phase.FAILED,
-                    Result.UNVERIFIED,
-                    "%sall groups were recovered on %s".formatted(early, run.target()));
+    private void waitIn(Phase phase, String activity) {
+        draft.steps().stream()
+                .filter(step -> step.awaitsDecision() && draft.failure == null)
+                .findFirst()
+                .ifPresentOrElse(
+                        step -> draft.enter(Phase.WAITING, answers.request(step)),
+                        () -> draft.enter(phase, activity));
+    }
+
+    private void cleanUp() {
+        if (!actions.running().isEmpty()) {
+            draft.enter(Phase.CLEANING_UP, "stopping " + Lists.names(actions.running()));
+        } else if (run.isTest() && !copies.areRemoved()) {
+            draft.enter(Phase.CLEANING_UP, "removing the copies from " + run.target());
+        } else if (!run.isTest() && stages.notRecovered().isEmpty() && !room.resumeAtSource()) {
+            draft.enter(Phase.CLEANING_UP, "restarting the suspended VMs on " + run.source());
         } else {
-            draft.end(
-                    Phase.FAILED,
-                    Result.PARTIAL,
-                    "%s%d of %d groups were not recovered on %s: %s. Fix the causes in status.steps, then create a new run"
-                            .formatted(
-                                    early,
-                                    missing.size(),
-                                    draft.groups().size(),
-                                    run.target(),
-                                    Lists.names(missing)));
+            RunEnding.recovered(draft, stages.notRecovered());
         }
     }
 
@@ -205,30 +283,31 @@ public final class RunPolicy {
     private void rollBack() {
         for (Stage stage : run.plan().stages()) {
             if (!groups.rollBack(stage)) {
-                draft.enter(
-                        Phase.ROLLING_BACK,
-                        "rolling back stage %s to %s: %s"
-                                .formatted(stage.name(), run.source(), draft.failure));
+                rollingBack("rolling back stage %s to %s".formatted(stage.name(), run.source()));
                 return;
             }
         }
         List<Step> stranded = groups.notReturned();
-        if (stranded.isEmpty()) {
-            draft.end(
-                    Phase.FAILED,
-                    Result.ROLLED_BACK,
-                    "all groups were rolled back to %s: %s".formatted(run.source(), draft.failure));
-            return;
+        // An emergency needs the room, and must not have its hooks undone.
+        boolean superseded = !RunConflicts.superseding(run, observed.otherRuns()).isEmpty();
+        if (!superseded && !room.resume()) {
+            rollingBack("restarting the suspended VMs on " + run.target());
+        } else if (!actions.running().isEmpty()
+                || (!superseded && stranded.isEmpty() && !afterRollback())) {
+            rollingBack("waiting for " + Lists.names(actions.running()));
+        } else {
+            RunEnding.rolledBack(draft, stranded, observed.source());
         }
-        String next =
-                observed.source() instanceof Source.Unreachable
-                        ? "If %s is lost, create a RecoveryRun with type: emergency and targetCluster: %s"
-                                .formatted(run.source(), run.target())
-                        : "To see where they are, run: pgctl status";
-        draft.end(
-                Phase.FAILED,
-                Result.PARTIAL,
-                "%s. These groups are not running on %s: %s. %s"
-                        .formatted(draft.failure, run.source(), Lists.names(stranded), next));
+    }
+
+    private boolean afterRollback() {
+        run.plan().stepsAfterRollback().stream()
+                .filter(step -> draft.find(step.name()).isEmpty())
+                .forEach(step -> draft.add(step.name(), null));
+        return actions.run(run.plan().stepsAfterRollback());
+    }
+
+    private void rollingBack(String activity) {
+        draft.enter(Phase.ROLLING_BACK, activity + ": " + draft.failure);
     }
 }

@@ -17,6 +17,8 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -34,6 +36,7 @@ public final class RunStart {
      * @param plan the RecoveryPlan that the run names, if it exists
      * @param restored the run is a copy, from a backup, of one that was already accepted
      * @param approversVerified the API server rejects decisions that name another user
+     * @param hooks not read for an emergency, in which a hook fails when its turn comes
      */
     public record Observed(
             Instant now,
@@ -41,7 +44,8 @@ public final class RunStart {
             Inventory inventory,
             Optional<String> requester,
             boolean restored,
-            boolean approversVerified) {}
+            boolean approversVerified,
+            HookChecks hooks) {}
 
     private final Run run;
     private final Observed observed;
@@ -68,6 +72,9 @@ public final class RunStart {
         }
         ClusterId target = inventory.siteOf().apply(run.spec().targetCluster()).orElseThrow();
         ClusterId source = inventory.otherThan(target);
+        if (run.spec().groups() != null) {
+            return accept(PlanResolver.independent(run.spec().groups()).plan(), source, target);
+        }
         Optional<RecoveryPlanSpec> plan =
                 observed.plan()
                         .map(
@@ -81,7 +88,7 @@ public final class RunStart {
                                                 spec,
                                                 inventory,
                                                 PlanResolver.appliesTo(
-                                                        run.type(), target, inventory)))
+                                                        spec, run.type(), target, inventory)))
                         .orElseGet(() -> PlanResolver.allGroups(source, inventory));
         boolean namesAll =
                 plan.filter(
@@ -106,6 +113,14 @@ public final class RunStart {
                                     .formatted(run.spec().plan(), resolved.message())
                             : resolved.message());
         }
+        List<String> unusable =
+                plan.map(spec -> checkHooks(spec, resolved.plan(), target)).orElse(List.of());
+        if (!unusable.isEmpty() && (!run.isEmergency() || run.isDryRun())) {
+            return refuse(
+                    "RecoveryPlan %s is invalid: %s"
+                            .formatted(run.spec().plan(), Lists.first(unusable, "; ")));
+        }
+        plan.filter(_ -> run.isTest()).ifPresent(spec -> noteUntested(spec, resolved.plan()));
         return checkApprovals(resolved.plan())
                 .flatMap(this::refuse)
                 .or(() -> accept(resolved.plan(), source, target));
@@ -122,16 +137,12 @@ public final class RunStart {
                     "no control plane read this run within %d minutes. If it is still needed, create a new RecoveryRun"
                             .formatted(MAX_AGE.toMinutes()));
         }
-        if (run.type().equals(RecoveryRunSpec.TEST) || spec.groups() != null) {
-            return Optional.of(
-                    "spec: this release supports neither type: test nor groups. Use a plan");
-        }
         Optional<ClusterId> target = inventory.siteOf().apply(spec.targetCluster());
         if (target.isEmpty()) {
             return Optional.of(inventory.unknownSite("spec.targetCluster", spec.targetCluster()));
         }
         if (spec.allGroups() == null) {
-            return observed.plan().isPresent()
+            return observed.plan().isPresent() || run.isIndependent()
                     ? Optional.empty()
                     : Optional.of(
                             "spec.plan: this namespace has no RecoveryPlan %s. Create it, or correct the name"
@@ -149,11 +160,27 @@ public final class RunStart {
                                         .formatted(site, inventory.otherThan(site)));
     }
 
+    private List<String> checkHooks(
+            RecoveryPlanSpec plan, RecoveryPlanSpec resolved, ClusterId target) {
+        return observed.hooks()
+                .problems(plan, resolved, target, inventory, resolved.steps().toList()::contains);
+    }
+
+    private void noteUntested(RecoveryPlanSpec plan, RecoveryPlanSpec resolved) {
+        List<String> omitted =
+                plan.steps()
+                        .filter(step -> resolved.steps().noneMatch(step::equals))
+                        .map(RecoveryPlanSpec.Step::name)
+                        .toList();
+        if (!omitted.isEmpty()) {
+            draft.warn("the test does not include these steps: " + String.join(", ", omitted));
+        }
+    }
+
     /** A planned run must not stop the service for an approval that nobody can give. */
     private Optional<String> checkApprovals(RecoveryPlanSpec plan) {
-        return plan.stages().stream()
+        return plan.steps()
                 .filter(_ -> !run.isEmergency())
-                .flatMap(Stage::steps)
                 .flatMap(
                         step ->
                                 Approvals.obstacle(
@@ -171,12 +198,19 @@ public final class RunStart {
                         plan);
         draft.source = source.name();
         draft.target = target.name();
-        draft.force = Boolean.TRUE.equals(run.spec().force()) ? Force.CONFIRMED : null;
+        List<RecoveryRunSpec.Group> own =
+                Objects.requireNonNullElse(run.spec().groups(), List.of());
+        boolean forced =
+                Boolean.TRUE.equals(run.spec().force())
+                        || own.stream().anyMatch(group -> Boolean.TRUE.equals(group.force()));
+        draft.force = forced ? Force.CONFIRMED : null;
+        plan.stepsBeforeStop().forEach(step -> draft.add(step.name(), null));
         for (Stage stage : plan.stages()) {
             stage.stepsBefore().forEach(step -> draft.add(step.name(), stage.name()));
             stage.namedGroups().forEach(group -> draft.add(RunDraft.stepName(group), stage.name()));
             stage.stepsAfter().forEach(step -> draft.add(step.name(), stage.name()));
         }
+        plan.stepsToVerify().forEach(step -> draft.add(step.name(), null));
         draft.enter(Phase.CHECKING, "checking the plan");
         return Optional.of(draft.status());
     }

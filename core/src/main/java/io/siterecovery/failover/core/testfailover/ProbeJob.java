@@ -42,7 +42,7 @@ public final class ProbeJob {
 
     private static final String PROGRAM = script("/probe.sh");
 
-    static String script(String name) {
+    public static String script(String name) {
         try (InputStream file = Objects.requireNonNull(ProbeJob.class.getResourceAsStream(name))) {
             return new String(file.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {

@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Decides when a group's {@code testSchedule} creates a TestFailover, and which old ones are
@@ -59,11 +60,24 @@ public final class ScheduledTestPolicy {
             Set<String> ended,
             List<ScheduledTest> made,
             Instant now) {
+        return next(wished, times, since, at -> ended.contains(name(group, at)), made, now);
+    }
+
+    /**
+     * @param hasRun whether the test of a scheduled time has run, even if its object is gone
+     */
+    public static Step next(
+            TestSchedule wished,
+            CronSchedule times,
+            Instant since,
+            Predicate<Instant> hasRun,
+            List<ScheduledTest> made,
+            Instant now) {
         Optional<Instant> due =
                 times.latest(now)
                         .filter(since::isBefore)
                         .filter(at -> now.isBefore(at.plus(window(wished))))
-                        .filter(at -> !ended.contains(name(group, at)))
+                        .filter(hasRun.negate())
                         .filter(at -> made.stream().noneMatch(one -> one.due().equals(at)));
         List<String> surplus =
                 made.stream()
@@ -82,7 +96,11 @@ public final class ScheduledTestPolicy {
      * only one is created.
      */
     public static String name(GroupId group, Instant due) {
-        return group.ownershipName() + "-" + MINUTES.format(due);
+        return name(group.ownershipName(), due);
+    }
+
+    public static String name(String prefix, Instant due) {
+        return prefix + "-" + MINUTES.format(due);
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.siterecovery.failover.core.testfailover;
 
 import io.siterecovery.failover.core.testfailover.TestObservation.Request;
+import io.siterecovery.failover.core.testfailover.TestObservation.Sharing;
 import io.siterecovery.failover.core.testfailover.TestObservation.Writes;
 import io.siterecovery.failover.core.testfailover.TestStep.CreateVolumes;
 import io.siterecovery.failover.core.testfailover.TestStep.Enter;
@@ -224,7 +225,8 @@ public final class TestFailoverPolicy {
 
     private static TestStep work(TestFailoverStatus status, TestObservation observed) {
         String phase = Objects.requireNonNull(status.phase());
-        Duration longest = phase.equals(SNAPSHOTS) ? MAX_WAIT : MAX_DURATION;
+        boolean held = phase.equals(MACHINES) && observed.sharing() == Sharing.HELD;
+        Duration longest = phase.equals(SNAPSHOTS) || held ? MAX_WAIT : MAX_DURATION;
         if (status.result() == null
                 && observed.now().isAfter(begun(status, observed).plus(longest))) {
             return new Enter(
@@ -240,14 +242,22 @@ public final class TestFailoverPolicy {
                     IsolationCheck.of(status) == null
                             ? new CreateVolumes()
                             : new TestStep.CheckIsolation();
-            case MACHINES -> new StartMachines();
+            case MACHINES ->
+                    held ? new Wait(observed.now().plus(NOTHING_TO_DO)) : new StartMachines();
             case VERIFYING -> new Verify();
             default -> new Wait(retentionEnd(status, observed));
         };
     }
 
-    /** When the test started, excluding the time it was queued behind other tests. */
+    /** When the test started, excluding the time it was queued behind other tests, or held. */
     private static Instant begun(TestFailoverStatus status, TestObservation observed) {
+        if (observed.sharing() == Sharing.RELEASED && status.virtualMachines() != null) {
+            return status.virtualMachines().stream()
+                    .map(TestFailoverStatus.Machine::since)
+                    .filter(Objects::nonNull)
+                    .min(Instant::compareTo)
+                    .orElse(observed.now());
+        }
         WritePause pause = status.writePause();
         return pause == null
                 ? Objects.requireNonNullElse(status.startedAt(), observed.now())

@@ -157,7 +157,15 @@ class PlanReadinessTest {
                   {'name':'app','groups':[{'namespace':'shop','name':'api'},{'namespace':'shop','name':'web'}]}]}"""
                                 .formatted(database, after),
                         RecoveryPlanSpec.class);
-        status = PlanReadiness.of(plan, 1, status, INVENTORY, runs, NOW);
+        status =
+                PlanReadiness.of(
+                        plan,
+                        1,
+                        status,
+                        INVENTORY,
+                        runs,
+                        new HookChecks(Map.of(), _ -> Optional.of(new GroupId("shop", "db"))),
+                        NOW);
         return status;
     }
 

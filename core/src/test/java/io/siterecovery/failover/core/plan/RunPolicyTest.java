@@ -118,7 +118,7 @@ class RunPolicyTest extends RunScene {
         start("'type':'emergency','force':true");
         assertThat(spec(DB).path("force").asBoolean()).isTrue();
         assertThat(run.status().outageSince()).isEqualTo(NOW.minusSeconds(60));
-        source = new Source.Reachable();
+        source = new Source.Reachable(NOW.plusSeconds(1));
         end(DB, "Completed");
         assertThat(spec(WEB).path("force").asBoolean()).isFalse();
         end(WEB, "Failed");
@@ -142,5 +142,25 @@ class RunPolicyTest extends RunScene {
         run = planned;
         reconcile();
         assertThat(run.status().message()).contains("rolling back", "took over");
+    }
+
+    @Test
+    void independent_groups_start_at_once_and_fail_alone() {
+        listed = false;
+        run =
+                newRun(
+                        "run",
+                        "'groups':[{'namespace':'shop','name':'db','force':true},{'namespace':'shop','name':'web'}],'partial':true");
+        run = run.with(accept(run).orElseThrow());
+        reconcile();
+        assertThat(spec(DB).toString())
+                .contains("\"force\":true", "\"partial\":\"Allow\"")
+                .doesNotContain("hold");
+        assertThat(spec(WEB).path("force").asBoolean()).isFalse();
+
+        end(DB, "Failed");
+        end(WEB, "Completed");
+
+        assertThat(progress()).isEqualTo("Failed Partial: Failed Succeeded");
     }
 }

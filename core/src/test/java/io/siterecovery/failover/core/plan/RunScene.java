@@ -10,6 +10,8 @@ import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.plan.RunObservation.Answer;
 import io.siterecovery.failover.core.plan.RunObservation.GroupState;
 import io.siterecovery.failover.core.plan.RunObservation.Source;
+import io.siterecovery.failover.core.testfailover.ProbeState;
+import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.RecoveryDecisionSpec;
 import io.siterecovery.model.RecoveryDecisionSpec.Action;
 import io.siterecovery.model.RecoveryDecisionStatus;
@@ -18,6 +20,7 @@ import io.siterecovery.model.ResourceJson;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,12 +51,23 @@ abstract class RunScene {
                             group(DB, Map.of(), 1),
                             group(WEB, Map.of("tier", "web"), 3),
                             group("stranger/web", Map.of("tier", "web"), 3)));
+
+    /** Further fields of the plan, each after a comma. */
+    String extras = "";
+
+    final Map<HookChecks.At, String> objections = new HashMap<>();
+    final Map<String, HookState> jobs = new HashMap<>();
+    final Map<RunEffect.Batch, List<String>> done = new LinkedHashMap<>();
+    final List<RunEffect.StartHook> started = new ArrayList<>();
+    boolean sitesRespond = true;
+    Optional<Room> room =
+            Optional.of(new Room(Map.of(), List.of(), List.of(), Map.of(), Optional.empty()));
     boolean listed = true;
     boolean restored;
     boolean approversVerified = true;
     Optional<String> requester = Optional.of("alice");
     Instant now = NOW;
-    Source source = new Source.Reachable();
+    Source source = new Source.Reachable(NOW.minusSeconds(3600));
     final Map<String, CustomResourceFact> failovers = new HashMap<>();
     final Map<String, String> rejected = new HashMap<>();
     final Map<String, GroupState> groups = new HashMap<>();
@@ -81,10 +95,28 @@ abstract class RunScene {
         Optional<CustomResourceFact> plan =
                 Optional.ofNullable(request.spec().plan())
                         .filter("shop"::equals)
-                        .map(name -> fact(name, Map.of(), json("{'stages':[" + stages + "]}")));
+                        .map(
+                                name ->
+                                        fact(
+                                                name,
+                                                Map.of(),
+                                                json("{'stages':[" + stages + "]" + extras + "}")));
         return RunStart.decide(
                 request,
-                new RunStart.Observed(now, plan, all, requester, restored, approversVerified));
+                new RunStart.Observed(
+                        now,
+                        plan,
+                        all,
+                        requester,
+                        restored,
+                        approversVerified,
+                        new HookChecks(
+                                objections,
+                                vm ->
+                                        Optional.of(
+                                                new GroupId(
+                                                        vm.namespace(),
+                                                        vm.name().replace("-1", ""))))));
     }
 
     void start(String spec) {
@@ -107,7 +139,19 @@ abstract class RunScene {
                         new RunObservation(
                                 now,
                                 name -> Optional.ofNullable(failovers.get(name)),
+                                name -> Optional.ofNullable(failovers.get(name)),
+                                run.runningHooks().keySet().stream()
+                                        .filter(_ -> sitesRespond)
+                                        .collect(
+                                                Collectors.toMap(
+                                                        job -> job,
+                                                        job ->
+                                                                jobs.getOrDefault(
+                                                                        job,
+                                                                        new HookState.Missing()))),
                                 rejected,
+                                done,
+                                room,
                                 group ->
                                         groups.getOrDefault(
                                                 group.toString(),
@@ -136,11 +180,66 @@ abstract class RunScene {
                     ((ObjectNode) failover(name).spec()).put("hold", false);
             case RunEffect.CancelFailover(var name, _) ->
                     ((ObjectNode) failover(name).spec()).put("cancel", true);
+            case RunEffect.CreateTest(var name, var spec) ->
+                    failovers.put(
+                            name,
+                            fact(name, Map.of(ApiGroups.RUN_UID, "run"), ResourceJson.write(spec)));
+            case RunEffect.ReleaseTest(var name, _) ->
+                    failover(name).spec().withObject("/shared").put("hold", false);
+            case RunEffect.DeleteTest(var name, _) -> failovers.remove(name);
+            case RunEffect.StartHook start -> {
+                started.add(start);
+                jobs.put(
+                        start.job(),
+                        new HookState.Found(
+                                start.job(),
+                                "run",
+                                ProbeState.RUNNING,
+                                false,
+                                false,
+                                Optional.empty()));
+            }
+            case RunEffect.StopHook(_, var job, _) ->
+                    jobs.put(
+                            job,
+                            new HookState.Found(
+                                    job, "run", ProbeState.RUNNING, false, true, Optional.empty()));
+            case RunEffect.Batch batch -> done.put(batch, List.of());
+        }
+    }
+
+    void cancel() {
+        run =
+                newRun("run", "'plan':'shop','cancel':true,'type':'%s'".formatted(run.type()))
+                        .with(run.status());
+        reconcile();
+    }
+
+    void exit(String hook, int code) {
+        jobs.put(
+                child(hook),
+                new HookState.Found(
+                        child(hook),
+                        "run",
+                        code == 0 ? ProbeState.SUCCEEDED : ProbeState.FAILED,
+                        false,
+                        false,
+                        Optional.of(code)));
+        reconcile();
+    }
+
+    /** Lets time pass while a control plane attends to the run. */
+    void pass(int seconds) {
+        for (int left = seconds; left > 0; left -= 60) {
+            now = now.plusSeconds(Math.min(60, left));
+            reconcile();
         }
     }
 
     void hold(String group) {
-        report(group, "{'conditions':[{'type':'Held','status':'True'}]}");
+        report(
+                group,
+                "{'conditions':[{'type':'Held','status':'True','reason':'Verified','message':'','lastTransitionTime':'2027-01-09T02:00:00Z'}]}");
     }
 
     void end(String group, String state) {
@@ -201,7 +300,7 @@ abstract class RunScene {
                 new ObjectMeta(uid, "1", 1, NOW, null, annotations), List.of(), spec, json("{}"));
     }
 
-    private static ObjectNode json(String text) {
+    static ObjectNode json(String text) {
         try {
             return (ObjectNode) ResourceJson.mapper().readTree(text.replace('\'', '"'));
         } catch (JsonProcessingException e) {

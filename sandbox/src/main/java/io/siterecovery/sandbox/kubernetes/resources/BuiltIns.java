@@ -66,7 +66,12 @@ final class BuiltIns {
                         .with(new DataKinds.SecretStrategy())
                         .build());
         all.add(in("", "v1", "ServiceAccount", "serviceaccounts", "sa").build());
-        all.add(in("", "v1", "Service", "services", "svc").status().category("all").build());
+        all.add(
+                in("", "v1", "Service", "services", "svc")
+                        .with(new WorkloadKinds.ServiceStrategy())
+                        .status()
+                        .category("all")
+                        .build());
         all.add(
                 in("", "v1", "Event", "events", "ev")
                         .select(EVENT_FIELDS.toArray(String[]::new))

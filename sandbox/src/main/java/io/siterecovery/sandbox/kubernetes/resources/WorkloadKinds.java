@@ -8,6 +8,7 @@ import io.siterecovery.sandbox.kubernetes.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** Rules of kinds with a pod template. This server does not create the pods. */
@@ -64,6 +65,20 @@ final class WorkloadKinds {
             }
             containers(spec.path("template"), "spec.template", errors);
             return errors;
+        }
+    }
+
+    /** Gives a Service an address, at which nothing answers. */
+    static final class ServiceStrategy implements Strategy {
+        private final AtomicInteger allocated = new AtomicInteger(10);
+
+        @Override
+        public void prepareCreate(ObjectNode object) {
+            ObjectNode spec = object.withObject("/spec");
+            if (!spec.has("clusterIP") && !spec.has("externalName")) {
+                int next = allocated.incrementAndGet();
+                spec.put("clusterIP", "10.96.%d.%d".formatted(next >> 8 & 0xff, next & 0xff));
+            }
         }
     }
 

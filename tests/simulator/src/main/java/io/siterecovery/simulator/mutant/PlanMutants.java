@@ -3,25 +3,39 @@ package io.siterecovery.simulator.mutant;
 import static io.siterecovery.simulator.mutant.RecordCopy.with;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.failover.core.Decisions;
 import io.siterecovery.failover.core.failover.Observation;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.plan.HookState;
 import io.siterecovery.failover.core.plan.Run;
 import io.siterecovery.failover.core.plan.RunDecision;
+import io.siterecovery.failover.core.plan.RunEffect;
 import io.siterecovery.failover.core.plan.RunObservation;
 import io.siterecovery.failover.core.plan.RunObservation.Answer;
 import io.siterecovery.failover.core.plan.RunObservation.GroupState;
+import io.siterecovery.failover.core.testfailover.ProbeState;
+import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.RecoveryRunStatus;
+import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.TestFailoverSpec;
+import io.siterecovery.platform.KubernetesApi;
+import io.siterecovery.platform.KubernetesJson;
 import io.siterecovery.simulator.oracle.PlanRules;
 import io.siterecovery.simulator.world.Author;
+import io.siterecovery.simulator.world.PlanSurroundings;
 import io.siterecovery.simulator.world.World;
+import io.vertx.core.Future;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** Bugs in recovery runs. The name of each starts with the invariant that must find it. */
 final class PlanMutants {
@@ -57,7 +71,10 @@ final class PlanMutants {
                                     with(
                                             plan,
                                             RecoveryRunStatus.Plan::resolved,
-                                            new RecoveryPlanSpec(run.plan().stages().reversed()));
+                                            with(
+                                                    run.plan(),
+                                                    RecoveryPlanSpec::stages,
+                                                    run.plan().stages().reversed()));
                             RunDecision decision =
                                     sound.run(
                                             run.with(
@@ -146,6 +163,38 @@ final class PlanMutants {
                                                 status.put("state", "Completed");
                                             }
                                         })),
+                reading(
+                        "consent-hook",
+                        "every CronJob consents",
+                        ResourceKind.CRON_JOB,
+                        cronJob ->
+                                cronJob.withObject("/metadata/annotations")
+                                        .put(ApiGroups.HOOK_FOR, "prod/shop")),
+                reading(
+                        "consent-suspension",
+                        "every VM is suspendable",
+                        ResourceKind.VIRTUAL_MACHINE,
+                        vm -> vm.withObject("/metadata/labels").put(ApiGroups.SUSPENDABLE, "true")),
+                seeing(
+                        "returned-still-suspended",
+                        "a rollback takes the suspended VMs for restarted",
+                        PlanMutants::withResumedVms),
+                seeing(
+                        "honest-check-started",
+                        "a hook counts as succeeded as soon as its Job exists",
+                        PlanMutants::withSucceededCheck),
+                doing(
+                        "bubble-apart",
+                        "each group is tested in its own namespace",
+                        effect ->
+                                effect instanceof RunEffect.CreateTest(var name, var spec)
+                                        ? new RunEffect.CreateTest(
+                                                name,
+                                                with(
+                                                        spec,
+                                                        TestFailoverSpec::testNamespace,
+                                                        "test-" + spec.protectionGroupRef().name()))
+                                        : effect),
                 Mutant.seeing(
                         "rescue-hold-stays",
                         "a held Failover does not give way to an emergency",
@@ -153,6 +202,77 @@ final class PlanMutants {
                                 observed.hold() == Observation.Hold.PREEMPTED
                                         ? with(observed, Observation::hold, Observation.Hold.SET)
                                         : observed));
+    }
+
+    private static RunObservation withResumedVms(RunObservation observed) {
+        Map<RunEffect.Batch, List<String>> done = new HashMap<>(observed.done());
+        done.put(
+                new RunEffect.ResumeVms(
+                        new ClusterId(World.WEST),
+                        List.of(PlanSurroundings.NAMESPACE + "/" + PlanSurroundings.OFFERED)),
+                List.of());
+        return with(observed, RunObservation::done, done);
+    }
+
+    private static RunObservation withSucceededCheck(RunObservation observed) {
+        Map<String, HookState> jobs = new HashMap<>(observed.jobs());
+        jobs.replaceAll(
+                (name, job) ->
+                        name.contains("-check-") && job instanceof HookState.Found found
+                                ? with(found, HookState.Found::state, ProbeState.SUCCEEDED)
+                                : job);
+        return with(observed, RunObservation::jobs, jobs);
+    }
+
+    /** The sites' objects of a kind are read with a change. */
+    private static Mutant reading(
+            String name, String what, ResourceKind altered, Consumer<ObjectNode> change) {
+        UnaryOperator<GenericKubernetesResource> alter =
+                object -> {
+                    ObjectNode tree = KubernetesJson.tree(object).deepCopy();
+                    change.accept(tree);
+                    return KubernetesJson.object(tree);
+                };
+        return Mutant.acting(
+                name,
+                what,
+                ports -> AlteredApi.atSites(ports, sound -> altered(sound, altered, alter)));
+    }
+
+    private static KubernetesApi altered(
+            KubernetesApi sound,
+            ResourceKind altered,
+            UnaryOperator<GenericKubernetesResource> alter) {
+        return new AlteredApi(sound) {
+            @Override
+            public Future<Optional<GenericKubernetesResource>> get(
+                    ResourceKind kind, String namespace, String name) {
+                return sound.get(kind, namespace, name)
+                        .map(found -> kind.equals(altered) ? found.map(alter) : found);
+            }
+
+            @Override
+            public Future<List<GenericKubernetesResource>> list(
+                    ResourceKind kind, @Nullable String namespace, @Nullable String selector) {
+                return kind.equals(altered)
+                        ? sound.list(kind, namespace, null)
+                                .map(all -> all.stream().map(alter).toList())
+                        : sound.list(kind, namespace, selector);
+            }
+        };
+    }
+
+    private static Mutant doing(String name, String what, UnaryOperator<RunEffect> alter) {
+        return running(
+                name,
+                what,
+                (sound, run, observed) -> {
+                    RunDecision decision = sound.run(run, observed);
+                    return with(
+                            decision,
+                            RunDecision::effects,
+                            decision.effects().stream().map(alter).toList());
+                });
     }
 
     private static RunObservation withFailovers(

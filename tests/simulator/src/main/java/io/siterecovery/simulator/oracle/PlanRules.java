@@ -126,7 +126,7 @@ public final class PlanRules {
     }
 
     private void runChanged(Stored before, Stored run) {
-        if (!isCommitted(before) && isCommitted(run) && !isEmergency(run)) {
+        if (!isCommitted(before) && isCommitted(run) && !isEmergency(run) && !isTest(run)) {
             groups.stream()
                     .filter(group -> runsAt(group, World.EAST) || !hasBeenVerified(run, group))
                     .forEach(
@@ -139,7 +139,7 @@ public final class PlanRules {
         }
         if (before.text("status", "state").isEmpty()
                 && run.text("status", "state").equals("Completed")) {
-            requireAllAt(World.WEST, "Honest", "the run has completed");
+            requireAllAt(isTest(run) ? World.EAST : World.WEST, "Honest", "the run has completed");
         }
         if (before.text("status", "state").isEmpty()
                 && run.text("status", "result").equals("RolledBack")) {
@@ -213,6 +213,10 @@ public final class PlanRules {
 
     private static boolean isCommitted(Stored run) {
         return run.at("status", "committedAt").isTextual();
+    }
+
+    private static boolean isTest(Stored run) {
+        return run.text("spec", "type").equals("test");
     }
 
     private static boolean isEmergency(Stored run) {

@@ -1,4 +1,4 @@
-package io.siterecovery.failover.testfailovers;
+package io.siterecovery.failover.adapter;
 
 import static io.vertx.core.Future.await;
 
@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.siterecovery.failover.core.testfailover.CopyNames;
+import io.siterecovery.failover.core.testfailover.TestNetwork;
 import io.siterecovery.failover.core.testfailover.TestVmBuilder;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
@@ -27,7 +29,7 @@ import java.util.Set;
  * Creates the objects of one test failover on its cluster. Each has the test's uid as a label.
  * Other objects are never changed.
  */
-final class TestObjects {
+public final class TestObjects {
 
     private static final String DRIVER = "linstor.csi.linbit.com";
     private static final String STATE_OF = "persistent-state-for";
@@ -46,16 +48,23 @@ final class TestObjects {
     private final String namespace;
     private final String test;
 
+    private final CopyNames names;
+
     /**
-     * @param test uid of the TestFailover
+     * @param test the label value of its objects
      */
-    TestObjects(KubernetesApi cluster, String namespace, String test) {
+    public TestObjects(KubernetesApi cluster, String namespace, String test) {
+        this(cluster, namespace, test, CopyNames.UNCHANGED);
+    }
+
+    public TestObjects(KubernetesApi cluster, String namespace, String test, CopyNames names) {
+        this.names = names;
         this.cluster = cluster;
         this.namespace = namespace;
         this.test = test;
     }
 
-    String test() {
+    public String test() {
         return test;
     }
 
@@ -63,13 +72,13 @@ final class TestObjects {
      * The uid of the test that created the namespace. An empty text means that no test did; an
      * absent value, that the namespace does not exist.
      */
-    Optional<String> namespaceOf() {
+    public Optional<String> namespaceOf() {
         return await(cluster.get(ResourceKind.NAMESPACE, "", namespace))
                 .map(found -> label(KubernetesJson.tree(found)));
     }
 
     /** Creates the namespace and its NetworkPolicy, before anything else is in it. */
-    void createNamespace() {
+    public void createNamespace() {
         create(ResourceKind.NAMESPACE, object(ResourceKind.NAMESPACE, "", namespace));
         ObjectNode policy =
                 object(ResourceKind.NETWORK_POLICY, namespace, "site-recovery-isolation");
@@ -86,7 +95,7 @@ final class TestObjects {
      *
      * @param original the group's namespace, whose PVC provides the access and volume modes
      */
-    void createDisk(Disk disk, String original, long sizeKib) {
+    public void createDisk(Disk disk, String original, long sizeKib) {
         JsonNode pvc = read(ResourceKind.PERSISTENT_VOLUME_CLAIM, original, disk.claim());
         String size = sizeKib + "Ki";
         String name = volume(disk);
@@ -104,7 +113,7 @@ final class TestObjects {
                 .put("apiVersion", "v1")
                 .put("kind", "PersistentVolumeClaim")
                 .put("namespace", namespace)
-                .put("name", disk.claim());
+                .put("name", names.of(disk.claim()));
         create(ResourceKind.PERSISTENT_VOLUME, volume);
         ObjectNode bound = pvcLike(pvc);
         ObjectNode pvcSpec = bound.putObject("spec");
@@ -115,15 +124,15 @@ final class TestObjects {
     }
 
     /** The metadata of the copy of a PVC. KubeVirt finds a VM's TPM and EFI state by a label. */
-    ObjectNode pvcLike(JsonNode original) {
+    public ObjectNode pvcLike(JsonNode original) {
         ObjectNode copy =
                 object(
                         ResourceKind.PERSISTENT_VOLUME_CLAIM,
                         namespace,
-                        original.at("/metadata/name").asText());
+                        names.of(original.at("/metadata/name").asText()));
         JsonNode stateOf = original.at("/metadata/labels").path(STATE_OF);
         if (stateOf.isTextual()) {
-            copy.withObject("/metadata/labels").set(STATE_OF, stateOf);
+            copy.withObject("/metadata/labels").put(STATE_OF, names.of(stateOf.asText()));
         }
         return copy;
     }
@@ -149,7 +158,7 @@ final class TestObjects {
         }
     }
 
-    static void copyModes(JsonNode pvc, ObjectNode spec) {
+    public static void copyModes(JsonNode pvc, ObjectNode spec) {
         spec.set("accessModes", pvc.at("/spec/accessModes"));
         spec.put("volumeMode", pvc.at("/spec/volumeMode").asText("Filesystem"));
     }
@@ -158,8 +167,14 @@ final class TestObjects {
      * Creates and starts the copy of a VM, after the configuration to which it refers.
      *
      * @param copied the PVCs in the test's namespace
+     * @param shared whether it joins the network of a plan's test
      */
-    void createMachine(String original, String name, Set<String> localDiscs, Set<String> copied) {
+    public void createMachine(
+            String original,
+            String name,
+            Set<String> localDiscs,
+            Set<String> copied,
+            boolean shared) {
         JsonNode vm = read(ResourceKind.VIRTUAL_MACHINE, original, name);
         ObjectNode machine = TestVmBuilder.of(vm, namespace, test, localDiscs);
         Optional<String> lacking = TestVmBuilder.missingClaim(machine, copied);
@@ -178,6 +193,18 @@ final class TestObjects {
                 copy(reference);
             }
         }
+        names.rename(machine);
+        if (shared) {
+            Optional<String> dns = Optional.empty();
+            if (await(cluster.get(ResourceKind.JOB, namespace, TestNetwork.DNS)).isPresent()) {
+                dns =
+                        Optional.of(
+                                read(ResourceKind.SERVICE, namespace, TestNetwork.DNS)
+                                        .at("/spec/clusterIP")
+                                        .asText());
+            }
+            TestNetwork.join(machine, original, dns);
+        }
         create(ResourceKind.VIRTUAL_MACHINE, machine);
     }
 
@@ -193,28 +220,31 @@ final class TestObjects {
         ObjectNode copy =
                 DefinitionCopy.of(
                         reference.kind(), KubernetesJson.tree(found.get()), Adaptation.NONE);
-        copy.withObject("/metadata").put("namespace", namespace).remove("annotations");
+        copy.withObject("/metadata")
+                .put("namespace", namespace)
+                .put("name", names.of(reference.name()))
+                .remove("annotations");
         copy.withObject("/metadata/labels").put(ApiGroups.TEST_LABEL, test);
         create(reference.kind(), copy);
     }
 
-    JsonNode readNamespace() {
+    public JsonNode readNamespace() {
         return read(ResourceKind.NAMESPACE, "", namespace);
     }
 
-    void createJob(String name, ObjectNode spec) {
+    public void createJob(String name, ObjectNode spec) {
         ObjectNode job = object(ResourceKind.JOB, namespace, name);
         job.set("spec", spec);
         create(ResourceKind.JOB, job);
     }
 
-    static Future<Void> ignoreNotFound(Throwable failure) {
+    public static Future<Void> ignoreNotFound(Throwable failure) {
         return failure instanceof KubernetesFailure f && f.reason() == Reason.NOT_FOUND
                 ? Future.succeededFuture()
                 : Future.failedFuture(failure);
     }
 
-    JsonNode read(ResourceKind kind, String in, String name) {
+    public JsonNode read(ResourceKind kind, String in, String name) {
         return await(cluster.get(kind, in, name))
                 .map(KubernetesJson::tree)
                 .orElseThrow(() -> missing(kind.kind() + " " + in + "/" + name));
@@ -229,7 +259,7 @@ final class TestObjects {
      * Creates an object. One that an earlier attempt of this test created is kept; any other is an
      * error.
      */
-    void create(ResourceKind kind, ObjectNode object) {
+    public void create(ResourceKind kind, ObjectNode object) {
         GenericKubernetesResource made = KubernetesJson.object(object);
         made.setApiVersion(kind.apiVersion());
         made.setKind(kind.kind());
@@ -248,7 +278,7 @@ final class TestObjects {
         }
     }
 
-    ObjectNode object(ResourceKind kind, String in, String name) {
+    public ObjectNode object(ResourceKind kind, String in, String name) {
         ObjectNode object = JsonNodeFactory.instance.objectNode();
         object.put("apiVersion", kind.apiVersion()).put("kind", kind.kind());
         ObjectNode metadata = object.putObject("metadata").put("name", name);
@@ -259,11 +289,11 @@ final class TestObjects {
         return object;
     }
 
-    static String volume(Disk disk) {
+    public static String volume(Disk disk) {
         return disk.volume() == 0 ? disk.copy() : disk.copy() + "-" + disk.volume();
     }
 
-    static String label(JsonNode object) {
+    public static String label(JsonNode object) {
         return object.at("/metadata/labels").path(ApiGroups.TEST_LABEL).asText();
     }
 }

@@ -1,0 +1,84 @@
+package io.siterecovery.failover.core.plan;
+
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.model.RecoveryPlanSpec;
+import io.siterecovery.model.RecoveryPlanSpec.GroupRef;
+import io.siterecovery.model.RecoveryPlanSpec.Step;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * What the sites say about the objects that a plan's hooks name.
+ *
+ * @param objections why the CronJob or Secret of a hook cannot be used, by site and step
+ * @param groupOf the group of a VM
+ */
+public record HookChecks(
+        Map<At, String> objections, Function<ObjectName, Optional<GroupId>> groupOf) {
+
+    public record At(ClusterId site, String step) {}
+
+    /** The problems of the hooks that any run of a plan may start, each with its field and fix. */
+    public List<String> problems(
+            RecoveryPlanSpec plan, RecoveryPlanSpec resolved, Inventory inventory) {
+        return inventory.sites().stream()
+                .flatMap(
+                        target ->
+                                problems(
+                                        plan,
+                                        resolved,
+                                        target,
+                                        inventory,
+                                        step -> PlanResolver.isFor(step, target, inventory))
+                                        .stream())
+                .distinct()
+                .toList();
+    }
+
+    List<String> problems(
+            RecoveryPlanSpec plan,
+            RecoveryPlanSpec resolved,
+            ClusterId target,
+            Inventory inventory,
+            Predicate<Step> applies) {
+        return Hook.of(plan).stream()
+                .filter(hook -> applies.test(hook.step()))
+                .flatMap(
+                        hook ->
+                                objection(
+                                        hook.step(),
+                                        hook.atSource() ? inventory.otherThan(target) : target,
+                                        resolved)
+                                        .map(why -> hook.field() + ": " + why)
+                                        .stream())
+                .toList();
+    }
+
+    /** A probe needs no consent, so it may only reach the plan's own VMs. */
+    public Optional<String> objection(Step hook, ClusterId site, RecoveryPlanSpec resolved) {
+        if (hook.probe() == null) {
+            return Optional.ofNullable(objections.get(new At(site, hook.name())));
+        }
+        ObjectName vm = Hook.object(hook);
+        boolean isMember =
+                groupOf.apply(vm)
+                        .map(group -> new GroupRef(group.namespace(), group.name()))
+                        .filter(
+                                group ->
+                                        resolved.stages().stream()
+                                                .anyMatch(
+                                                        stage ->
+                                                                stage.namedGroups()
+                                                                        .contains(group)))
+                        .isPresent();
+        return isMember
+                ? Optional.empty()
+                : Optional.of(
+                        "%s is not a VM of the plan's groups. Add its group, or correct the name"
+                                .formatted(vm));
+    }
+}

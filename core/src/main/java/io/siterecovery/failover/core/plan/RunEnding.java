@@ -1,0 +1,90 @@
+package io.siterecovery.failover.core.plan;
+
+import io.siterecovery.failover.core.plan.RunObservation.Source;
+import io.siterecovery.model.RecoveryRunStatus.Phase;
+import io.siterecovery.model.RecoveryRunStatus.Result;
+import io.siterecovery.model.RecoveryRunStatus.Step;
+import io.siterecovery.model.RecoveryRunStatus.StepState;
+import java.util.List;
+
+/** The result of a run, which claims no more than its steps have shown. */
+final class RunEnding {
+
+    /** The steps of {@code verify} that failed, and that nobody has skipped. */
+    static List<Step> failedChecks(RunDraft draft) {
+        return draft.run.plan().stepsToVerify().stream()
+                .map(step -> draft.step(step.name()))
+                .filter(RunDraft::hasFailed)
+                .toList();
+    }
+
+    static void recovered(RunDraft draft, List<Step> missing) {
+        Run run = draft.run;
+        String early = draft.failure == null ? "" : draft.failure + "; ";
+        if (!missing.isEmpty()) {
+            draft.end(
+                    Phase.FAILED,
+                    Result.PARTIAL,
+                    run.isTest()
+                            ? "the test did not finish, and its copies were removed: "
+                                    + draft.failure
+                            : "%s%d of %d groups were not recovered on %s: %s. Fix the causes in status.steps, then create a new run"
+                                    .formatted(
+                                            early,
+                                            missing.size(),
+                                            draft.groups().size(),
+                                            run.target(),
+                                            Lists.names(missing)));
+            return;
+        }
+        String done =
+                early
+                        + (run.isTest()
+                                ? "copies of all groups ran on "
+                                : "all groups were recovered on ")
+                        + run.target();
+        List<Step> failed = failedChecks(draft);
+        List<Step> doubtful =
+                draft.steps().stream().filter(step -> step.state() != StepState.SUCCEEDED).toList();
+        if (draft.failure != null) {
+            draft.end(Phase.FAILED, Result.UNVERIFIED, done);
+        } else if (!failed.isEmpty()) {
+            draft.end(
+                    Phase.FAILED,
+                    Result.UNVERIFIED,
+                    done + ", but the service failed verification. " + Lists.outcomes(failed));
+        } else if (!doubtful.isEmpty()) {
+            draft.end(
+                    Phase.COMPLETED,
+                    Result.UNVERIFIED,
+                    done + ", but these steps failed or were skipped: " + Lists.names(doubtful));
+        } else if (run.plan().stepsToVerify().isEmpty()) {
+            draft.end(Phase.COMPLETED, Result.UNVERIFIED, done);
+        } else {
+            draft.end(Phase.COMPLETED, Result.VERIFIED, done + ", and the service was verified");
+        }
+    }
+
+    static void rolledBack(RunDraft draft, List<Step> stranded, Source source) {
+        Run run = draft.run;
+        if (stranded.isEmpty()) {
+            draft.end(
+                    Phase.FAILED,
+                    Result.ROLLED_BACK,
+                    "all groups were rolled back to %s: %s".formatted(run.source(), draft.failure));
+            return;
+        }
+        String next =
+                source instanceof Source.Unreachable
+                        ? "If %s is lost, create a RecoveryRun with type: emergency and targetCluster: %s"
+                                .formatted(run.source(), run.target())
+                        : "To see where they are, run: pgctl status";
+        draft.end(
+                Phase.FAILED,
+                Result.PARTIAL,
+                "%s. These groups are not running on %s: %s. %s"
+                        .formatted(draft.failure, run.source(), Lists.names(stranded), next));
+    }
+
+    private RunEnding() {}
+}

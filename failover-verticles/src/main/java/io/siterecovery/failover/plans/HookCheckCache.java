@@ -1,0 +1,58 @@
+package io.siterecovery.failover.plans;
+
+import io.siterecovery.events.cluster.CustomResourceFact;
+import io.siterecovery.failover.capability.DeploymentServices;
+import io.siterecovery.failover.core.plan.Hook;
+import io.siterecovery.failover.core.plan.HookChecks;
+import io.siterecovery.model.RecoveryPlanSpec;
+import io.siterecovery.model.ResourceJson;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** Checks the hooks of plans at intervals, because their CronJobs and Secrets are not watched. */
+final class HookCheckCache {
+
+    private static final Duration TTL = Duration.ofMinutes(5);
+
+    /** Replaces {@link #TTL} while a hook cannot run, so that a fix is noticed quickly. */
+    private static final Duration TTL_WITH_OBJECTIONS = Duration.ofSeconds(15);
+
+    private record Entry(HookChecks checks, Instant until) {}
+
+    private final HookJobs hooks;
+    private final Map<String, Entry> entries = new HashMap<>();
+
+    HookCheckCache(DeploymentServices services) {
+        this.hooks = new HookJobs(services);
+    }
+
+    HookChecks of(String name, CustomResourceFact plan, Instant now) {
+        entries.values().removeIf(entry -> !now.isBefore(entry.until()));
+        RecoveryPlanSpec spec = ResourceJson.read("spec", plan.spec(), RecoveryPlanSpec.class);
+        if (Hook.of(spec).isEmpty()) {
+            return hooks.unread();
+        }
+        Entry entry = entries.get(key(plan));
+        if (entry == null) {
+            HookChecks checks = hooks.check(name, spec);
+            entry =
+                    new Entry(
+                            checks,
+                            now.plus(checks.objections().isEmpty() ? TTL : TTL_WITH_OBJECTIONS));
+            entries.put(key(plan), entry);
+        }
+        return entry.checks();
+    }
+
+    /** When the plan's hooks must be checked again; empty if it has none. */
+    Optional<Instant> expiry(CustomResourceFact plan) {
+        return Optional.ofNullable(entries.get(key(plan))).map(Entry::until);
+    }
+
+    private static String key(CustomResourceFact plan) {
+        return plan.meta().uid() + "/" + plan.meta().generation();
+    }
+}
