@@ -138,7 +138,7 @@ class PlaybooksIT {
         kubectl("cluster2", createDeployment("their-drbd-operator"));
         assertThat(installOperatorModel(SERVERS.get(2)))
                 .contains("cluster2 already has a DRBD Operator (Deployment/their-drbd-operator)");
-        assertThat(kubectl("cluster1", "-n site-recovery get daemonset drbd-operator-node -o wide"))
+        assertThat(kubectl("cluster1", "-n site-recovery get daemonset drbd-operator-node -o yaml"))
                 .contains("registry.example.com/site-recovery/drbd-operator");
         assertThat(kubectl("cluster1", "get namespace site-recovery --show-labels"))
                 .contains("pod-security.kubernetes.io/enforce=privileged");
