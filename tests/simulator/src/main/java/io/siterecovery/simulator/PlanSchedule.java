@@ -61,7 +61,7 @@ final class PlanSchedule {
         SUPERSEDED,
         /** A hook's owner withdraws consent after the run has started, and the step is skipped. */
         WITHDRAWN,
-        /** The run is a test. */
+        /** The plan's schedule creates a test. */
         TEST
     }
 
@@ -176,7 +176,9 @@ final class PlanSchedule {
         if (course == Course.EMERGENCY) {
             loseSource();
         }
-        createRun("first", course == Course.EMERGENCY);
+        if (course != Course.TEST) {
+            createRun("first", course == Course.EMERGENCY);
+        }
         long deadline = events.micros() + TIMEOUT;
         while (violation().isEmpty() && events.micros() < deadline && !isOver()) {
             until(events.micros() + SECOND);
@@ -194,7 +196,8 @@ final class PlanSchedule {
     }
 
     private boolean isOver() {
-        return quorum.list(ResourceKind.RECOVERY_RUN, HOME)
+        return quorum.list(ResourceKind.RECOVERY_RUN, HOME).findAny().isPresent()
+                && quorum.list(ResourceKind.RECOVERY_RUN, HOME)
                         .allMatch(run -> !run.text("status", "state").isEmpty())
                 && (oracle == null
                         || (oracle.end().open().isEmpty()
@@ -325,6 +328,9 @@ final class PlanSchedule {
         } catch (JsonProcessingException e) {
             throw new IllegalStateException(e);
         }
+        if (course == Course.TEST) {
+            plan.withObject("/spec/testSchedule").put("cron", "1 0 * * *");
+        }
         quorum.create(Author.person("author"), ResourceKind.RECOVERY_PLAN, plan);
     }
 
@@ -337,7 +343,7 @@ final class PlanSchedule {
         run.putObject("spec")
                 .put("plan", "shop")
                 .put("targetCluster", World.WEST)
-                .put("type", emergency ? "emergency" : course == Course.TEST ? "test" : "planned")
+                .put("type", emergency ? "emergency" : "planned")
                 .put("force", emergency);
         quorum.create(Author.person("operator"), ResourceKind.RECOVERY_RUN, run);
     }

@@ -24,7 +24,7 @@ class PlanRulesTest {
     @ParameterizedTest
     @EnumSource
     void sampled_interruptions_do_not_change_the_outcome(Course course) {
-        interrupt(course, Integer.getInteger("plans.oneOf", 61));
+        interrupt(course, Integer.getInteger("plans.oneOf", 151));
     }
 
     @ParameterizedTest

@@ -60,6 +60,11 @@ final class PlanMutants {
                                                 status.withArray("conditions")
                                                         .addObject()
                                                         .put("type", "Held")
+                                                        .put("reason", "Verified")
+                                                        .put("message", "")
+                                                        .put(
+                                                                "lastTransitionTime",
+                                                                observed.now().toString())
                                                         .put("status", "True"))),
                 running(
                         "stages-reversed",

@@ -40,6 +40,21 @@ public final class PlanRules {
         this.found = found;
         this.groups = world.layout().groups();
         quorum.listen(this::written);
+        world.servers().forEach(server -> server.listen(this::hookStarted));
+    }
+
+    /** A check of a service that is not up proves nothing, and neither may its traffic return. */
+    private void hookStarted(ApiServer.Change change) {
+        if (change.before() != null
+                || !change.key().kind().equals(ResourceKind.JOB)
+                || quorum.list(ResourceKind.RECOVERY_RUN, null).anyMatch(PlanRules::isTest)) {
+            return;
+        }
+        if (change.key().name().contains("-check-")) {
+            requireAllAt(World.WEST, "Honest", "the service is being verified");
+        } else if (change.key().name().contains("-undrain-")) {
+            requireAllAt(World.EAST, "Returned", "the afterRollback hook starts");
+        }
     }
 
     public boolean runsAt(Group group, String site) {
