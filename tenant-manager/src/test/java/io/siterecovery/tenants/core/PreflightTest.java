@@ -95,6 +95,17 @@ class PreflightTest {
     }
 
     @Test
+    void a_role_without_the_rights_for_plans_is_only_a_warning() {
+        List<RequiredPermission> plans =
+                List.of(
+                        new RequiredPermission("batch", "cronjobs", "get", ""),
+                        new RequiredPermission("batch", "jobs", "patch", ""),
+                        new RequiredPermission("", "services", "create", ""));
+
+        assertThat(outcome(judge(denied(plans)), Check.RIGHTS)).isEqualTo(Outcome.WARNING);
+    }
+
+    @Test
     void roles_of_earlier_releases_only_lack_test_failovers() {
         RequiredPermission tests =
                 new RequiredPermission("siterecovery.trilio.io", "testfailovers", "list", "");
