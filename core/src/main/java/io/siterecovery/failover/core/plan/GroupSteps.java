@@ -11,6 +11,7 @@ import io.siterecovery.model.RecoveryRunSpec;
 import io.siterecovery.model.RecoveryRunStatus.Force;
 import io.siterecovery.model.RecoveryRunStatus.Step;
 import io.siterecovery.model.RecoveryRunStatus.StepState;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,6 +26,8 @@ final class GroupSteps implements StageSteps {
 
     /** The attempt that is a dry run. */
     private static final int CHECK = 0;
+
+    private static final Duration TO_RESTART = Duration.ofMinutes(5);
 
     private final RunDraft draft;
     private final Run run;
@@ -168,6 +171,19 @@ final class GroupSteps implements StageSteps {
         return draft.groups().stream()
                 .filter(step -> step.attempt() > CHECK && !hasReturned(step))
                 .toList();
+    }
+
+    /**
+     * A Failover that is cancelled just after it halted a VM may end before that VM goes down and
+     * restarts.
+     */
+    boolean isRestarting(Step step) {
+        return group(step).isAt(run.source())
+                && observed.source() instanceof RunObservation.Source.Reachable
+                && step.startedAt() != null
+                && step.seconds() != null
+                && draft.now.isBefore(
+                        step.startedAt().plusSeconds(step.seconds().longValue()).plus(TO_RESTART));
     }
 
     /** While a new instance lists the source, only the ownership is known. */

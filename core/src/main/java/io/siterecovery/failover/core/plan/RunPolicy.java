@@ -290,7 +290,9 @@ public final class RunPolicy {
         List<Step> stranded = groups.notReturned();
         // An emergency needs the room, and must not have its hooks undone.
         boolean superseded = !RunConflicts.superseding(run, observed.otherRuns()).isEmpty();
-        if (!superseded && !room.resume()) {
+        if (!superseded && stranded.stream().anyMatch(groups::isRestarting)) {
+            rollingBack("waiting for " + Lists.names(stranded));
+        } else if (!superseded && !room.resume()) {
             rollingBack("restarting the suspended VMs on " + run.target());
         } else if (!actions.running().isEmpty()
                 || (!superseded && stranded.isEmpty() && !afterRollback())) {

@@ -3,10 +3,12 @@ package io.siterecovery.failover.core.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.failover.core.plan.RunObservation.GroupState;
 import io.siterecovery.failover.core.testfailover.ProbeState;
 import io.siterecovery.model.RecoveryDecisionSpec.Action;
 import io.siterecovery.model.RecoveryRunStatus;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class HooksTest extends RunScene {
@@ -146,6 +148,25 @@ class HooksTest extends RunScene {
 
         assertThat(progress()).isEqualTo("Failed RolledBack: Failed Skipped Skipped Failed");
         assertThat(started).extracting(RunEffect.StartHook::site).containsExactly(EAST, EAST);
+    }
+
+    @Test
+    void a_rollback_waits_for_a_vm_that_went_down_late() {
+        extras = DRAIN;
+        startPlanned();
+        exit("drain", 0);
+        hold(WEB);
+        cancel();
+        end(DB, "Failed");
+        groups.put(DB, new GroupState(Optional.of(EAST), false, false));
+        end(WEB, "Failed");
+        assertThat(progress()).isEqualTo("RollingBack: Succeeded RolledBack RolledBack");
+
+        groups.clear();
+        reconcile();
+        exit("undrain", 0);
+
+        assertThat(progress()).startsWith("Failed RolledBack");
     }
 
     @Test
