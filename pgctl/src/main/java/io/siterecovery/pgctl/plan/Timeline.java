@@ -65,7 +65,8 @@ public final class Timeline {
                             "commit",
                             status.committedAt(),
                             terminal.bold("●"),
-                            "committed: the service now starts on " + status.targetCluster()));
+                            "committed: all groups are stopped and verified, and now start on "
+                                    + status.targetCluster()));
         }
         lines.sort(
                 Comparator.comparing(Line::at)
@@ -136,7 +137,7 @@ public final class Timeline {
                             line(
                                     step,
                                     "HELD",
-                                    committed ? Objects.requireNonNull(status.committedAt()) : now,
+                                    heldAt(step, status, now),
                                     terminal.green("✓"),
                                     isPlanned()
                                             ? "stopped, and its replication is verified"
@@ -172,6 +173,16 @@ public final class Timeline {
                                     ? null
                                     : line(step, "SKIPPED", ended, terminal.yellow("-"), outcome);
                 });
+    }
+
+    /** The status has no such time, but the run goes on as soon as a stage's last group is held. */
+    private static Instant heldAt(Step group, RecoveryRunStatus status, Instant now) {
+        return Objects.requireNonNullElse(status.steps(), List.<Step>of()).stream()
+                .filter(step -> step.isGroup() && step.attempt() > 0)
+                .flatMap(step -> Stream.ofNullable(step.startedAt()))
+                .filter(began -> group.startedAt() != null && began.isAfter(group.startedAt()))
+                .min(Comparator.naturalOrder())
+                .orElse(Objects.requireNonNullElse(status.committedAt(), now));
     }
 
     /** A held group is released when the last step before its stage's groups has ended. */

@@ -58,7 +58,7 @@ class RunOutputTest {
                   - {name: shop/web, stage: web, state: Held, attempt: 1, startedAt: '2027-01-09T02:00:01Z'}
                 """);
         timeline.accept(status("{}"), START);
-        timeline.accept(stopping, START.plusSeconds(3));
+        timeline.accept(stopping, START.plusMillis(3200));
         timeline.accept(stopping, START.plusSeconds(4));
         timeline.accept(status(COMPLETED), START.plusSeconds(500));
         assertThat(printed.toString(UTF_8))
@@ -67,7 +67,7 @@ class RunOutputTest {
                 ▶ Run shop-1: planned, plan shop, from east to west
                   0:03 ✓ [web] shop/web: stopped, and its replication is verified
                   0:03 ▶ [data] shop/db: stopping
-                  0:05 ● committed: the service now starts on west
+                  0:05 ● committed: all groups are stopped and verified, and now start on west
                   0:09 ✓ [data] shop/db: done
                   0:20 ✗ [data] dba: rejected by dba
                   1:30 - [data] dba (attempt 2): skipped by alice

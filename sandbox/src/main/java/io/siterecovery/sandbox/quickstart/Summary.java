@@ -3,9 +3,13 @@ package io.siterecovery.sandbox.quickstart;
 import io.siterecovery.sandbox.quickstart.FailoverWatch.Outcome;
 import io.siterecovery.sandbox.quickstart.Plan.Group;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /** Prints the final summary: the duration of each step, and commands to try next. */
@@ -56,6 +60,11 @@ record Summary(
         suggest(quorum, "describe failover -n %s".formatted(group.deployment().namespace()));
         suggest(quorum, "get groupownerships -A");
         suggest(primary, "apply -f " + backManifest());
+        progress.line("");
+        progress.line(
+                "  Create a recovery plan for a three-tier service (see docs/run-a-plan.md):");
+        suggest(primary, "apply -f " + example("shop-groups.yaml"));
+        suggest(quorum, "apply -f " + example("shop-plan.yaml"));
     }
 
     private void suggest(Path kubeconfig, String command) {
@@ -69,6 +78,18 @@ record Summary(
                         move.kind(), move.group().name() + "-failback", move.group(), "primary");
         state.write("manifests/failback.yaml", back.manifest());
         return state.shown("manifests/failback.yaml");
+    }
+
+    private Path example(String name) {
+        try (InputStream manifest =
+                Objects.requireNonNull(Summary.class.getResourceAsStream("/example/" + name))) {
+            state.write(
+                    "manifests/" + name,
+                    new String(manifest.readAllBytes(), StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return state.shown("manifests/" + name);
     }
 
     /** Resident memory of this process and its child processes. */

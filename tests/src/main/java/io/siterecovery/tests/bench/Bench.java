@@ -25,6 +25,7 @@ import picocli.CommandLine.ParseResult;
             HelpCommand.class,
             PageBench.class,
             PgctlBench.class,
+            PlanBench.class,
             SandboxBench.class,
             StormBench.class,
             TenantsBench.class

@@ -3,14 +3,16 @@ package io.siterecovery.tests.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the tutorial, as printed, on the real quickstart. */
+/** Runs the tutorial and the example plan, as printed, on the real quickstart. */
 class DrillE2E {
 
     @TempDir Path dir;
@@ -55,9 +57,57 @@ class DrillE2E {
                             "11 of 11 VMs recovered",
                             "11 of 11 VMs failed back")
                     .doesNotContain("drbdadm");
+            theExamplePlanRunsAndItsReportMatchesTheEvent(state);
         } finally {
             quickstart.destroy();
             assertThat(quickstart.waitFor(1, TimeUnit.MINUTES)).isTrue();
         }
+    }
+
+    private static void theExamplePlanRunsAndItsReportMatchesTheEvent(Path state) throws Exception {
+        String output =
+                new Terminal(state)
+                        .type(
+                                "run-a-plan.md",
+                                "tutorial.md#Set up pgctl",
+                                "Create the plan",
+                                "Test it",
+                                "Fail over",
+                                "Print the report",
+                                "Fail back");
+        assertThat(output)
+                .containsSubsequence(
+                        "taking snapshots",
+                        "Verified:",
+                        "committed:",
+                        "dba is waiting for admin",
+                        "test 6 = 6",
+                        "approved by admin",
+                        "within the objective",
+                        "sha256sum",
+                        "from cluster2 to cluster1",
+                        "MEETS OBJECTIVE");
+
+        String digest =
+                Pattern.compile("(?m)^([0-9a-f]{64}) ")
+                        .matcher(output)
+                        .results()
+                        .findFirst()
+                        .orElseThrow()
+                        .group(1);
+        ProcessBuilder events =
+                new ProcessBuilder(
+                                "../bin/events",
+                                "prod",
+                                "--topic=operations",
+                                "--output=json",
+                                "--kubeconfig=" + state.resolve("cluster3.kubeconfig"))
+                        .redirectErrorStream(true);
+        events.environment().put("SITE_RECOVERY_SKIP_BUILD", "1");
+        assertThat(
+                        new String(
+                                events.start().getInputStream().readAllBytes(),
+                                StandardCharsets.UTF_8))
+                .contains("\"reportDigest\":\"sha256:" + digest + "\"");
     }
 }

@@ -55,14 +55,23 @@ final class Terminal {
         }
     }
 
-    /** Runs the commands under these headings of a page in docs, as printed, in one shell. */
+    /**
+     * Runs the commands under these headings of a page in docs, as printed, in one shell.
+     *
+     * @param headings {@code <page>#<heading>} for those of another page
+     */
     String type(String page, String... headings) {
         try {
-            String text = Files.readString(project.resolve("docs").resolve(page));
-            String commands =
-                    Stream.of(headings)
-                            .map(heading -> commands(text, heading))
-                            .collect(Collectors.joining("\n"));
+            StringBuilder commands = new StringBuilder();
+            for (String heading : headings) {
+                String[] place =
+                        (heading.contains("#") ? heading : page + "#" + heading).split("#", 2);
+                commands.append(
+                                commands(
+                                        Files.readString(project.resolve("docs").resolve(place[0])),
+                                        place[1]))
+                        .append('\n');
+            }
             Process shell =
                     new ProcessBuilder("bash", "-exc", PROLOGUE + commands)
                             .directory(here.toFile())
