@@ -310,7 +310,7 @@ final class WriteRules {
                 movingFrom(group.get(), site)
                         && under.filter(c -> c.epoch() < epoch(group.get())).isPresent();
         boolean open = truth.heldAt(group.get(), site) && !truth.isLeftBehind(group.get(), vm);
-        if (!open && !closing && !leftAndGone(site, group.get(), change.key().namespace(), vm)) {
+        if (!open && !closing && !leftAndAlone(site, group.get(), change.key().namespace(), vm)) {
             found.accept(
                     "I1",
                     change.author().who()
@@ -326,12 +326,23 @@ final class WriteRules {
         everFenced.remove(place(site, change.key().namespace(), vm));
     }
 
-    /** Whether the VM has left the group and no definition remains there that could be started. */
-    private boolean leftAndGone(String site, Group group, String namespace, String vm) {
+    /** Whether the VM has left the group, and can start at no more than one site. */
+    private boolean leftAndAlone(String site, Group group, String namespace, String vm) {
+        String other = site.equals(World.EAST) ? World.WEST : World.EAST;
+        boolean fencedThere =
+                world.at(other)
+                        .get(ResourceKind.CONFIG_MAP, namespace, ApiGroups.FENCE)
+                        .filter(fence -> fence.at("data").has(vm))
+                        .isPresent();
         return group.machines().stream()
-                        .filter(machine -> machine.name().equals(vm))
-                        .anyMatch(machine -> truth.isReleased(group, machine))
-                && world.at(site).get(ResourceKind.VIRTUAL_MACHINE, namespace, vm).isEmpty();
+                .filter(machine -> machine.name().equals(vm) && truth.isReleased(group, machine))
+                .anyMatch(
+                        machine ->
+                                world.at(site)
+                                                .get(ResourceKind.VIRTUAL_MACHINE, namespace, vm)
+                                                .isEmpty()
+                                        || (fencedThere
+                                                && world.kubeVirt(other).guest(machine).isEmpty()));
     }
 
     private long epoch(Group group) {

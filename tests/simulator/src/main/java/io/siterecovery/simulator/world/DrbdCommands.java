@@ -108,12 +108,19 @@ public final class DrbdCommands {
             if (link.peer.site.equals(activeSite)
                     && !link.owner.site.equals(activeSite)
                     && !link.connected()
-                    && link.owner.hasDivergedFrom(link.peer)) {
+                    && link.owner.hasDivergedFrom(link.peer)
+                    && !getsWritesFromOutside(link.owner, activeSite)) {
                 disconnect(link.owner, link.peer);
                 connect(link.owner, link.peer, true);
             }
         }
         resource.links().toList().forEach(link -> connect(link.owner, link.peer, false));
+    }
+
+    /** A discard that is armed now would later take writes that nobody has seen yet. */
+    private static boolean getsWritesFromOutside(Replica replica, String activeSite) {
+        return replica.primariesAround()
+                .anyMatch(p -> !p.equals(replica) && !p.site.equals(activeSite));
     }
 
     /** {@code verify}, which takes a while. Writes continue as before. */
