@@ -5,6 +5,7 @@ import io.siterecovery.failover.core.failover.FailoverPlan;
 import io.siterecovery.failover.core.failover.FailoverRequest;
 import io.siterecovery.failover.core.failover.FailoverState;
 import io.siterecovery.failover.core.failover.FailoverState.Active;
+import io.siterecovery.failover.core.failover.FailoverState.AwaitingOperator;
 import io.siterecovery.failover.core.failover.FailoverState.Granting;
 import io.siterecovery.failover.core.failover.NotRecovered;
 import io.siterecovery.failover.core.failover.Observation;
@@ -24,6 +25,7 @@ import io.siterecovery.failover.failovers.store.Progress;
 import io.siterecovery.model.FailoverStatus.Operation;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reports the progress of a failover within its step. */
@@ -55,7 +57,7 @@ record ProgressReports(FailoverObserver observer, String tenant) {
                         .flatMap(o -> o.ownership().closedBy(state.plan().uid()))
                         .orElse(null),
                 fenceReason(memory.fence),
-                stays ? null : loss(next, group),
+                stays ? null : loss(state, next, group),
                 stays ? blocking(state, observed) : "",
                 memory.forcingClient,
                 null);
@@ -111,16 +113,30 @@ record ProgressReports(FailoverObserver observer, String tenant) {
      * The estimated data loss. It is computed before ownership is transferred: afterwards,
      * returning replicas overwrite the source's unreplicated data, and its size would be unknown.
      */
-    private static @Nullable LossEstimate loss(FailoverState next, GroupObservation group) {
+    private static @Nullable LossEstimate loss(
+            Active state, FailoverState next, GroupObservation group) {
         boolean moving =
                 group.ownership()
                         .filter(o -> o.ownership().owner() instanceof Owner.Moving)
                         .isPresent();
         // Rule P loses no data, so the estimate is also valid after the transfer.
-        return next instanceof Granting(var plan, _, var by, _, _)
-                        && (moving || plan.isRecall() || by == Rule.P)
-                ? LossEstimate.of(by, moved(plan, group), plan.source(), plan.target(), group.now())
-                : null;
+        if (!(next instanceof Granting(var plan, _, var by, _, _)
+                && (moving || plan.isRecall() || by == Rule.P))) {
+            return null;
+        }
+        Replication moved = moved(plan, group);
+        return by != Rule.P && hasRunDrbdCommands(state, moved)
+                ? LossEstimate.afterPromotion(by, moved, plan.source(), plan.target(), group.now())
+                : LossEstimate.of(by, moved, plan.source(), plan.target(), group.now());
+    }
+
+    /** The id of an action begins with the uid of its Failover. */
+    private static boolean hasRunDrbdCommands(Active state, Replication moved) {
+        return state instanceof AwaitingOperator
+                || moved.reports().stream()
+                        .filter(report -> report.cluster().equals(state.plan().target()))
+                        .flatMap(report -> Stream.ofNullable(report.state().lastAction()))
+                        .anyMatch(action -> action.id().startsWith(state.plan().uid()));
     }
 
     private static Replication moved(FailoverPlan plan, GroupObservation group) {

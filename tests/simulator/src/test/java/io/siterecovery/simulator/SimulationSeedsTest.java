@@ -303,6 +303,27 @@ class SimulationSeedsTest {
         holds(5000442, FaultKind.mixed());
     }
 
+    @Test
+    void a_source_that_was_overwritten_after_a_forced_promotion_is_not_reported_as_no_loss() {
+        holds(6000643, FaultKind.usual());
+    }
+
+    @Test
+    void of_two_disconnected_replicas_the_one_that_lacks_fewer_blocks_is_promoted() {
+        holds(6003601, FaultKind.mixed());
+        holds(6004052, FaultKind.mixed());
+    }
+
+    @Test
+    void a_vm_that_was_not_recovered_is_released_at_its_old_site_when_its_group_is_deleted() {
+        holds(6000394, FaultKind.usual());
+    }
+
+    @Test
+    void the_administrator_does_not_discard_a_disk_that_a_vm_still_writes_to() {
+        holds(6000461, FaultKind.usual());
+    }
+
     private static void holds(long seed) {
         holds(seed, FaultKind.aroundPlannedOnes());
     }

@@ -99,6 +99,19 @@ record DataAge(List<NodeReport> sources, Instant now) {
                         .allMatch(disk -> disk.is(UP_TO_DATE) || disk.is(CONSISTENT));
     }
 
+    /**
+     * The bytes that the source last counted as missing on a node that it had lost. With protocol
+     * A, a busy disk is never in sync, so only this shows which node was lost first.
+     */
+    long markedAsMissingOn(String node) {
+        return sources.stream()
+                .flatMap(source -> peers(source, node))
+                .filter(peer -> !peer.connection().is(CONNECTED))
+                .mapToLong(SiteLink::outOfSync)
+                .max()
+                .orElse(0);
+    }
+
     /** Both ends of a connection remember this; the agent of one may have restarted since. */
     Optional<Instant> lastInSync(NodeReport replica) {
         Stream<Instant> here =

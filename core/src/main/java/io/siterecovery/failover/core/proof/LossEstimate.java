@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -49,12 +50,37 @@ public record LossEstimate(
      */
     public static LossEstimate of(
             Rule rule, Replication replication, ClusterId source, ClusterId target, Instant now) {
+        return worst(link -> of(rule, link), replication, source, target, now);
+    }
+
+    /**
+     * The same after a forced promotion. A source that has reconnected since may have been
+     * overwritten by the target, so being in sync now says nothing about what it had written.
+     */
+    public static LossEstimate afterPromotion(
+            Rule rule, Replication replication, ClusterId source, ClusterId target, Instant now) {
+        LossEstimate unknown =
+                new LossEstimate(Outcome.UNKNOWN, Optional.empty(), Optional.empty(), List.of());
+        return worst(
+                link -> link.drainsOnStop() ? unknown : of(rule, link),
+                replication,
+                source,
+                target,
+                now);
+    }
+
+    private static LossEstimate worst(
+            Function<SiteLink, LossEstimate> estimate,
+            Replication replication,
+            ClusterId source,
+            ClusterId target,
+            Instant now) {
         LossEstimate worst =
                 replication.volumes().stream()
                         .map(GroupVolume::resource)
                         .distinct()
                         .map(r -> SiteLink.of(replication, r.orElse(""), source, target, now))
-                        .map(link -> of(rule, link))
+                        .map(estimate)
                         .reduce(none(now), LossEstimate::worse);
         return new LossEstimate(
                 worst.outcome(), worst.bytes(), worst.inSyncAt(), lastReports(replication, now));

@@ -48,12 +48,38 @@ final class PromotionPlacement {
                                                                         .isPresent()))
                         .toList();
         List<String> counted = withAll.isEmpty() ? List.of(resource) : disks;
-        return onHostsOfVms(replicas(resource).latest(withAll.isEmpty() ? fit : withAll, lostAt))
-                .stream()
+        return onHostsOfVms(latest(resource, withAll.isEmpty() ? fit : withAll, counted)).stream()
                 .min(
                         Comparator.<NodeReport>comparingLong(
                                         report -> -writable(report.node(), counted))
                                 .thenComparing(NodeReport::node));
+    }
+
+    /**
+     * Drops replicas that probably lack writes of another one, to which they are not connected. The
+     * measures are per node, so that all disks of a VM can be written on the same one.
+     */
+    private List<NodeReport> latest(String resource, List<NodeReport> among, List<String> disks) {
+        Comparator<NodeReport> recency =
+                Comparator.<NodeReport>comparingLong(report -> -marked(report.node(), disks))
+                        .thenComparing(report -> lostAt.getOrDefault(report.node(), Instant.MIN));
+        DataAge age = age(resource);
+        return among.stream()
+                .filter(
+                        report ->
+                                among.stream()
+                                        .filter(other -> !DataAge.areConnected(report, other))
+                                        .filter(other -> !age.hasCaughtUp(report, other))
+                                        .noneMatch(other -> recency.compare(other, report) > 0))
+                .toList();
+    }
+
+    private long marked(String node, List<String> disks) {
+        return disks.stream().mapToLong(disk -> age(disk).markedAsMissingOn(node)).sum();
+    }
+
+    private DataAge age(String resource) {
+        return new DataAge(at.replication().reportsOf(resource, at.source()), at.now());
     }
 
     private long writable(String node, List<String> disks) {
@@ -77,9 +103,7 @@ final class PromotionPlacement {
         Map<String, Instant> lostAt = new HashMap<>();
         for (NodeReport report : at.replication().reports()) {
             if (report.cluster().equals(at.target())) {
-                new DataAge(
-                                at.replication().reportsOf(report.state().resource(), at.source()),
-                                at.now())
+                age(report.state().resource())
                         .lastInSync(report)
                         .ifPresent(
                                 last ->

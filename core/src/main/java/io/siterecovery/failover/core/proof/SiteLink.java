@@ -209,7 +209,7 @@ record SiteLink(
                 .orElse(0);
     }
 
-    private static long outOfSync(Peer peer) {
+    static long outOfSync(Peer peer) {
         return peer.volumes().stream()
                 .mapToLong(v -> Objects.requireNonNullElse(v.outOfSyncBytes(), 0L))
                 .sum();

@@ -13,10 +13,8 @@ import io.siterecovery.failover.core.proof.Replication.Heartbeat;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.LinkProblem;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -197,31 +195,6 @@ final class TargetReplicas {
 
     private static boolean mayBeLatest(Volume disk) {
         return disk.disk().is(UP_TO_DATE) || disk.disk().is(CONSISTENT) || disk.disk().is(DISKLESS);
-    }
-
-    /**
-     * The given replicas, without those that lost the source some seconds before another one to
-     * which they are not connected.
-     *
-     * @param lostAt when each node lost the source. It is the same for all resources, so that all
-     *     disks of a VM can be written on one node
-     */
-    List<NodeReport> latest(List<NodeReport> among, Map<String, Instant> lostAt) {
-        return among.stream()
-                .filter(
-                        report ->
-                                among.stream()
-                                        .filter(other -> !DataAge.areConnected(report, other))
-                                        .filter(other -> !age.hasCaughtUp(report, other))
-                                        .noneMatch(
-                                                other ->
-                                                        lostAt.getOrDefault(
-                                                                        other.node(), Instant.MIN)
-                                                                .isAfter(
-                                                                        lostAt.getOrDefault(
-                                                                                report.node(),
-                                                                                Instant.MIN))))
-                .toList();
     }
 
     /** Older replicas from which DRBD would let a VM start. */

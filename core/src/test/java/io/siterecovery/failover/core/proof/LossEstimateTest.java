@@ -52,6 +52,16 @@ class LossEstimateTest {
     }
 
     @Test
+    void a_source_that_is_in_sync_after_a_forced_promotion_may_have_been_overwritten() {
+        Layout layout = stopped("a1 b1");
+        assertThat(of(Rule.R, layout).outcome()).isEqualTo(Outcome.NO_LOSS);
+        LossEstimate loss =
+                LossEstimate.afterPromotion(Rule.R, layout.replication(), SOURCE, TARGET, NOW);
+        assertThat(loss.outcome()).isEqualTo(Outcome.UNKNOWN);
+        assertThat(loss.inSyncAt()).isEmpty();
+    }
+
+    @Test
     void the_last_sample_of_a_lost_source_is_no_bound() {
         Layout layout = new Layout("a1 b1 b2:tb").powerOff(POWER_OFF);
         layout.protocol = "A";
