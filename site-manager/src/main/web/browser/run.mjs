@@ -82,6 +82,8 @@ const scenarios = {
     const page = await enter(await browser.newContext({colorScheme: 'dark'}), url, OPERATOR_TOKEN)
     const ordered = []
     page.on('request', request => { if (request.method() === 'POST' && request.url().endsWith('/failovers') && !request.postDataJSON().dryRun) ordered.push(request.postDataJSON().group) })
+    // A group that the run leaves out is requested again, and would be listed twice.
+    page.on('request', request => { if (request.url().endsWith('/runs')) ordered.push(...request.postDataJSON().groups.map(one => one.group)) })
     const lost = Date.now()
     await promisify(execFile)(LOSE.split(' ')[0], LOSE.split(' ').slice(1))
     await page.getByText('alert', {exact: true}).waitFor()

@@ -1,6 +1,6 @@
 import {useEffect, useRef, useState} from 'react'
 import {Alert, Button, Checkbox, Form, FormGroup, Modal, ModalBody, ModalFooter, ModalHeader, TextInput} from '@patternfly/react-core'
-import {forget, order} from './api'
+import {forget, order, run} from './api'
 import {count} from './format'
 import {Label} from './Label'
 import {Message} from './Message'
@@ -67,7 +67,7 @@ export function Evacuation({name, deployment: {moves, dryRuns}, from, to, groups
     }
   }, [groups, emergency])
 
-  const answerOf = (group: Group) => dryRuns.find(run => run.name === checks[group.id]?.failover && !isOpen(run))
+  const answerOf = (group: Group) => dryRuns.find(check => check.name === checks[group.id]?.failover && !isOpen(check))
   const planFor = (group: Group): Plan | undefined => {
     const check = checks[group.id]
     if (check?.running) return {...sum([]), ready: group.size}
@@ -83,11 +83,14 @@ export function Evacuation({name, deployment: {moves, dryRuns}, from, to, groups
   const go = async () => {
     setBusy(true)
     setOutcomes({})
+    const forced = (group: Group) => confirmed && planFor(group)!.confirm > 0
+    const starting = wanted.filter(group => !checks[group.id].running && (planFor(group)!.ready > 0 || forced(group)))
+    const listed = starting.map(group => ({group: group.name, namespace: group.namespace, force: forced(group)}))
+    const taken = await run(name, {groups: listed, target: to.name, emergency, reason: reason.trim()}).catch((): Record<string, string> => ({}))
     for (const wave of waves(wanted)) {
       await Promise.all(wave.map(async group => {
-        const {ready, confirm} = planFor(group)!
-        const force = confirmed && confirm > 0
-        const outcome = checks[group.id].running ? checks[group.id] : ready > 0 || force ? await request(group, {force, reason: reason.trim()}) : {}
+        const outcome = checks[group.id].running ? checks[group.id] : !starting.includes(group) ? {}
+          : taken[group.id] ? {failover: taken[group.id]} : await request(group, {force: forced(group), reason: reason.trim()})
         setOutcomes(known => ({...known, [group.id]: outcome}))
       }))
     }
@@ -123,7 +126,7 @@ export function Evacuation({name, deployment: {moves, dryRuns}, from, to, groups
         <FormGroup label={`Type ${from.name} to confirm`} fieldId="confirm-site" isRequired>
           <TextInput id="confirm-site" value={typed} autoComplete="off" onChange={(_, value) => setTyped(value)}/></FormGroup>
         <FormGroup label="Reason" fieldId="all-reason" isRequired>
-          <TextInput id="all-reason" value={reason} maxLength={1024} onChange={(_, value) => setReason(value)}/></FormGroup>
+          <TextInput id="all-reason" value={reason} maxLength={512} onChange={(_, value) => setReason(value)}/></FormGroup>
       </Form>}
     </ModalBody>
     <ModalFooter>

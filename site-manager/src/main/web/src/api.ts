@@ -30,6 +30,9 @@ export const logOut = () => call('DELETE', 'session')
 export const whoAmI = () => call<Person>('GET', 'session')
 export const rights = async (deployment: string) => (await call<{may: Rights}>('GET', `deployments/${deployment}`)).may
 export const order = (deployment: string, wish: Order) => call<{name: string}>('POST', `deployments/${deployment}/failovers`, wish)
+/** Returns the failover that the run has created for each group, by <namespace>/<name>. It may leave out any group. */
+export const run = async (deployment: string, wish: Pick<Order, 'target' | 'emergency' | 'reason'> & {groups: Pick<Order, 'group' | 'namespace' | 'force'>[]}) =>
+  (await call<{failovers: Record<string, string>}>('POST', `deployments/${deployment}/runs`, wish)).failovers
 export const cancel = (deployment: string, failover: string) => call('POST', `deployments/${deployment}/failovers/${failover}/cancel`, {})
 export const forget = (deployment: string, dryRun: string) => call('DELETE', `deployments/${deployment}/failovers/${dryRun}`)
 export const test = (deployment: string, wish: {group: string, namespace: string, keep: boolean}) => call<{name: string}>('POST', `deployments/${deployment}/tests`, wish)

@@ -186,8 +186,14 @@ final class ClusterSurvey {
                                     .map(Zone::new)
                                     .toList()
                             : List.of();
+            // A run creates its Failovers in dr-<d>, whatever the namespace of their groups.
             List<JsonNode> running =
-                    list(site, ResourceKind.FAILOVER, clusters, namespace).stream()
+                    list(
+                                    site,
+                                    ResourceKind.FAILOVER,
+                                    clusters,
+                                    (zones.isEmpty() || site.hasWorkloads()) ? namespace : null)
+                            .stream()
                             .filter(failover -> !failover.path("status").has("state"))
                             .toList();
             return new ClusterReply(site, Optional.empty(), groups, zones, running);

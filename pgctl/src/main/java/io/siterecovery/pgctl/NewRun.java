@@ -73,14 +73,7 @@ final class NewRun {
                         .isPresent();
         String wanted =
                 Objects.requireNonNullElse(target, emergency && drIsDown ? "primary" : "dr");
-        return zone.flatMap(
-                        one ->
-                                switch (wanted) {
-                                    case "primary" -> one.site(Site.Role.PRIMARY);
-                                    case "dr" -> one.site(Site.Role.DR);
-                                    default -> Optional.empty();
-                                })
-                .orElse(wanted);
+        return zone.map(one -> one.resolve(wanted)).orElse(wanted);
     }
 
     /**

@@ -6,6 +6,7 @@ import io.siterecovery.pgctl.FailoverLocation.FailoverRequest;
 import io.siterecovery.pgctl.GroupPlan.Basis;
 import io.siterecovery.pgctl.GroupResult.State;
 import io.siterecovery.pgctl.SitePlan.Consent;
+import io.siterecovery.pgctl.SiteRun.Started;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.failover.FailoverWatch;
 import io.siterecovery.pgctl.failover.Outcome;
@@ -49,7 +50,7 @@ final class PlanRun {
         try (line;
                 prompt) {
             // Create all Failovers before watching any, so that they start in priority order.
-            Attempts<Group, String> requests = request(plans);
+            Attempts<Group, Started> requests = request(plans);
             return ClusterSurvey.inParallel(
                     plans.stream()
                             .<Callable<GroupResult>>map(
@@ -67,31 +68,40 @@ final class PlanRun {
         }
     }
 
-    private Attempts<Group, String> request(List<GroupPlan> plans) {
+    private Attempts<Group, Started> request(List<GroupPlan> plans) {
         Map<Group, FailoverRequest> toCreate = new LinkedHashMap<>();
         plans.forEach(
                 plan ->
                         plan.request(consent.confirmed())
                                 .ifPresent(request -> toCreate.put(plan.group(), request)));
+        return request(toCreate);
+    }
+
+    private Attempts<Group, Started> request(Map<Group, FailoverRequest> requests) {
+        Map<Group, Started> taken = SiteRun.start(options.clusters, planner.overview(), requests);
         return Attempts.of(
-                List.copyOf(toCreate.keySet()),
-                group -> request(group, Objects.requireNonNull(toCreate.get(group))));
+                List.copyOf(requests.keySet()),
+                group ->
+                        taken.containsKey(group)
+                                ? taken.get(group)
+                                : create(group, Objects.requireNonNull(requests.get(group))));
     }
 
-    private String request(Group group, FailoverRequest request) {
-        return location(group).submit(request, options.clusters.settings());
+    private Started create(Group group, FailoverRequest request) {
+        FailoverLocation location = SitePlanner.location(planner.overview(), group);
+        return new Started(location, location.submit(request, options.clusters.settings()));
     }
 
-    private GroupResult finish(GroupPlan plan, Attempts<Group, String> requests) {
+    private GroupResult finish(GroupPlan plan, Attempts<Group, Started> requests) {
         Group group = plan.group();
-        String failover = requests.done().get(group);
+        Started started = requests.done().get(group);
         Failure failure = requests.failed().get(group);
         try {
             if (failure != null) {
                 throw failure;
             }
-            if (failover != null) {
-                return follow(plan, location(group), failover);
+            if (started != null) {
+                return follow(plan, started.location(), started.failover());
             }
             if (plan.basis() instanceof Basis.Running(var running)) {
                 return resume(plan, running);
@@ -159,10 +169,12 @@ final class PlanRun {
     private GroupResult start(GroupPlan plan) {
         Group group = plan.group();
         SitePlan.warn(terminal, group.namespace(), plan.vms());
-        return follow(
-                plan,
-                location(group),
-                request(group, plan.request(consent.confirmed()).orElseThrow()));
+        Started started =
+                Objects.requireNonNull(
+                        request(Map.of(group, plan.request(consent.confirmed()).orElseThrow()))
+                                .done()
+                                .get(group));
+        return follow(plan, started.location(), started.failover());
     }
 
     private GroupResult follow(GroupPlan planned, FailoverLocation location, String failover) {
@@ -234,10 +246,6 @@ final class PlanRun {
                                                         one.name().equals(vm.name())
                                                                 && !one.why().isEmpty()))
                 .forEach(vm -> FailoverSummary.printNotRecovered(terminal, vm));
-    }
-
-    private FailoverLocation location(Group group) {
-        return SitePlanner.location(planner.overview(), group);
     }
 
     private Optional<Duration> timeLeft() {

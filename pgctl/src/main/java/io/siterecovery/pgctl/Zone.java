@@ -34,6 +34,13 @@ record Zone(JsonNode resource) {
         return Optional.of(site(role.value())).filter(name -> !name.isEmpty());
     }
 
+    /** The name of the site for {@code primary} or {@code dr}; any other argument as it is. */
+    String resolve(String cluster) {
+        return List.of("primary", "dr").contains(cluster) && !sites().contains(cluster)
+                ? site(cluster)
+                : cluster;
+    }
+
     /** True if one of its sites has the name of this cluster. */
     boolean names(Site cluster) {
         return sites().contains(cluster.name());

@@ -126,6 +126,26 @@ final class ActionRoutes {
         }
     }
 
+    /**
+     * Answers with the Failovers that the run has created, by group. The console requests the
+     * others one by one, so that a missing CRD or permission never blocks a recovery.
+     */
+    void run(RoutingContext context) {
+        if (permitted(context, Action.ORDER)) {
+            Session session = SiteManager.session(context);
+            JsonObject run =
+                    FailoverRequests.run(SiteManager.body(context), session.name(), times.next());
+            JsonObject failovers =
+                    new SiteRun(
+                                    context.vertx(),
+                                    calls,
+                                    session.token(),
+                                    path(context, ResourceKind.RECOVERY_RUN))
+                            .start(run);
+            SiteManager.json(context, 200, new JsonObject().put("failovers", failovers));
+        }
+    }
+
     void test(RoutingContext context) {
         if (permitted(context, Action.TEST)) {
             create(

@@ -12,6 +12,8 @@ public enum DeploymentRoute {
     /** The preflight checks of both clusters, including the age of their credentials. */
     CHECK("GET", "/preflight"),
     ORDER("POST", "/failovers"),
+    /** Fails over many groups with one RecoveryRun. */
+    RUN("POST", "/runs"),
     CANCEL("POST", "/failovers/:failover/cancel"),
     /** Removes a dry run. */
     FORGET("DELETE", "/failovers/:failover"),

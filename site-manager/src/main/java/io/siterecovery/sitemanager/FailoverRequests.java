@@ -2,9 +2,11 @@ package io.siterecovery.sitemanager;
 
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.FailoverSpec;
+import io.siterecovery.model.RecoveryRunSpec;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.TestFailoverSpec;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -15,8 +17,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the Failover or TestFailover that a user requests in the console. The API server validates
- * its content.
+ * Builds the Failover, RecoveryRun or TestFailover that a user requests in the console. The API
+ * server validates its content.
  */
 final class FailoverRequests {
 
@@ -39,6 +41,9 @@ final class FailoverRequests {
                     "partial",
                     "dryRun",
                     "reason");
+    private static final List<String> RUN_FIELDS =
+            List.of("groups", "target", "emergency", "reason");
+    private static final List<String> RUN_GROUP_FIELDS = List.of("group", "namespace", "force");
     private static final List<String> TEST_FIELDS = List.of("group", "namespace", "keep");
 
     /**
@@ -50,10 +55,7 @@ final class FailoverRequests {
     static JsonObject of(JsonObject body, Optional<String> user, Instant now) {
         requireKnown(body, FAILOVER_FIELDS);
         String group = group(body);
-        String target = text(body, "target");
-        if (target == null || target.isEmpty()) {
-            throw new IllegalArgumentException("target must be the name of a cluster");
-        }
+        String target = target(body);
         boolean dryRun = flag(body, "dryRun");
         FailoverSpec spec =
                 new FailoverSpec(
@@ -71,6 +73,34 @@ final class FailoverRequests {
                 name(group, dryRun ? "dry-run" : "failover", now),
                 user,
                 spec);
+    }
+
+    /** The RecoveryRun that fails over the listed groups independently of each other. */
+    static JsonObject run(JsonObject body, Optional<String> user, Instant now) {
+        requireKnown(body, RUN_FIELDS);
+        if (!(body.getValue("groups") instanceof JsonArray listed) || listed.isEmpty()) {
+            throw new IllegalArgumentException("groups must be a list of groups");
+        }
+        JsonArray groups = new JsonArray();
+        for (Object item : listed) {
+            if (!(item instanceof JsonObject group)) {
+                throw new IllegalArgumentException("each of groups must be an object");
+            }
+            requireKnown(group, RUN_GROUP_FIELDS);
+            groups.add(
+                    JsonObject.of(
+                            "namespace",
+                            text(group, "namespace"),
+                            "name",
+                            group(group),
+                            "force",
+                            flag(group, "force")));
+        }
+        String type = flag(body, "emergency") ? RecoveryRunSpec.EMERGENCY : RecoveryRunSpec.PLANNED;
+        JsonObject spec =
+                JsonObject.of("groups", groups, "targetCluster", target(body), "type", type);
+        Optional.ofNullable(text(body, "reason")).ifPresent(reason -> spec.put("reason", reason));
+        return newRequest(ResourceKind.RECOVERY_RUN, name("site", type, now), user, spec);
     }
 
     /** The TestFailover of a group; its copies are removed after the check, or kept for a day. */
@@ -101,6 +131,11 @@ final class FailoverRequests {
 
     private static JsonObject newRequest(
             ResourceKind kind, String name, Optional<String> user, Record spec) {
+        return newRequest(kind, name, user, new JsonObject(ResourceJson.write(spec).toString()));
+    }
+
+    private static JsonObject newRequest(
+            ResourceKind kind, String name, Optional<String> user, JsonObject spec) {
         JsonObject metadata = new JsonObject().put("name", name);
         user.ifPresent(
                 by -> metadata.put("annotations", new JsonObject().put(ApiGroups.ORDERED_BY, by)));
@@ -108,12 +143,20 @@ final class FailoverRequests {
                 .put("apiVersion", kind.apiVersion())
                 .put("kind", kind.kind())
                 .put("metadata", metadata)
-                .put("spec", new JsonObject(ResourceJson.write(spec).toString()));
+                .put("spec", spec);
     }
 
     private static String name(String group, String what, Instant now) {
         String start = group.substring(0, Math.min(group.length(), MAX_GROUP));
         return start + "-" + what + "-" + TIME.format(now);
+    }
+
+    private static String target(JsonObject body) {
+        String target = text(body, "target");
+        if (target == null || target.isEmpty()) {
+            throw new IllegalArgumentException("target must be the name of a cluster");
+        }
+        return target;
     }
 
     private static String group(JsonObject body) {

@@ -122,6 +122,7 @@ final class SiteManager extends VerticleBase {
             case FOLLOW -> follow(context, calls);
             case CHECK -> preflight(context, calls);
             case ORDER -> orders.failover(context);
+            case RUN -> orders.run(context);
             case CANCEL -> orders.cancel(context);
             case FORGET -> orders.deleteDryRun(context);
             case TEST -> orders.test(context);

@@ -38,6 +38,29 @@ class FailoverRequestsTest {
     }
 
     @Test
+    void a_run_forces_only_the_groups_that_ask_for_it_and_refuses_unknown_fields() {
+        String body =
+                """
+                {"target": "dr", "emergency": true, "groups": [
+                  {"group": "db", "namespace": "shop", "force": true}, {"group": "web", "namespace": "shop"}]}""";
+        assertThat(
+                        FailoverRequests.run(new JsonObject(body), Optional.empty(), NOW)
+                                .getJsonObject("spec"))
+                .isEqualTo(
+                        new JsonObject(
+                                """
+                        {"targetCluster": "dr", "type": "emergency", "groups": [
+                          {"namespace": "shop", "name": "db", "force": true}, {"namespace": "shop", "name": "web", "force": false}]}"""));
+        assertThatThrownBy(
+                        () ->
+                                FailoverRequests.run(
+                                        new JsonObject(body.replace("emergency", "dryRun")),
+                                        Optional.empty(),
+                                        NOW))
+                .hasMessageContaining("dryRun is an unknown field");
+    }
+
+    @Test
     void a_test_failover_records_its_requester() {
         JsonObject test =
                 FailoverRequests.test(

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Determines who requested a failover or test. A username in the annotation is trusted only if an
@@ -53,6 +54,30 @@ public final class RequesterLookup {
 
     /** The requester; empty if no API server verifies the name, or the lookup is still pending. */
     public Optional<String> of(ObjectRef place, CustomResourceFact order) {
+        String run = order.meta().annotations().get(ApiGroups.RUN_UID);
+        Optional<String> creator = creator(place, order);
+        boolean isOfRun =
+                run != null
+                        && place.cluster().equals(FactKey.QUORUM)
+                        && creator.isPresent()
+                        && creator.equals(verification(FactKey.QUORUM).map(Trust::account));
+        return isOfRun ? requesterOfRun(place.namespace(), run) : creator;
+    }
+
+    /** What the control plane creates for a RecoveryRun was requested by that run's requester. */
+    private Optional<String> requesterOfRun(String namespace, @Nullable String uid) {
+        return view.list(FactKey.QUORUM, ResourceKind.RECOVERY_RUN, namespace).values().stream()
+                .flatMap(
+                        fact ->
+                                fact instanceof CustomResourceFact run
+                                                && run.meta().uid().equals(uid)
+                                        ? Stream.ofNullable(
+                                                run.status().path("requestedBy").textValue())
+                                        : Stream.empty())
+                .findFirst();
+    }
+
+    private Optional<String> creator(ObjectRef place, CustomResourceFact order) {
         return Requester.of(
                 place,
                 order,

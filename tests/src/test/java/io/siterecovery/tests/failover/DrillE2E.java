@@ -54,6 +54,7 @@ class DrillE2E {
             assertThat(output)
                     .containsSubsequence(
                             "cluster1 is down",
+                            "Created run site-emergency-",
                             "11 of 11 VMs recovered",
                             "11 of 11 VMs failed back")
                     .doesNotContain("drbdadm");

@@ -122,6 +122,12 @@ record SiteManagerPage(EmbeddedWorld.Page page, Map<String, String> tokens) {
         return switch (route) {
             case SHOW, FOLLOW, CHECK -> new Row("", 200, VIEWERS, true);
             case ORDER -> new Row(ORDER, 201, MOVERS, false);
+            case RUN ->
+                    new Row(
+                            "{\"groups\": [{\"group\": \"no-such-group\", \"namespace\": \"none\"}], \"target\": \"dr\"}",
+                            200,
+                            MOVERS,
+                            false);
             case TEST -> new Row("{\"group\": \"no-such-group\"}", 201, MOVERS, false);
             case CANCEL, FORGET, CLEAR -> new Row("{}", 404, MOVERS, false);
             case CORDON -> new Row("{\"cordoned\": false}", 200, MOVERS, true);
