@@ -50,7 +50,7 @@ rules:
     verbs: [patch]
   # list: checks whether a deployment is in use. patch: removes our finalizer when a deployment is removed.
   - apiGroups: [siterecovery.trilio.io]
-    resources: [groupownerships, protectiongroups, failovers, testfailovers, protectionrequests]
+    resources: [groupownerships, protectiongroups, failovers, testfailovers, protectionrequests, recoveryruns]
     verbs: [list, patch]
   - apiGroups: [dr.linstor.io]
     resources: [drlinstorprotectiongroups, drlinstorfailovers]
