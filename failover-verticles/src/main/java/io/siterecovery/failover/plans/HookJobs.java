@@ -34,8 +34,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Checks, starts, reads and stops the Jobs of hooks. A hook runs only with the consent of whoever
- * owns its CronJob or Secret, in a namespace of the deployment.
+ * Checks, starts, reads and stops the Jobs of hooks. A hook runs only with the consent of the owner
+ * of its CronJob or Secret, in a namespace of the deployment.
  */
 final class HookJobs {
 

@@ -91,11 +91,7 @@ final class RunReports {
     void notReleased(Run run, List<String> problems, Instant now) {
         events.write(
                 ports.quorum(),
-                new Events.InvolvedObject(
-                        ResourceKind.RECOVERY_RUN,
-                        ports.tenant().namespace(),
-                        run.name(),
-                        run.meta().uid()),
+                involved(run),
                 "ReleaseFailed",
                 "suspended VMs were not restarted, and the run will try again: "
                         + problems.getFirst(),
@@ -115,11 +111,7 @@ final class RunReports {
                 .log("recovery run phase");
         events.write(
                 ports.quorum(),
-                new Events.InvolvedObject(
-                        ResourceKind.RECOVERY_RUN,
-                        ports.tenant().namespace(),
-                        run.name(),
-                        run.meta().uid()),
+                involved(run),
                 String.valueOf(phase),
                 message,
                 phase == Phase.FAILED || phase == Phase.ROLLING_BACK,
@@ -184,5 +176,13 @@ final class RunReports {
                                         .addKeyValue("run", run.name())
                                         .addKeyValue("reason", String.valueOf(e.getMessage()))
                                         .log("failed to publish recovery run event"));
+    }
+
+    private Events.InvolvedObject involved(Run run) {
+        return new Events.InvolvedObject(
+                ResourceKind.RECOVERY_RUN,
+                ports.tenant().namespace(),
+                run.name(),
+                run.meta().uid());
     }
 }

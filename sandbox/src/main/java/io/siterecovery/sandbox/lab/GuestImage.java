@@ -6,11 +6,13 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
+import org.awaitility.core.TerminalFailureException;
 
 /**
  * A snapshot of a guest that has just booted and loaded DRBD. Switching a node on resumes it, which
@@ -19,8 +21,6 @@ import java.util.stream.Stream;
 final class GuestImage {
 
     static final String SNAPSHOT = "snapshot";
-
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(100);
 
     private final Path folder;
     private final String secret = UUID.randomUUID().toString();
@@ -88,18 +88,21 @@ final class GuestImage {
         }
     }
 
-    private static void awaitBoot(Qemu qemu, Path console)
-            throws IOException, InterruptedException {
-        long end = System.nanoTime() + Shell.PATIENCE.toNanos();
-        for (String text = "";
-                !text.contains("lab: ready");
-                text = Files.readString(console, ISO_8859_1)) {
-            if (text.contains("lab: failed") || !qemu.isAlive() || System.nanoTime() - end > 0) {
-                throw new LabFailure(
-                        "the guest did not boot with DRBD. Check that the modules were built for the kernel; see "
-                                + console);
-            }
-            Thread.sleep(LOOK_AGAIN);
+    private static void awaitBoot(Qemu qemu, Path console) {
+        try {
+            Awaitility.await()
+                    .dontCatchUncaughtExceptions()
+                    .atMost(Shell.PATIENCE)
+                    .failFast(() -> !qemu.isAlive() || shows(console, "lab: failed"))
+                    .until(() -> shows(console, "lab: ready"));
+        } catch (ConditionTimeoutException | TerminalFailureException _) {
+            throw new LabFailure(
+                    "the guest did not boot with DRBD. Check that the modules were built for the kernel; see "
+                            + console);
         }
+    }
+
+    private static boolean shows(Path console, String text) throws IOException {
+        return Files.exists(console) && Files.readString(console, ISO_8859_1).contains(text);
     }
 }

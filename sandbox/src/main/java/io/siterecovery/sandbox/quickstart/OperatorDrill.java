@@ -12,6 +12,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * Takes a writing VM through its whole life with the DRBD Operator: protection, failover, failback
@@ -36,7 +38,7 @@ record OperatorDrill(
                     List.of(VM));
 
     private static final Duration STEP_LIMIT = Duration.ofMinutes(5);
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     private static final int WRITES_PER_STEP = 5;
 
     /**
@@ -195,24 +197,23 @@ record OperatorDrill(
     }
 
     private <T> void await(String what, Supplier<T> observe, Predicate<T> done) {
-        long end = WatchReports.in(STEP_LIMIT);
-        for (T seen = observe.get(); !done.test(seen); seen = observe.get()) {
-            if (System.nanoTime() - end > 0) {
-                throw new QuickstartFailure(
-                        "timed out after %d s waiting for %s; last seen: %s"
-                                .formatted(
-                                        STEP_LIMIT.toSeconds(),
-                                        what,
-                                        seen instanceof JsonNode object
-                                                ? object.path("status")
-                                                : seen));
-            }
-            try {
-                Thread.sleep(LOOK_AGAIN);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new QuickstartFailure("interrupted", e);
-            }
+        try {
+            Awaitility.await()
+                    .dontCatchUncaughtExceptions()
+                    .pollInSameThread()
+                    .pollInterval(POLL_INTERVAL)
+                    .atMost(STEP_LIMIT)
+                    .until(observe::get, done);
+        } catch (ConditionTimeoutException _) {
+            T seen = observe.get();
+            throw new QuickstartFailure(
+                    "timed out after %d s waiting for %s; last seen: %s"
+                            .formatted(
+                                    STEP_LIMIT.toSeconds(),
+                                    what,
+                                    seen instanceof JsonNode object
+                                            ? object.path("status")
+                                            : seen));
         }
     }
 

@@ -1,7 +1,6 @@
 package io.siterecovery.tenants.core;
 
 import io.siterecovery.model.ApiGroups;
-import io.siterecovery.model.ResourceKind;
 import io.siterecovery.tenants.core.InspectionResult.Agent;
 import io.siterecovery.tenants.core.InspectionResult.Reachable;
 import io.siterecovery.tenants.core.InspectionResult.Rejected;
@@ -24,8 +23,7 @@ public final class Preflight {
 
     private static final int MIN_MINOR_VERSION = 28;
     private static final int MINOR_VERSION_WITH_POLICIES = 30;
-    private static final String FENCE_POLICIES =
-            "validatingadmissionpolicies.admissionregistration.k8s.io";
+    static final String FENCE_POLICIES = "validatingadmissionpolicies.admissionregistration.k8s.io";
     private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(5);
     private static final Duration AGENT_TIMEOUT = Duration.ofSeconds(10);
     private static final int MAX_SHOWN = 5;
@@ -180,10 +178,10 @@ public final class Preflight {
         findings.add(version(seen.version(), seen.resources().contains(FENCE_POLICIES)));
         boolean operator = storageModel.equals(DRBD_OPERATOR);
         findings.add(
-                rights(
+                PermissionCheck.evaluate(
                         seen.denied().stream()
-                                .filter(right -> !isForPreflight(right))
-                                .filter(right -> operator || !isForOperator(right))
+                                .filter(right -> !PermissionCheck.isForPreflight(right))
+                                .filter(right -> operator || !PermissionCheck.isForOperator(right))
                                 .toList()));
         findings.add(virtualization(seen.groups()));
         findings.add(storage(seen, storageModel));
@@ -240,133 +238,6 @@ public final class Preflight {
                                 + " is not supported; upgrade to 1."
                                 + MIN_MINOR_VERSION
                                 + " or later");
-    }
-
-    private static Finding rights(List<RequiredPermission> all) {
-        if (all.isEmpty()) {
-            return ok(Check.RIGHTS, "all permissions in rbac-workload.yaml are granted");
-        }
-        if (all.stream().allMatch(Preflight::isForPlans)) {
-            return new Finding(
-                    Check.RIGHTS,
-                    Outcome.WARNING,
-                    "missing permissions for the hooks and tests of RecoveryPlans; apply rbac-workload.yaml");
-        }
-        List<RequiredPermission> denied =
-                all.stream().filter(right -> !isForTests(right) && !isForPlans(right)).toList();
-        if (denied.isEmpty()) {
-            return new Finding(
-                    Check.RIGHTS,
-                    Outcome.WARNING,
-                    "missing permissions to run TestFailovers; apply rbac-workload.yaml");
-        }
-        if (denied.stream().allMatch(Preflight::isForQuiescing)) {
-            return new Finding(
-                    Check.RIGHTS,
-                    Outcome.WARNING,
-                    "missing permissions for shutdown: Quiesce, so those groups wait for a full guest shutdown; apply rbac-workload.yaml");
-        }
-        denied = denied.stream().filter(right -> !isForQuiescing(right)).toList();
-        String lost = lostWithout(denied);
-        denied = denied.stream().filter(right -> !isOfLaterReleases(right)).toList();
-        if (denied.isEmpty()) {
-            return new Finding(
-                    Check.RIGHTS,
-                    Outcome.WARNING,
-                    "missing permissions: " + lost + "; apply rbac-workload.yaml");
-        }
-        String some = Finding.some(denied.stream().map(RequiredPermission::toString).toList());
-        boolean secretsOnly = denied.stream().allMatch(right -> right.resource().equals("secrets"));
-        return secretsOnly
-                ? new Finding(
-                        Check.RIGHTS,
-                        Outcome.WARNING,
-                        "missing permissions: " + some + "; Secrets used by VMs will not be synced")
-                : failed(
-                        Check.RIGHTS,
-                        "missing permissions: " + some + "; apply rbac-workload.yaml");
-    }
-
-    /** What stops working without the permissions that ClusterRoles from older releases lack. */
-    private static String lostWithout(List<RequiredPermission> denied) {
-        if (denied.stream().anyMatch(Preflight::isForMigrations)) {
-            return "a live migration to another cluster cannot be detected, so the migrated VM would be restarted here";
-        }
-        if (denied.stream().anyMatch(Preflight::isForCancellingStarts)) {
-            return "pending start requests cannot be cancelled, so KubeVirt may start a halted VM";
-        }
-        if (denied.stream().allMatch(Preflight::isForStartRequests)) {
-            return "VMs with runStrategy: Manual are temporarily set to Always in order to start them";
-        }
-        return denied.stream().anyMatch(Preflight::isForRemoval)
-                ? "the fence's admission policies cannot be deleted when the deployment is removed"
-                : "VMs cannot be checked in advance against their namespace's quotas and limit ranges";
-    }
-
-    /** The check that needs this permission reports its absence. */
-    private static boolean isForPreflight(RequiredPermission right) {
-        return right.group().equals(ResourceKind.LINSTOR_SATELLITE.group());
-    }
-
-    private static boolean isForOperator(RequiredPermission right) {
-        return right.group().equals(ApiGroups.DRBD) || isForSnapshots(right);
-    }
-
-    private static boolean isForSnapshots(RequiredPermission right) {
-        return right.group().equals(ResourceKind.VOLUME_SNAPSHOT.group())
-                || right.group().equals(ResourceKind.VOLUME_GROUP_SNAPSHOT.group());
-    }
-
-    /** Permissions that only TestFailovers need. ClusterRoles from older releases lack them. */
-    private static boolean isForTests(RequiredPermission right) {
-        return right.resource().startsWith("testfailovers")
-                || isForSnapshots(right)
-                || right.resource().equals("networkpolicies")
-                || right.resource().equals("jobs")
-                || right.resource().equals("virtualmachineinstances/filesystemlist")
-                || (right.resource().equals("namespaces") && !right.name().equals("kube-system"));
-    }
-
-    /** Permissions that only RecoveryPlans need. ClusterRoles from older releases lack them. */
-    private static boolean isForPlans(RequiredPermission right) {
-        return right.resource().equals("cronjobs")
-                || right.resource().equals("services")
-                || (right.resource().equals("jobs") && right.verb().equals("patch"));
-    }
-
-    /** Permissions that only a removal needs. ClusterRoles from older releases lack them. */
-    private static boolean isForRemoval(RequiredPermission right) {
-        return right.group().equals("admissionregistration.k8s.io")
-                && (right.verb().equals("list") || right.verb().equals("delete"));
-    }
-
-    private static boolean isForQuiescing(RequiredPermission right) {
-        return right.resource().endsWith("freeze")
-                || (right.resource().equals("pods") && right.verb().equals("delete"));
-    }
-
-    private static boolean isForMigrations(RequiredPermission right) {
-        return right.resource().equals("virtualmachineinstancemigrations");
-    }
-
-    private static boolean isForLimits(RequiredPermission right) {
-        return right.resource().equals("resourcequotas") || right.resource().equals("limitranges");
-    }
-
-    private static boolean isForStartRequests(RequiredPermission right) {
-        return right.resource().equals("virtualmachines/start");
-    }
-
-    private static boolean isForCancellingStarts(RequiredPermission right) {
-        return right.resource().equals("virtualmachines/status");
-    }
-
-    private static boolean isOfLaterReleases(RequiredPermission right) {
-        return isForStartRequests(right)
-                || isForCancellingStarts(right)
-                || isForRemoval(right)
-                || isForMigrations(right)
-                || isForLimits(right);
     }
 
     /**
@@ -494,11 +365,11 @@ public final class Preflight {
                                 + " the control plane's clock, so timestamps in messages will not match; synchronize the clocks");
     }
 
-    private static Finding ok(Check check, String message) {
+    static Finding ok(Check check, String message) {
         return new Finding(check, Outcome.OK, message);
     }
 
-    private static Finding failed(Check check, String message) {
+    static Finding failed(Check check, String message) {
         return new Finding(check, Outcome.FAILED, message);
     }
 

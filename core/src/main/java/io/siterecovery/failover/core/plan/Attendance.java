@@ -10,7 +10,7 @@ import java.util.Set;
 /**
  * Notices that a run's status is old. A restored quorum cluster brings back runs that have since
  * gone on or were cancelled, and nothing in it says so. Such a run must not start hooks or
- * failovers by itself. The same holds after a long outage of the control plane.
+ * failovers without a confirmation. The same holds after a long outage of the control plane.
  */
 public final class Attendance {
 

@@ -58,7 +58,7 @@ public final class HookJob {
 
     public ObjectNode of(JsonNode cronJob) {
         ObjectNode spec = cronJob.at("/spec/jobTemplate/spec").deepCopy();
-        // The run counts the attempts, and its Job must end by itself.
+        // The run counts the attempts, and its Job must have a deadline.
         spec.remove(
                 List.of(
                         "suspend",

@@ -176,7 +176,7 @@ public final class PlanResolver {
         for (int i = 0; i < plan.stepsAfterRollback().size(); i++) {
             if (plan.stepsAfterRollback().get(i).approval() != null) {
                 problems.add(
-                        "spec.afterRollback[%d].approval: a rollback waits for nobody. Remove the step"
+                        "spec.afterRollback[%d].approval: a rollback cannot wait for an approval. Remove the step"
                                 .formatted(i));
             }
         }

@@ -10,7 +10,7 @@ import java.util.List;
 /** The result of a run, which claims no more than its steps have shown. */
 final class RunEnding {
 
-    /** The steps of {@code verify} that failed, and that nobody has skipped. */
+    /** The steps of {@code verify} that failed and were not skipped. */
     static List<Step> failedChecks(RunDraft draft) {
         return draft.run.plan().stepsToVerify().stream()
                 .map(step -> draft.step(step.name()))

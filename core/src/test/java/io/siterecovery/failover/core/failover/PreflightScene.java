@@ -106,37 +106,41 @@ abstract class PreflightScene {
     }
 
     FailoverState judge(Pending pending) {
-        FailoverRequest order =
-                new FailoverRequest(
-                        plan().uid(),
-                        plan().name(),
-                        plan().origin(),
-                        plan().originName(),
-                        orderedAt,
-                        new FailoverSpec(
-                                GROUP.name(),
-                                null,
-                                wanted.name(),
-                                type,
-                                force,
-                                null,
-                                dryRun,
-                                cancel,
-                                partial),
-                        restored);
-        Observed observed =
-                new Observed(
-                        NOW,
-                        worldKnown,
-                        subject.orElse(new Subject.Known(GROUP, group(_ -> true), this::part)),
-                        Optional.of(wanted),
-                        Map.of(SOURCE, diagnosis(SOURCE), TARGET, diagnosis(TARGET)),
-                        taints,
-                        Limits.DEFAULT,
-                        crowded,
-                        leaving,
-                        lockGivesWay);
-        return Preflight.evaluate(pending, order, observed);
+        return Preflight.evaluate(pending, request(), preflightInput());
+    }
+
+    FailoverRequest request() {
+        return new FailoverRequest(
+                plan().uid(),
+                plan().name(),
+                plan().origin(),
+                plan().originName(),
+                orderedAt,
+                new FailoverSpec(
+                        GROUP.name(),
+                        null,
+                        wanted.name(),
+                        type,
+                        force,
+                        null,
+                        dryRun,
+                        cancel,
+                        partial),
+                restored);
+    }
+
+    Observed preflightInput() {
+        return new Observed(
+                NOW,
+                worldKnown,
+                subject.orElse(new Subject.Known(GROUP, group(_ -> true), this::part)),
+                Optional.of(wanted),
+                Map.of(SOURCE, diagnosis(SOURCE), TARGET, diagnosis(TARGET)),
+                taints,
+                Limits.DEFAULT,
+                crowded,
+                leaving,
+                lockGivesWay);
     }
 
     private Optional<Diagnosis> diagnosis(ClusterId site) {

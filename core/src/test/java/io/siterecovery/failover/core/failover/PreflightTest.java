@@ -124,6 +124,14 @@ class PreflightTest extends PreflightScene {
     }
 
     @Test
+    void a_waiting_failover_names_the_vm_that_it_would_leave() {
+        target = both(Power.DOWN);
+        missing = List.of(lacks("vm-2", "PVC disk-2"));
+        partial = "Allow";
+        assertThat(BlockingReason.of(request(), preflightInput())).startsWith("waiting: vm-2: ");
+    }
+
+    @Test
     void a_planned_move_goes_whole_unless_it_may_leave_vms_behind() {
         target = both(Power.DOWN);
         missing = List.of(lacks("vm-2", "PVC disk-2"));

@@ -117,7 +117,7 @@ public final class DrbdCommands {
         resource.links().toList().forEach(link -> connect(link.owner, link.peer, false));
     }
 
-    /** A discard that is armed now would later take writes that nobody has seen yet. */
+    /** A discard that is armed now would also discard later writes, which were not approved. */
     private static boolean getsWritesFromOutside(Replica replica, String activeSite) {
         return replica.primariesAround()
                 .anyMatch(p -> !p.equals(replica) && !p.site.equals(activeSite));
