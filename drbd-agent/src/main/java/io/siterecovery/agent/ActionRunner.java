@@ -82,9 +82,12 @@ final class ActionRunner {
                 return new Report(ActionOutcome.REFUSED, "the agent is shutting down");
             }
             boolean discards = request.action().is(DrbdAction.DISCARD_DIVERGED_DATA);
-            List<Refusal> refusals = guard.apply(drbdsetup.state(request.resource(), discards));
+            Optional<DrbdResourceState> state = drbdsetup.state(request.resource(), discards);
+            List<Refusal> refusals = guard.apply(state);
             return refusals.isEmpty()
-                    ? new Report(ActionOutcome.SUCCEEDED, act(request, wake, running))
+                    ? new Report(
+                            ActionOutcome.SUCCEEDED,
+                            act(request, state.orElseThrow(), wake, running))
                     : new Report(ActionOutcome.REFUSED, refusals.getFirst().message());
         } catch (Failure e) {
             return new Report(ActionOutcome.FAILED, String.valueOf(e.getMessage()));
@@ -94,7 +97,10 @@ final class ActionRunner {
     }
 
     private String act(
-            DrbdActionRequest request, CompletableFuture<?> wake, Consumer<String> running)
+            DrbdActionRequest request,
+            DrbdResourceState state,
+            CompletableFuture<?> wake,
+            Consumer<String> running)
             throws Failure {
         String resource = request.resource();
         return switch (request.action().known().orElseThrow()) {
@@ -122,7 +128,25 @@ final class ActionRunner {
                 discard(request, wake, running);
                 yield "connected with --discard-my-data";
             }
+            case VERIFY -> {
+                // By default, DRBD continues where the last verify was interrupted.
+                forEachVolume(request, state, "verify", "--start=0");
+                yield "started an online verify";
+            }
+            case RESYNC -> {
+                forEachVolume(request, state, "invalidate-remote", "--reset-bitmap=no");
+                yield "started a resync of the blocks that are out of sync";
+            }
         };
+    }
+
+    private void forEachVolume(
+            DrbdActionRequest request, DrbdResourceState state, String command, String option)
+            throws Failure {
+        for (DrbdResourceState.Volume volume : state.volumes()) {
+            String number = String.valueOf(volume.volume());
+            drbdsetup.run(command, request.resource(), peerId(request), number, option);
+        }
     }
 
     private void regainQuorum(String resource, Consumer<String> running) throws Failure {

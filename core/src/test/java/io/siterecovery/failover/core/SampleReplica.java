@@ -49,6 +49,8 @@ public final class SampleReplica {
         public ReplicationState replication = ReplicationState.ESTABLISHED;
         public boolean client;
         public long outOfSync;
+        public boolean verifyNeeded;
+        public boolean newer;
         public @Nullable Generation generation;
         public @Nullable Instant lastInSync;
 
@@ -136,14 +138,17 @@ public final class SampleReplica {
                         0L,
                         0L,
                         link.client,
-                        null);
+                        null,
+                        link.generation,
+                        link.verifyNeeded,
+                        link.newer);
         return new Peer(
                 name,
                 Integer.parseInt(name.substring(1)),
                 Word.of(link.connection),
                 Word.of(link.role),
                 0L,
-                List.of(link.generation == null ? volume : volume.withGeneration(link.generation)),
+                List.of(volume),
                 "C",
                 false,
                 up,

@@ -144,6 +144,8 @@ public final class ActionGuard {
                     case DEMOTE -> () -> demote(state);
                     case RECONNECT -> () -> peer(state).ifPresent(peer -> reconnect(state, peer));
                     case CONNECT -> () -> peer(state).ifPresent(this::connect);
+                    case VERIFY -> () -> peer(state).ifPresent(this::requireEstablished);
+                    case RESYNC -> () -> peer(state).ifPresent(peer -> resync(state, peer));
                     case DISCARD_DIVERGED_DATA ->
                             () -> peer(state).ifPresent(peer -> discard(state, peer));
                 };
@@ -212,10 +214,7 @@ public final class ActionGuard {
 
     private void reconnect(DrbdResourceState state, Peer peer) {
         requireRole(Check.IS_SECONDARY, state, Role.SECONDARY);
-        require(
-                Check.PEER_SECONDARY,
-                peer.role().is(Role.SECONDARY),
-                "%s is %s, not Secondary".formatted(peer.name(), peer.role().text()));
+        requireSecondary(peer);
         require(
                 Check.LINK_IDLE,
                 peer.volumes().stream().allMatch(volume -> isIdle(state, volume)),
@@ -229,6 +228,30 @@ public final class ActionGuard {
                 || (link.replication().is(ReplicationState.WFBIT_MAP_S)
                         && link.peerDisk().is(UP_TO_DATE)
                         && allVolumes(state, volume -> volume.disk().is(UP_TO_DATE)));
+    }
+
+    private void resync(DrbdResourceState state, Peer peer) {
+        requireSecondary(peer);
+        requireEstablished(peer);
+        require(
+                Check.DISK_USABLE,
+                allVolumes(state, volume -> volume.disk().is(UP_TO_DATE)),
+                "the disk is not UpToDate");
+    }
+
+    private void requireSecondary(Peer peer) {
+        require(
+                Check.PEER_SECONDARY,
+                peer.role().is(Role.SECONDARY),
+                "%s is %s, not Secondary".formatted(peer.name(), peer.role().text()));
+    }
+
+    private void requireEstablished(Peer peer) {
+        require(
+                Check.LINK_IDLE,
+                peer.volumes().stream()
+                        .allMatch(volume -> volume.replication().is(ReplicationState.ESTABLISHED)),
+                "replication to %s is not Established".formatted(peer.name()));
     }
 
     private void connect(Peer peer) {

@@ -85,7 +85,7 @@ public final class StateProjection {
                                     peer.said.word(ConnectionState.class, Key.CONNECTION),
                                     peer.said.word(Role.class, Key.ROLE),
                                     peer.said.amount(Key.AP_IN_FLIGHT),
-                                    peerVolumes(nodeId, peer.volumes, memory.generations()),
+                                    peerVolumes(nodeId, peer.volumes, memory),
                                     configured == null ? null : configured.protocol(),
                                     configured == null ? null : configured.allowTwoPrimaries(),
                                     sync.inSync(),
@@ -96,23 +96,28 @@ public final class StateProjection {
     }
 
     private static List<PeerVolume> peerVolumes(
-            int peer, Map<Integer, Attributes> volumes, GenerationWatch generations) {
+            int peer, Map<Integer, Attributes> volumes, ResourceMemory memory) {
         List<PeerVolume> all = new ArrayList<>(volumes.size());
         volumes.forEach(
-                (number, said) ->
-                        all.add(
-                                new PeerVolume(
-                                        number,
-                                        said.word(ReplicationState.class, Key.REPLICATION),
-                                        said.word(DiskState.class, Key.PEER_DISK),
-                                        said.reasons(Key.RESYNC_SUSPENDED),
-                                        said.percent(Key.DONE),
-                                        said.amount(Key.OUT_OF_SYNC),
-                                        said.amount(Key.PENDING),
-                                        said.amount(Key.UNACKED),
-                                        said.truth(Key.PEER_CLIENT),
-                                        said.mebibytes(Key.DBDT1),
-                                        generations.of(peer, number))));
+                (number, said) -> {
+                    BitmapWatch bitmap = memory.sync(peer).bitmap(number);
+                    Long marked = said.amount(Key.OUT_OF_SYNC);
+                    all.add(
+                            new PeerVolume(
+                                    number,
+                                    said.word(ReplicationState.class, Key.REPLICATION),
+                                    said.word(DiskState.class, Key.PEER_DISK),
+                                    said.reasons(Key.RESYNC_SUSPENDED),
+                                    said.percent(Key.DONE),
+                                    marked == null ? null : marked + bitmap.forgottenBytes(),
+                                    said.amount(Key.PENDING),
+                                    said.amount(Key.UNACKED),
+                                    said.truth(Key.PEER_CLIENT),
+                                    said.mebibytes(Key.DBDT1),
+                                    memory.generations().of(peer, number),
+                                    bitmap.isVerifyNeeded() ? true : null,
+                                    bitmap.isNewer() ? true : null));
+                });
         return all;
     }
 

@@ -4,6 +4,7 @@ import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.ReplicationState;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SyncWatch {
 
+    private final Map<Integer, BitmapWatch> bitmaps = new HashMap<>();
     private @Nullable Boolean inSync;
     private @Nullable Instant last;
 
@@ -30,7 +32,12 @@ final class SyncWatch {
             @Nullable String protocol,
             @Nullable Instant at) {
         boolean synchronous = "C".equals(protocol);
-        Boolean now = inSync(resource, peer, synchronous);
+        bitmaps.keySet().retainAll(peer.volumes.keySet());
+        peer.volumes.keySet().forEach(volume -> bitmap(volume).observe(resource, peer, volume));
+        Boolean now =
+                bitmaps.values().stream().anyMatch(BitmapWatch::isVerifyNeeded)
+                        ? Boolean.FALSE
+                        : inSync(resource, peer, synchronous);
         boolean was = Boolean.TRUE.equals(inSync);
         if (at != null && (Boolean.TRUE.equals(now) || (was && synchronous))) {
             last = at;
@@ -43,6 +50,10 @@ final class SyncWatch {
         if (Boolean.TRUE.equals(inSync) && (last == null || last.isBefore(at))) {
             last = at;
         }
+    }
+
+    BitmapWatch bitmap(int volume) {
+        return bitmaps.computeIfAbsent(volume, _ -> new BitmapWatch());
     }
 
     @Nullable Boolean inSync() {

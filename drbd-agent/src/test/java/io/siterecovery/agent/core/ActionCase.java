@@ -56,7 +56,7 @@ final class ActionCase {
                 device = "disk:UpToDate open:yes quorum:no";
             }
             case DEMOTE -> resource = "role:Primary suspended:no";
-            case RECONNECT -> {
+            case RECONNECT, VERIFY, RESYNC -> {
                 far = "connection:Connected role:Secondary";
                 farVolume = "replication:Established peer-disk:UpToDate";
             }

@@ -32,6 +32,8 @@ import static io.siterecovery.events.drbd.DrbdAction.DISCARD_DIVERGED_DATA;
 import static io.siterecovery.events.drbd.DrbdAction.RECONNECT;
 import static io.siterecovery.events.drbd.DrbdAction.REGAIN_QUORUM;
 import static io.siterecovery.events.drbd.DrbdAction.RELEASE_FROZEN_SOURCE;
+import static io.siterecovery.events.drbd.DrbdAction.RESYNC;
+import static io.siterecovery.events.drbd.DrbdAction.VERIFY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.agent.core.ActionGuard.Check;
@@ -259,6 +261,23 @@ class ActionGuardTest {
                         "waiting for the bitmap of an older disk",
                         c -> c.farVolume = "replication:WFBitMapS peer-disk:Outdated",
                         LINK_IDLE),
+                row(
+                        VERIFY,
+                        "during a resync",
+                        c -> c.farVolume = "replication:SyncSource peer-disk:Inconsistent",
+                        LINK_IDLE),
+                row(RESYNC, "this end is Primary", c -> c.resource = "role:Primary"),
+                row(
+                        RESYNC,
+                        "the other end is Primary",
+                        c -> c.far = "connection:Connected role:Primary",
+                        PEER_SECONDARY),
+                row(
+                        RESYNC,
+                        "during a verify",
+                        c -> c.farVolume = "replication:VerifyS peer-disk:UpToDate",
+                        LINK_IDLE),
+                row(RESYNC, "an older disk", c -> c.device = "disk:Outdated", DISK_USABLE),
                 row(
                         CONNECT,
                         "already connecting",

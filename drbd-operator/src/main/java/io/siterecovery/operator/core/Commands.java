@@ -100,6 +100,7 @@ public record Commands(Volume volume, Placement placement) {
                         peerId(),
                         "--_name=" + peer.node(),
                         "--protocol=" + Objects.requireNonNullElse(volume.spec().protocol(), "C"),
+                        "--verify-alg=crc32c",
                         "--cram-hmac-alg=sha256",
                         "--shared-secret=" + secret));
     }

@@ -13,7 +13,11 @@ public enum DrbdAction implements DrbdWord {
     /** Connects a link that is StandAlone, and keeps the local data. */
     CONNECT("Connect"),
     /** Resolves a split brain by replacing the local changes with the peer's data. */
-    DISCARD_DIVERGED_DATA("DiscardDivergedData");
+    DISCARD_DIVERGED_DATA("DiscardDivergedData"),
+    /** Compares the disk with a peer's, and marks the blocks that differ. */
+    VERIFY("Verify"),
+    /** Copies the blocks that are marked out of sync to a Secondary. */
+    RESYNC("Resync");
 
     private final String word;
 

@@ -282,6 +282,9 @@ public record DrbdResourceState(
      *     no figure yet
      * @param generation of the local volume relative to this peer; present only while both have a
      *     disk and are not connected
+     * @param verifyNeeded true if DRBD has connected the disks without copying the blocks that were
+     *     out of sync; these count in {@code outOfSyncBytes} until an online verify has ended
+     * @param newer true if that verify found differences, and this node has the newer blocks
      */
     public record PeerVolume(
             int volume,
@@ -294,7 +297,9 @@ public record DrbdResourceState(
             @Nullable Long unacked,
             @Nullable Boolean client,
             @Nullable Long resyncBytesPerSecond,
-            @Nullable Generation generation) {
+            @Nullable Generation generation,
+            @Nullable Boolean verifyNeeded,
+            @Nullable Boolean newer) {
 
         public PeerVolume {
             resyncSuspended = List.copyOf(resyncSuspended);
@@ -312,7 +317,37 @@ public record DrbdResourceState(
                     unacked,
                     client,
                     resyncBytesPerSecond,
-                    other);
+                    other,
+                    verifyNeeded,
+                    newer);
+        }
+
+        public PeerVolume(
+                int volume,
+                Word<ReplicationState> replication,
+                Word<DiskState> peerDisk,
+                List<String> resyncSuspended,
+                @Nullable Double donePercent,
+                @Nullable Long outOfSyncBytes,
+                @Nullable Long pending,
+                @Nullable Long unacked,
+                @Nullable Boolean client,
+                @Nullable Long resyncBytesPerSecond,
+                @Nullable Generation generation) {
+            this(
+                    volume,
+                    replication,
+                    peerDisk,
+                    resyncSuspended,
+                    donePercent,
+                    outOfSyncBytes,
+                    pending,
+                    unacked,
+                    client,
+                    resyncBytesPerSecond,
+                    generation,
+                    null,
+                    null);
         }
 
         public PeerVolume(

@@ -1,6 +1,5 @@
 package io.siterecovery.failover.groups;
 
-import io.siterecovery.events.drbd.DrbdAction;
 import io.siterecovery.failover.adapter.ActionOrigin;
 import io.siterecovery.failover.adapter.DrbdRequests;
 import io.siterecovery.failover.capability.DeploymentServices;
@@ -29,7 +28,7 @@ final class ReplicaRepairs {
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
 
     /** The two ends of a link report the end of a resync at different times. */
-    private static final Duration BEFORE_RECONNECT = Duration.ofSeconds(3);
+    private static final Duration BEFORE_LINK_REPAIR = Duration.ofSeconds(3);
 
     private final TenantRuntime runtime;
     private final GroupViews views;
@@ -95,17 +94,11 @@ final class ReplicaRepairs {
             return Optional.empty();
         }
         Instant since = dueSince.getOrDefault(observed.group(), observed.now());
-        boolean settled = since.plus(BEFORE_RECONNECT).isBefore(observed.now());
+        boolean settled = since.plus(BEFORE_LINK_REPAIR).isBefore(observed.now());
         requests.request(
                 observed,
                 origin(observed.ownership().orElseThrow()),
-                due.stream()
-                        .filter(
-                                command ->
-                                        settled
-                                                || !command.action()
-                                                        .equals(Optional.of(DrbdAction.RECONNECT)))
-                        .toList());
+                due.stream().filter(command -> settled || command.peer().isEmpty()).toList());
         return Optional.of(observed.now().plus(RETRY_INTERVAL));
     }
 

@@ -112,7 +112,7 @@ record Placement(
     private List<String> newPeer(String node, String peer) {
         List<String> commands = new ArrayList<>();
         commands.add(
-                "drbdsetup new-peer %s --_name=%s --protocol=%s %s%s"
+                "drbdsetup new-peer %s --_name=%s --verify-alg=crc32c --protocol=%s %s%s"
                         .formatted(
                                 at(peer),
                                 peer,

@@ -217,13 +217,22 @@ final class Connections {
     }
 
     /** Replicas of one generation differ after a crash, a broken resync or writes in flight. */
-    private static Optional<PeerLink> sourceAmongEquals(PeerLink link, PeerLink back) {
+    private Optional<PeerLink> sourceAmongEquals(PeerLink link, PeerLink back) {
         List<Predicate<PeerLink>> reasons =
                 List.of(
                         l -> l.peer.inconsistentOnDisk && !l.owner.inconsistentOnDisk,
                         l -> l.peer.crashedAsPrimary && l.owner.upToDate(),
-                        l -> l.outOfSyncKib() > 0 && l.owner.contentKib > l.peer.contentKib);
+                        l ->
+                                l.outOfSyncKib() > 0
+                                        && l.owner.contentKib > l.peer.contentKib
+                                        && !forgetsWrites(l.owner));
         return reasons.stream().flatMap(reason -> Stream.of(link, back).filter(reason)).findFirst();
+    }
+
+    private boolean forgetsWrites(Replica replica) {
+        return resource.kernel.behavior().forgetsWrites()
+                && replica.primary
+                && resource.options.onNoQuorum() != ResourceDefinition.OnNoQuorum.SUSPEND_IO;
     }
 
     /**

@@ -135,7 +135,7 @@ public final class DrbdAdmin {
         synchronized (kernels) {
             kernels.accountWrites();
             Replica replica = kernels.on(node, resource).orElseThrow();
-            replica.resource.resyncs.verify(replica);
+            var _ = replica.resource.resyncs.verify(replica, _ -> true);
         }
     }
 

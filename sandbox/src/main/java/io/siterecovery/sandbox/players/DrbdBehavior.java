@@ -10,16 +10,20 @@ import java.time.Duration;
  * @param promotion how long {@code drbdsetup primary} runs after the node has become Primary
  * @param staleOutOfSync whether a resync between two Secondaries leaves a non-zero {@code
  *     out-of-sync} while a third node is Primary
+ * @param forgetsWrites whether a Primary that has lost its quorum with {@code io-error} reconnects
+ *     without copying the writes that protocol A had in flight
  */
-public record DrbdBehavior(Duration peerTimeout, Duration promotion, boolean staleOutOfSync) {
+public record DrbdBehavior(
+        Duration peerTimeout, Duration promotion, boolean staleOutOfSync, boolean forgetsWrites) {
 
-    public static final DrbdBehavior IDEAL = new DrbdBehavior(Duration.ZERO, Duration.ZERO, false);
+    public static final DrbdBehavior IDEAL =
+            new DrbdBehavior(Duration.ZERO, Duration.ZERO, false, false);
 
     /** DRBD 9.3.3 with default timeouts noticed a loss after 5 to 18 s. */
     public static final DrbdBehavior RECORDED =
-            new DrbdBehavior(Duration.ofSeconds(10), Duration.ofMillis(500), true);
+            new DrbdBehavior(Duration.ofSeconds(10), Duration.ofMillis(500), true, true);
 
     public DrbdBehavior withPeerTimeout(Duration timeout) {
-        return new DrbdBehavior(timeout, promotion, staleOutOfSync);
+        return new DrbdBehavior(timeout, promotion, staleOutOfSync, forgetsWrites);
     }
 }

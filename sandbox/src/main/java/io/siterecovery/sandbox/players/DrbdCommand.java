@@ -87,10 +87,20 @@ final class DrbdCommand {
                         world.admin().suspend(node, resource, suspended);
                         yield Optional.empty();
                     }
-                    case "verify" -> {
-                        world.admin().verify(node, resource);
-                        yield Optional.empty();
-                    }
+                    case "verify" ->
+                            world.admin()
+                                    .administer(
+                                            node,
+                                            resource,
+                                            r -> r.resource.resyncs.verify(r, peers));
+                    case "invalidate-remote" ->
+                            arguments.contains("--reset-bitmap=no")
+                                    ? world.admin()
+                                            .administer(
+                                                    node,
+                                                    resource,
+                                                    r -> r.resource.resyncs.copyMarked(r, peers))
+                                    : Optional.of("");
                     default -> Optional.of("");
                 };
         return refusal.equals(Optional.of("")) ? unknown(arguments) : answer(resource, refusal);

@@ -26,6 +26,8 @@ final class DrbdsetupActions {
                     "disconnect", new Syntax(1, FORCE),
                     "connect", new Syntax(1, DISCARD),
                     "net-options", new Syntax(1, Set.of("--protocol=A", "--protocol=C")),
+                    "verify", new Syntax(2, Set.of("--start=0")),
+                    "invalidate-remote", new Syntax(2, Set.of("--reset-bitmap=no")),
                     "get-gi", new Syntax(2, Set.of()));
 
     private final DrbdAdmin admin;
@@ -76,6 +78,10 @@ final class DrbdsetupActions {
                                                     l.owner,
                                                     l::equals,
                                                     isSet("--discard-my-data")));
+                    case "verify" ->
+                            onVolume(l -> l.owner.resource.resyncs.verify(l.owner, l::equals));
+                    case "invalidate-remote" ->
+                            onVolume(l -> l.owner.resource.resyncs.copyMarked(l.owner, l::equals));
                     default -> onLink(this::setProtocol);
                 };
         return DrbdCommand.answer(resource, refusal);
@@ -124,6 +130,15 @@ final class DrbdsetupActions {
                                 .orElse(
                                         Optional.of(
                                                 "Failure: (162) Invalid configuration request")));
+    }
+
+    /** The model has one state for all volumes of a link, so the last volume stands for them. */
+    private Optional<String> onVolume(Function<PeerLink, Optional<String>> command) {
+        return onLink(
+                link ->
+                        link.devices.getLast().volume.number() == numbers.get(1)
+                                ? command.apply(link)
+                                : Optional.empty());
     }
 
     private Optional<PeerLink> link(Replica replica) {

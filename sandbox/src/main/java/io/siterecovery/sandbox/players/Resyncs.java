@@ -2,12 +2,17 @@ package io.siterecovery.sandbox.players;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Copies or compares the data of two connected replicas. */
 final class Resyncs {
 
     /** One extent of the activity log, which a Primary that lost power cannot trust. */
     private static final long ACTIVITY_LOG_KIB = 4096;
+
+    private static final Optional<String> NOT_IDLE =
+            Optional.of("State change failed: (-15) Need a connection to start verify or resync");
 
     private final ReplicatedResource resource;
 
@@ -67,12 +72,9 @@ final class Resyncs {
         }
     }
 
-    /** {@code drbdadm verify}: compares with each peer that has a disk, and changes nothing. */
-    void verify(Replica replica) {
-        List<PeerLink> links =
-                replica.liveLinks()
-                        .filter(l -> l.peer.diskful && l.replication.equals("Established"))
-                        .toList();
+    /** {@code verify}: compares with these peers, and marks the blocks that differ. */
+    Optional<String> verify(Replica replica, Predicate<PeerLink> peers) {
+        List<PeerLink> links = idle(replica, peers);
         for (PeerLink link : links) {
             link.replication = "VerifyS";
             link.back().replication = "VerifyT";
@@ -82,6 +84,21 @@ final class Resyncs {
             resource.event();
             resource.kernel.startWork(resource, link);
         }
+        return links.isEmpty() ? NOT_IDLE : Optional.empty();
+    }
+
+    /** {@code invalidate-remote --reset-bitmap=no}: copies the marked blocks to these peers. */
+    Optional<String> copyMarked(Replica replica, Predicate<PeerLink> peers) {
+        List<PeerLink> links = idle(replica, peers.and(link -> !link.peer.primary));
+        links.forEach(this::start);
+        return links.isEmpty() ? NOT_IDLE : Optional.empty();
+    }
+
+    private static List<PeerLink> idle(Replica replica, Predicate<PeerLink> peers) {
+        return replica.liveLinks()
+                .filter(peers)
+                .filter(l -> l.peer.diskful && l.replication.equals("Established"))
+                .toList();
     }
 
     /** Ends a resync or a verification, unless it was interrupted before. */
@@ -92,6 +109,11 @@ final class Resyncs {
         PeerLink target = source.back();
         if (source.resyncing()) {
             copied(source, target);
+        } else {
+            long differentKib = Math.abs(source.owner.contentKib - target.owner.contentKib);
+            for (PeerLink side : List.of(source, target)) {
+                side.devices.getFirst().outOfSyncKib = differentKib;
+            }
         }
         for (PeerLink side : List.of(source, target)) {
             side.replication = "Established";

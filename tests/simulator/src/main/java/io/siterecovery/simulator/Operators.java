@@ -215,13 +215,13 @@ final class Operators extends ScheduledActions {
     /** Does what {@code pgctl reprotect --discard} does, if the group's status asks for it. */
     private void reprotect(Group group, String active) {
         String namespace = "dr-" + group.deployment();
+        // A repair is refused while another operation of the group runs.
         boolean running =
                 world.at(World.QUORUM)
                         .list(ResourceKind.FAILOVER, namespace)
                         .anyMatch(
                                 f ->
                                         f.text("spec", "protectionGroup").equals(group.name())
-                                                && f.at("spec", "reprotect").isObject()
                                                 && f.text("status", "state").isEmpty());
         JsonNode status =
                 world.at(active)

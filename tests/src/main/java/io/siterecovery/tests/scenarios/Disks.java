@@ -175,22 +175,6 @@ final class Disks implements AutoCloseable {
         return reconnected;
     }
 
-    /** As {@code drbdadm disconnect} and {@code connect} do; the lab has no resource files. */
-    void reconnect(Layout layout, String node, String peer) {
-        status(node)
-                .valueStream()
-                .filter(one -> one.path("name").asText().equals(resource(layout)))
-                .flatMap(one -> one.path("connections").valueStream())
-                .filter(link -> link.path("name").asText().equals(peer))
-                .map(link -> link.path("peer-node-id").asText())
-                .forEach(
-                        id -> {
-                            drbd.run(
-                                    node, List.of("drbdsetup", "disconnect", resource(layout), id));
-                            drbd.run(node, List.of("drbdsetup", "connect", resource(layout), id));
-                        });
-    }
-
     private static Stream<String> faults(JsonNode resource) {
         Stream<String> disk =
                 Stream.of(resource.at("/devices/0/disk-state").asText())

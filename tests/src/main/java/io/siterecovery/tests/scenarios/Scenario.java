@@ -16,10 +16,10 @@ import java.util.regex.Pattern;
 
 /** The scripted scenarios. Each begins and ends with all groups at the primary site. */
 enum Scenario {
-    /** A planned failover and a failback. */
-    PLANNED(Scenario::planned),
     /** The link is cut and heals, without a failover. */
     LINK_CUT(trial -> standbyLoss(trial, new Fault.LinkCut())),
+    /** A planned failover and a failback. It also finds what the cut has left different. */
+    PLANNED(Scenario::planned),
     /** The DR site loses power and returns, without a failover. */
     STANDBY_LOSS(trial -> standbyLoss(trial, new Fault.SitePower(Site.DR))),
     /** An emergency failover across a cut link, from a source that can still be reached. */

@@ -15,7 +15,6 @@ import java.util.Deque;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,8 +25,6 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.assertj.core.util.Throwables;
@@ -41,27 +38,15 @@ final class Trial {
 
     private static final Duration POLL = Duration.ofMillis(500);
 
-    private static final Pattern RECONNECT =
-            Pattern.compile("to clear this, run on (\\S+): drbdadm disconnect [\\w-]+:([\\w-]+) ");
-
     /**
      * @param violations empty if the layout passed
      * @param failovers the results of its Failovers
-     * @param manual the status printed a command for a node, which was run
      */
     record Result(
-            Layout layout,
-            Evidence evidence,
-            List<String> failovers,
-            boolean manual,
-            List<String> violations) {
+            Layout layout, Evidence evidence, List<String> failovers, List<String> violations) {
 
         String summary() {
-            return "    %-32s%s%s"
-                    .formatted(
-                            layout.label(),
-                            evidence.summary(),
-                            manual ? "; reconnected by hand, as advised" : "");
+            return "    %-32s%s".formatted(layout.label(), evidence.summary());
         }
     }
 
@@ -69,7 +54,6 @@ final class Trial {
     private static final class Abandoned extends RuntimeException {}
 
     private final Testbed bed;
-    private final Map<Layout, Set<String>> manual = new EnumMap<>(Layout.class);
     private final Set<String> earlier;
     private final Map<String, JsonNode> failovers = new LinkedHashMap<>();
     private final Map<String, Long> approvals = new HashMap<>();
@@ -305,7 +289,6 @@ final class Trial {
             return Optional.of(reprotecting.path("message").asText());
         }
         if (!Groups.isTrue(group, "ReadyForFailover")) {
-            reconnectAsAdvised(layout, group);
             return Optional.of(
                     Groups.condition(group, "ReadyForFailover").path("message").asText());
         }
@@ -316,16 +299,6 @@ final class Trial {
         return bed.disks().acknowledgedSince(began, layout, active.get()) > 0
                 ? Optional.empty()
                 : Optional.of("the guest does not write");
-    }
-
-    /** Agents never drop a link over which a VM writes, so the status asks an administrator to. */
-    private void reconnectAsAdvised(Layout layout, JsonNode group) {
-        Matcher advice = RECONNECT.matcher(group.at("/status/conditions").toString());
-        if (advice.find()
-                && manual.computeIfAbsent(layout, _ -> new HashSet<>()).add(advice.group())) {
-            bed.note(layout.label() + ": " + advice.group());
-            bed.disks().reconnect(layout, advice.group(1), advice.group(2));
-        }
     }
 
     private static long epoch(JsonNode group) {
@@ -385,7 +358,6 @@ final class Trial {
                 layout,
                 evidence,
                 all.stream().map(f -> f.at("/status/result").asText("Running")).toList(),
-                manual.containsKey(layout),
                 violations);
     }
 

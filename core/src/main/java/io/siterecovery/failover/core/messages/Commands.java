@@ -193,6 +193,14 @@ public final class Commands {
         return "drbdadm disconnect " + resource + ":" + peer + " && " + drbdConnect(resource, peer);
     }
 
+    public static String drbdVerify(String resource, String peer) {
+        return "drbdadm verify --start=0 " + resource + ":" + peer;
+    }
+
+    public static String drbdResync(String resource, String peer) {
+        return "drbdadm invalidate-remote --reset-bitmap=no " + resource + ":" + peer;
+    }
+
     /**
      * After a split brain the node may still be Connecting, and DRBD refuses {@code connect} until
      * it is disconnected. A disk in use is not disconnected, because {@code secondary} fails first.

@@ -43,14 +43,11 @@ public final class ReplicaMessages {
             case ReplicaIssue.NotReplicating i ->
                     "replication from %s to %s is %s".formatted(i.node(), i.peer(), i.state());
             case ReplicaIssue.NoLinkToSite i -> i.node() + " has no connection to " + i.site();
-            case ReplicaIssue.NeedsReconnect i ->
-                    "%s (to clear this, run %s%s)"
+            case ReplicaIssue.NeedsRepair i ->
+                    "%s (to clear this, run %s)"
                             .formatted(
                                     template(LinkProblem.OUT_OF_SYNC).formatted(i.node(), i.peer()),
-                                    i.command(),
-                                    i.inUse()
-                                            ? "; the VM writes without this replica until it reconnects"
-                                            : "");
+                                    i.command());
             case ReplicaIssue.VolumeFailed i ->
                     "the disk of volume %d on %s has failed%s"
                             .formatted(
@@ -143,8 +140,10 @@ public final class ReplicaMessages {
             case OUT_OF_SYNC_NOT_REPORTED ->
                     "the amount of out-of-sync data from %s to %s was not reported";
             case OUT_OF_SYNC -> "data is out of sync from %s to %s";
-            case OUT_OF_SYNC_UNTIL_AGENT_RECONNECTS ->
-                    "data is out of sync from %s to %s (a reconnect by the node agent clears this)";
+            case OUT_OF_SYNC_UNTIL_AGENT_REPAIRS ->
+                    "data is out of sync from %s to %s (the node agent repairs this)";
+            case OUT_OF_SYNC_UNTIL_VERIFIED ->
+                    "data may be out of sync from %s to %s until an online verify has ended";
             case DATA_IN_FLIGHT -> "data is in flight from %s to %s";
             case WRITES_NOT_ACKNOWLEDGED -> "writes from %s to %s are not acknowledged";
             case PEER_IS_WRITING -> "%s is connected to %s, which is Primary and still writing";

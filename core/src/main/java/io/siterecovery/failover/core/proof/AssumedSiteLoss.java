@@ -112,7 +112,10 @@ record AssumedSiteLoss(Replication present, Set<String> lost, Instant now) {
                 0L,
                 0L,
                 diskless,
-                null);
+                null,
+                null,
+                volume.verifyNeeded(),
+                volume.newer());
     }
 
     private static Volume withQuorum(Volume v, boolean quorum) {

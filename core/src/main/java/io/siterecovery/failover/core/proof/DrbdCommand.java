@@ -79,6 +79,25 @@ public record DrbdCommand(
                 Commands.drbdReconnect(resource(replica), peer.name()));
     }
 
+    static DrbdCommand verify(NodeReport replica, Peer peer) {
+        return toward(
+                replica,
+                peer,
+                DrbdAction.VERIFY,
+                Expected.NOTHING,
+                Commands.drbdVerify(resource(replica), peer.name()));
+    }
+
+    /** Overwrites the peer's blocks that either end has marked out of sync. */
+    static DrbdCommand resync(NodeReport replica, Peer peer) {
+        return toward(
+                replica,
+                peer,
+                DrbdAction.RESYNC,
+                Expected.NOTHING,
+                Commands.drbdResync(resource(replica), peer.name()));
+    }
+
     /** Ends {@code StandAlone} toward one peer. */
     static DrbdCommand connect(NodeReport replica, Peer peer) {
         return toward(

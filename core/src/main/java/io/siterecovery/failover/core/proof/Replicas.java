@@ -302,17 +302,19 @@ public final class Replicas {
         return outOfSync == 0 ? Optional.empty() : Optional.of(fault(outOfSync(report, peer)));
     }
 
-    private static ReplicaIssue outOfSync(NodeReport report, Peer peer) {
-        if (!StuckReplicas.keepsMarkedBlocks(report, peer)) {
-            return report.issue(peer, LinkProblem.OUT_OF_SYNC);
+    private ReplicaIssue outOfSync(NodeReport report, Peer peer) {
+        Optional<DrbdCommand> repair =
+                MarkedLink.of(report, peer).flatMap(link -> link.repair(reports));
+        if (repair.isEmpty()) {
+            return report.issue(
+                    peer,
+                    MarkedLink.needsVerify(peer)
+                            ? LinkProblem.OUT_OF_SYNC_UNTIL_VERIFIED
+                            : LinkProblem.OUT_OF_SYNC);
         }
-        DrbdCommand reconnect = DrbdCommand.reconnect(report, peer);
-        // Agents never drop a link over which a VM writes.
-        boolean inUse = !StuckReplicas.isStale(report, peer);
-        return !inUse && reconnect.agentCanRun() && !reconnect.hasFailed()
-                ? report.issue(peer, LinkProblem.OUT_OF_SYNC_UNTIL_AGENT_RECONNECTS)
-                : new ReplicaIssue.NeedsReconnect(
-                        report.node(), peer.name(), reconnect.text(), inUse);
+        return repair.get().agentCanRun() && !repair.get().hasFailed()
+                ? report.issue(peer, LinkProblem.OUT_OF_SYNC_UNTIL_AGENT_REPAIRS)
+                : new ReplicaIssue.NeedsRepair(report.node(), peer.name(), repair.get().text());
     }
 
     /**

@@ -82,6 +82,7 @@ record SiteLink(
 
     private static boolean replicates(Peer peer) {
         return isConnected(peer)
+                && !MarkedLink.hidesWrites(peer)
                 && !peer.volumes().isEmpty()
                 && peer.volumes().stream()
                         .allMatch(v -> v.peerDisk().is(UP_TO_DATE) && !v.replication().is(AHEAD));
@@ -113,6 +114,7 @@ record SiteLink(
                 && hasTargetDisk()
                 && !layoutAllows
                 && !seenAlone
+                && !hidesWrites()
                 && !anyInconsistent();
     }
 
@@ -143,7 +145,22 @@ record SiteLink(
                 reporting(targets).stream()
                         .filter(NodeReport::hasDisk)
                         .anyMatch(t -> disks.stream().anyMatch(s -> areConnected(s, t)));
-        return connected && unreachableDisks().allMatch(this::hasNoWritesOfItsOwn);
+        return connected
+                && !hidesWrites()
+                && unreachableDisks().allMatch(this::hasNoWritesOfItsOwn);
+    }
+
+    /** Whether the source has blocks for the target that no resync is going to copy. */
+    private boolean hidesWrites() {
+        return sources.stream()
+                .anyMatch(
+                        source ->
+                                linksToTarget(source)
+                                        .anyMatch(
+                                                peer ->
+                                                        MarkedLink.hidesWrites(peer)
+                                                                || MarkedLink.of(source, peer)
+                                                                        .isPresent()));
     }
 
     /** Its agent may have died before the node became Primary, so its last role proves nothing. */

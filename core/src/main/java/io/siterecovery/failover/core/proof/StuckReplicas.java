@@ -7,9 +7,8 @@ import static io.siterecovery.events.drbd.ReplicationState.WFBIT_MAP_S;
 import static io.siterecovery.events.drbd.Role.PRIMARY;
 import static io.siterecovery.events.drbd.Role.SECONDARY;
 
-import io.siterecovery.events.drbd.DiskState;
+import io.siterecovery.events.drbd.DrbdAction;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
-import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import java.time.Duration;
@@ -58,28 +57,39 @@ public record StuckReplicas(Replication replication, Instant now) {
     }
 
     /**
-     * Links between two Secondaries that keep blocks marked out of sync after both were resynced
-     * from a third node, or on which only one end has started a resync. At most one for each
-     * resource, so that only one link is down at a time.
+     * Repairs of links that keep blocks marked out of sync, or on which only one end has started a
+     * resync. At most one for each resource, so that only one link is affected at a time.
      */
     public List<DrbdCommand> staleLinks() {
         Map<String, DrbdCommand> byResource = new LinkedHashMap<>();
         current()
                 .forEach(
-                        replica ->
-                                replica.state().peers().stream()
-                                        .filter(
-                                                peer ->
-                                                        isStale(replica, peer)
-                                                                || waitsAlone(replica, peer))
-                                        .filter(peer -> isDispensable(replica, peer))
-                                        .forEach(
-                                                peer ->
+                        replica -> {
+                            for (Peer peer : replica.state().peers()) {
+                                repair(replica, peer)
+                                        .ifPresent(
+                                                c ->
                                                         byResource.putIfAbsent(
-                                                                replica.state().resource(),
-                                                                DrbdCommand.reconnect(
-                                                                        replica, peer))));
+                                                                replica.state().resource(), c));
+                            }
+                        });
         return List.copyOf(byResource.values());
+    }
+
+    private Optional<DrbdCommand> repair(NodeReport replica, Peer peer) {
+        Optional<DrbdCommand> repair =
+                waitsAlone(replica, peer)
+                        ? Optional.of(DrbdCommand.reconnect(replica, peer))
+                        : MarkedLink.of(replica, peer)
+                                .flatMap(
+                                        link ->
+                                                link.repair(
+                                                        replication.reportsOf(
+                                                                replica.state().resource())));
+        return repair.filter(
+                command ->
+                        !command.action().equals(Optional.of(DrbdAction.RECONNECT))
+                                || isDispensable(replica, peer));
     }
 
     /** DRBD 9.3.3 can wait forever for the bitmap of a peer that sees no reason to send one. */
@@ -92,27 +102,6 @@ public record StuckReplicas(Replication replication, Instant now) {
                 && current()
                         .filter(r -> r.state().resource().equals(replica.state().resource()))
                         .anyMatch(r -> r.node().equals(peer.name()) && writesTo(r, replica.node()));
-    }
-
-    static boolean isStale(NodeReport replica, Peer peer) {
-        return replica.state().role().is(SECONDARY)
-                && peer.role().is(SECONDARY)
-                && keepsMarkedBlocks(replica, peer);
-    }
-
-    /** Whether blocks are marked out of sync between two complete disks, and no resync runs. */
-    static boolean keepsMarkedBlocks(NodeReport replica, Peer peer) {
-        return replica.state().volumes().stream().allMatch(v -> isComplete(v.disk()))
-                && peer.connection().is(CONNECTED)
-                && peer.volumes().stream()
-                        .allMatch(v -> v.replication().is(ESTABLISHED) && isComplete(v.peerDisk()))
-                && peer.volumes().stream()
-                        .anyMatch(v -> v.outOfSyncBytes() != null && v.outOfSyncBytes() > 0);
-    }
-
-    /** Both disks become Consistent when they lose their Primary and the quorum. */
-    private static boolean isComplete(Word<DiskState> disk) {
-        return disk.is(UP_TO_DATE) || disk.is(DiskState.CONSISTENT);
     }
 
     /** Whether every write still reaches both ends while the link between them is down. */

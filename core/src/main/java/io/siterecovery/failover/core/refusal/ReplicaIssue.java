@@ -47,7 +47,8 @@ public sealed interface ReplicaIssue {
         REPLICATION_NOT_REPORTED,
         OUT_OF_SYNC_NOT_REPORTED,
         OUT_OF_SYNC,
-        OUT_OF_SYNC_UNTIL_AGENT_RECONNECTS,
+        OUT_OF_SYNC_UNTIL_AGENT_REPAIRS,
+        OUT_OF_SYNC_UNTIL_VERIFIED,
         DATA_IN_FLIGHT,
         WRITES_NOT_ACKNOWLEDGED,
         PEER_IS_WRITING,
@@ -91,13 +92,8 @@ public sealed interface ReplicaIssue {
 
     record NoLinkToSite(String node, ClusterId site) implements ReplicaIssue {}
 
-    /**
-     * Blocks stay marked out of sync until an administrator reconnects the link.
-     *
-     * @param inUse a VM writes over the link
-     */
-    record NeedsReconnect(String node, String peer, String command, boolean inUse)
-            implements ReplicaIssue {}
+    /** Blocks stay marked out of sync until an administrator runs the command. */
+    record NeedsRepair(String node, String peer, String command) implements ReplicaIssue {}
 
     record VolumeFailed(String node, int volume, boolean peerHasData) implements ReplicaIssue {}
 

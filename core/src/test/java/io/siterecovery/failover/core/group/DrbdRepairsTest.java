@@ -93,7 +93,7 @@ class DrbdRepairsTest extends GroupScene {
         three.to("n2").outOfSync = 4096;
         assertThat(due())
                 .containsExactly("on n2: drbdadm disconnect pvc-1:n3 && drbdadm connect pvc-1:n3");
-        assertThat(shown("Reprotecting").reason()).isEqualTo("Reconnecting");
+        assertThat(shown("Reprotecting").reason()).isEqualTo("Repairing");
 
         two.actions = AgentActions.MANUAL;
         assertThat(shown("Reprotecting").status()).isEqualTo("False");
@@ -101,6 +101,48 @@ class DrbdRepairsTest extends GroupScene {
 
         one.to("n3").down(CONNECTING);
         assertThat(due()).isEmpty();
+    }
+
+    @Test
+    void blocks_that_drbd_has_forgotten_are_verified_and_then_copied() {
+        one.to("n2").outOfSync = 4096;
+        one.to("n2").verifyNeeded = true;
+        two.to("n1").outOfSync = 4096;
+        assertThat(due()).containsExactly("on n1: drbdadm verify --start=0 pvc-1:n2");
+        assertThat(shown("ReadyForFailover").status()).isEqualTo("False");
+
+        one.to("n2").replication = ReplicationState.VERIFY_S;
+        two.to("n1").replication = ReplicationState.VERIFY_T;
+        assertThat(due()).isEmpty();
+        assertThat(shown("ReadyForFailover").message())
+                .contains("until an online verify has ended");
+
+        one.to("n2").replication = ReplicationState.ESTABLISHED;
+        two.to("n1").replication = ReplicationState.ESTABLISHED;
+        one.to("n2").verifyNeeded = false;
+        two.to("n1").newer = true;
+        assertThat(due())
+                .containsExactly("on n2: drbdadm invalidate-remote --reset-bitmap=no pvc-1:n1");
+
+        one.to("n2").newer = true;
+        assertThat(due()).as("both ends have writes of their own").isEmpty();
+    }
+
+    @Test
+    void marked_blocks_on_a_link_of_the_primary_are_copied_from_the_primary() {
+        one.role = Role.PRIMARY;
+        one.open = true;
+        two.to("n1").role = Role.PRIMARY;
+        two.to("n1").outOfSync = 4096;
+        two.to("n1").newer = true;
+        String resync = "on n1: drbdadm invalidate-remote --reset-bitmap=no pvc-1:n2";
+        assertThat(due()).containsExactly(resync);
+
+        two.to("n1").outOfSync = 0;
+        one.to("n2").outOfSync = 4096;
+        assertThat(due()).containsExactly(resync);
+        one.actions = AgentActions.MANUAL;
+        assertThat(shown("ReadyForFailover").message()).contains(resync);
     }
 
     @Test

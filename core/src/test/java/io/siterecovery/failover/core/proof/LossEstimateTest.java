@@ -7,6 +7,9 @@ import static io.siterecovery.failover.core.proof.Layout.NOTICED_AT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.events.drbd.DiskState;
+import io.siterecovery.events.drbd.ReplicationState;
+import io.siterecovery.failover.core.Fixtures;
+import io.siterecovery.failover.core.SampleReplica;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.proof.LossEstimate.Outcome;
 import io.siterecovery.failover.core.proof.Replication.GroupVolume;
@@ -171,6 +174,23 @@ class LossEstimateTest {
         Layout layout = new Layout("a1 b1").cut();
         layout.clockAhead = Duration.ofMinutes(10);
         assertThat(of(Rule.F, layout).inSyncAt()).contains(NOTICED_AT.minusSeconds(30));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, false, NO_LOSS", "4096, false, UNKNOWN", "4096, true, UNKNOWN"})
+    void a_connection_does_not_deliver_blocks_for_which_no_resync_runs(
+            long marked, boolean verifying, Outcome expected) {
+        SampleReplica source = new SampleReplica(SOURCE, "n1", "n2");
+        source.to("n2").outOfSync = marked;
+        if (verifying) {
+            source.to("n2").verifyNeeded = true;
+            source.to("n2").replication = ReplicationState.VERIFY_S;
+        }
+        Replication replication =
+                Fixtures.replication(
+                        source.report(), new SampleReplica(TARGET, "n2", "n1").report());
+        assertThat(LossEstimate.of(Rule.R, replication, SOURCE, TARGET, NOW).outcome())
+                .isEqualTo(expected);
     }
 
     private static Layout stopped(String nodes) {

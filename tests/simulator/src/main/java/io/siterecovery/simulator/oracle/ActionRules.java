@@ -128,6 +128,10 @@ public final class ActionRules {
                     peer.map(p -> replica.isStandAloneToward(p) ? "" : "the link is not StandAlone")
                             .orElse(noPeer);
             case RECONNECT -> peer.map(p -> ofReconnect(replica, p)).orElse(noPeer);
+            case VERIFY -> peer.map(_ -> "").orElse(noPeer);
+            case RESYNC ->
+                    peer.map(p -> p.content() > replica.content() ? "the peer has newer data" : "")
+                            .orElse(noPeer);
             case DISCARD_DIVERGED_DATA -> peer.map(_ -> ofDiscard(request, replica)).orElse(noPeer);
         };
     }

@@ -94,7 +94,7 @@ final class ConsentRules {
                                             truth.heldAt(group, replica.site())
                                                     ? "it is at the active site"
                                                     : "";
-                                    case DEMOTE, RECONNECT, CONNECT -> "";
+                                    case DEMOTE, RECONNECT, CONNECT, VERIFY, RESYNC -> "";
                                 })
                 .orElse("");
     }

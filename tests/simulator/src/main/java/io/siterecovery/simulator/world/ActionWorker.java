@@ -234,6 +234,10 @@ public final class ActionWorker {
                                                                                 replica, p,
                                                                                 false)));
                                             });
+                    case VERIFY ->
+                            () -> peer.ifPresent(p -> finish(request, drbd.verify(replica, p)));
+                    case RESYNC ->
+                            () -> peer.ifPresent(p -> finish(request, drbd.resync(replica, p)));
                     case DISCARD_DIVERGED_DATA ->
                             () -> peer.ifPresent(p -> discard(request, replica, p));
                 };

@@ -133,6 +133,33 @@ public final class DrbdCommands {
                 .ifPresent(link -> verify(link, micros));
     }
 
+    /** {@code verify} toward one peer. */
+    boolean verify(Replica replica, Replica peer) {
+        Link link = replica.to(peer);
+        if (isIdle(link)) {
+            verify(link, EventQueue.SECOND);
+        }
+        return link.verifies();
+    }
+
+    /** {@code invalidate-remote --reset-bitmap=no}. */
+    boolean resync(Replica replica, Replica peer) {
+        Link link = replica.to(peer);
+        if (!isIdle(link) || peer.primary) {
+            return false;
+        }
+        connections.resync(link, link.back());
+        resource.touched(replica);
+        resource.touched(peer);
+        return true;
+    }
+
+    private static boolean isIdle(Link link) {
+        return link.live()
+                && link.carriesData()
+                && link.replication == ReplicationState.ESTABLISHED;
+    }
+
     private void verify(Link link, long micros) {
         Link back = link.peer.to(link.owner);
         replicating(link, ReplicationState.VERIFY_S, back, ReplicationState.VERIFY_T);

@@ -262,7 +262,7 @@ final class DrbdConnections {
         }
     }
 
-    private void resync(Link source, Link target) {
+    void resync(Link source, Link target) {
         source.outOfSync = Math.max(1, Math.max(source.outOfSync, target.outOfSync));
         target.outOfSync = source.outOfSync;
         source.replication = ReplicationState.SYNC_SOURCE;

@@ -69,16 +69,16 @@ final class EmergencyAftermath {
         if (resync.isPresent()) {
             return condition(REPROTECTING, "True", "Syncing", resync.get().rounded().described());
         }
-        boolean reconnecting =
+        boolean repairing =
                 new DrbdRepairs(observed)
                         .staleLinks().stream()
                                 .anyMatch(command -> command.agentCanRun() && !command.hasFailed());
-        return reconnecting
+        return repairing
                 ? condition(
                         REPROTECTING,
                         "True",
-                        "Reconnecting",
-                        "node agents are reconnecting replicas that still report blocks as out of sync")
+                        "Repairing",
+                        "node agents are repairing replicas that still report blocks as out of sync")
                 : condition(REPROTECTING, "False", "NotSyncing", overwriteWarning());
     }
 

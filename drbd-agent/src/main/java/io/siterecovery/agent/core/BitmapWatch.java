@@ -1,0 +1,99 @@
+package io.siterecovery.agent.core;
+
+import static io.siterecovery.events.drbd.ReplicationState.ESTABLISHED;
+import static io.siterecovery.events.drbd.ReplicationState.OFF;
+import static io.siterecovery.events.drbd.ReplicationState.SYNC_TARGET;
+import static io.siterecovery.events.drbd.ReplicationState.VERIFY_S;
+import static io.siterecovery.events.drbd.ReplicationState.VERIFY_T;
+
+import io.siterecovery.events.drbd.DiskState;
+import io.siterecovery.events.drbd.Role;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Remembers the out-of-sync blocks of one volume of a peer that DRBD has forgotten.
+ *
+ * <p>DRBD clears its bitmap without a resync when two disks connect with the same generation UUID.
+ * They can differ all the same, for example if a Primary lost its quorum while writes were in
+ * flight. Only an online verify finds those blocks again.
+ */
+final class BitmapWatch {
+
+    private boolean disconnected;
+    private boolean verifying;
+    private long marked;
+
+    /** Marked when the disks connected without a resync, and not yet seen to be cleared. */
+    private long carried;
+
+    private long forgotten;
+
+    /** The peer's data has replaced the local data, or a VM has used it. */
+    private boolean overtaken;
+
+    private boolean newer;
+
+    /** Must be called after each complete kernel event, and after new statistics. */
+    void observe(ResourceTable.Resource resource, ResourceTable.Peer peer, int volume) {
+        Attributes link = Objects.requireNonNull(peer.volumes.get(volume));
+        long before = marked;
+        marked = Objects.requireNonNullElse(link.amount(Key.OUT_OF_SYNC), before);
+        boolean established = link.is(Key.REPLICATION, ESTABLISHED);
+        boolean complete =
+                isComplete(resource.volumes.get(volume), Key.DISK)
+                        && isComplete(link, Key.PEER_DISK);
+        if (disconnected
+                && established
+                && complete
+                && !hasOtherPrimaryDisk(resource, peer, volume)) {
+            overtaken &= isVerifyNeeded();
+            carried = Math.max(carried, Math.max(before, marked));
+        }
+        overtaken |= peer.said.is(Key.ROLE, Role.PRIMARY) || link.is(Key.REPLICATION, SYNC_TARGET);
+        if (verifying && established && complete && isVerifyNeeded()) {
+            newer = true;
+            carried = 0;
+            forgotten = 0;
+        }
+        disconnected = link.is(Key.REPLICATION, OFF);
+        verifying = link.is(Key.REPLICATION, VERIFY_S) || link.is(Key.REPLICATION, VERIFY_T);
+        if (marked == 0) {
+            forgotten += carried;
+            carried = 0;
+        } else if (!established && !disconnected && !verifying) {
+            // A resync has begun while the blocks were still marked.
+            carried = 0;
+        }
+        newer &= marked > 0 && !overtaken;
+    }
+
+    boolean isVerifyNeeded() {
+        return carried + forgotten > 0;
+    }
+
+    /** Bytes that the peer may lack in addition to those that DRBD reports. */
+    long forgottenBytes() {
+        return forgotten;
+    }
+
+    /** Whether the marked blocks are writes that the peer has missed. */
+    boolean isNewer() {
+        return newer;
+    }
+
+    /** Such a Primary has its own bitmap for the peer, and that one counts. */
+    private static boolean hasOtherPrimaryDisk(
+            ResourceTable.Resource resource, ResourceTable.Peer peer, int volume) {
+        return resource.peers.values().stream()
+                .filter(other -> !other.equals(peer) && other.said.is(Key.ROLE, Role.PRIMARY))
+                .anyMatch(other -> isComplete(other.volumes.get(volume), Key.PEER_DISK));
+    }
+
+    private static boolean isComplete(@Nullable Attributes volume, Key disk) {
+        return volume != null
+                && (volume.is(disk, DiskState.UP_TO_DATE)
+                        || volume.is(disk, DiskState.CONSISTENT)
+                        || volume.is(disk, DiskState.OUTDATED));
+    }
+}
