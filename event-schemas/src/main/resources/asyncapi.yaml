@@ -1616,6 +1616,12 @@ components:
           minimum: 0
         generation:
           $ref: "#/components/schemas/Generation"
+        verifyNeeded:
+          type: "boolean"
+          description: "True if DRBD has connected the disks without copying the blocks that were out of sync. These count in outOfSyncBytes until an online verify has ended"
+        newer:
+          type: "boolean"
+          description: "True if that verify found differences, and this node has the newer blocks"
     Peer:
       type: "object"
       description: "A connection to a peer node."
@@ -1720,6 +1726,8 @@ components:
             - "Reconnect"
             - "Connect"
             - "DiscardDivergedData"
+            - "Verify"
+            - "Resync"
         outcome:
           type: "string"
           description: "Refused: no command was run"

@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hosts that are QEMU guests with the user's kernel and DRBD. Every volume has 32 MiB, whatever its
+ * Hosts that are QEMU guests with the user's kernel and DRBD. Every volume has 8 MiB, whatever its
  * definition says. Labs use no fixed ports, so several can run side by side.
  */
 public final class Lab implements DrbdHosts {

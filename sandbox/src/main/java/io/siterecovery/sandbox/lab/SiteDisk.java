@@ -19,7 +19,7 @@ import java.util.zip.CRC32;
  */
 final class SiteDisk {
 
-    static final int VOLUME_BYTES = 32 << 20;
+    static final int VOLUME_BYTES = 8 << 20;
     static final int MAX_VOLUMES = 128;
 
     private static final int SECTOR = 512;
