@@ -129,6 +129,17 @@ class DrbdRepairsTest extends GroupScene {
     }
 
     @Test
+    void a_failover_gets_its_disks_verified_until_the_transfer_but_no_link_dropped() {
+        moving(FailoverStep.STOPPING_VMS);
+        one.to("n2").outOfSync = 4096;
+        assertThat(due()).isEmpty();
+        one.to("n2").verifyNeeded = true;
+        assertThat(due()).containsExactly("on n1: drbdadm verify --start=0 pvc-1:n2");
+        ownership = Optional.of(AT_TARGET);
+        assertThat(due()).isEmpty();
+    }
+
+    @Test
     void marked_blocks_on_a_link_of_the_primary_are_copied_from_the_primary() {
         one.role = Role.PRIMARY;
         one.open = true;

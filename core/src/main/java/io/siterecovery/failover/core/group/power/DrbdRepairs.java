@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.group.power;
 
+import io.siterecovery.events.drbd.DrbdAction;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
 import io.siterecovery.failover.core.group.model.GroupObservation.Operation;
@@ -58,11 +59,23 @@ public final class DrbdRepairs {
                 .toList();
     }
 
-    /** During a failover, a dropped link would void the verification of the replication. */
     public List<DrbdCommand> staleLinks() {
-        return observed.ownership().flatMap(o -> o.ownership().lock()).isPresent()
-                ? List.of()
-                : stuck.staleLinks();
+        Optional<Ownership> locked =
+                observed.ownership()
+                        .map(ObservedOwnership::ownership)
+                        .filter(ownership -> ownership.lock().isPresent());
+        return stuck.staleLinks().stream()
+                .filter(repair -> locked.stream().allMatch(o -> helpsFailover(repair, o)))
+                .toList();
+    }
+
+    /**
+     * Until it transfers the group, a failover waits for equal disks. A dropped link would void its
+     * verification, and after the transfer a resync could overwrite what a VM has read.
+     */
+    private static boolean helpsFailover(DrbdCommand repair, Ownership ownership) {
+        return ownership.owner() instanceof Owner.Moving
+                && !repair.action().equals(Optional.of(DrbdAction.RECONNECT));
     }
 
     private List<DrbdCommand> frozenSources(Ownership ownership) {
