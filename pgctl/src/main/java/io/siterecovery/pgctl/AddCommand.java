@@ -30,6 +30,7 @@ final class AddCommand implements Callable<Integer> {
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
+            converter = Seconds.class,
             description = "How long to wait for validation and sync (default: 60).")
     private int timeout = 60;
 

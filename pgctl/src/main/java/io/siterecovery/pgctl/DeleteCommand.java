@@ -40,6 +40,7 @@ final class DeleteCommand implements Callable<Integer> {
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
+            converter = Seconds.class,
             description = "How long to wait until the group is gone (default: 60).")
     private int timeout = 60;
 

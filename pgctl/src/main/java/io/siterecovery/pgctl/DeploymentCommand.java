@@ -129,6 +129,7 @@ final class DeploymentCommand implements Callable<Integer> {
         @Option(
                 names = "--timeout",
                 paramLabel = "SECONDS",
+                converter = Seconds.class,
                 description = "How long to wait (default: 300).")
         private int timeout = 300;
 

@@ -49,6 +49,7 @@ final class FailoverOptions {
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
+            converter = Seconds.class,
             description = "How long to wait. The failover continues after a timeout.")
     @Nullable Integer timeout;
 

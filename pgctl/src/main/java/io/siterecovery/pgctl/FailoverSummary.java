@@ -6,6 +6,7 @@ import io.siterecovery.pgctl.FailoverLocation.FailoverRequest;
 import io.siterecovery.pgctl.failover.Outcome;
 import io.siterecovery.pgctl.failover.Progress;
 import io.siterecovery.pgctl.failover.VmPlan;
+import io.siterecovery.pgctl.output.KubectlCommands;
 import io.siterecovery.pgctl.output.Terminal;
 import java.util.List;
 import java.util.Objects;

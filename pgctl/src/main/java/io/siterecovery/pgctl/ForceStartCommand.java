@@ -61,6 +61,7 @@ final class ForceStartCommand implements Callable<Integer> {
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
+            converter = Seconds.class,
             description = "How long to wait for each VM (default: 300).")
     private int timeout = 300;
 

@@ -5,6 +5,7 @@ import io.siterecovery.model.Condition;
 import io.siterecovery.model.DataLossText;
 import io.siterecovery.model.ProtectionGroupStatus.DataAtRisk;
 import io.siterecovery.model.ResourceJson;
+import io.siterecovery.pgctl.output.KubectlCommands;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

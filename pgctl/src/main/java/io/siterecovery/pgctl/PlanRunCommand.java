@@ -87,6 +87,9 @@ final class PlanRunCommand implements Callable<Integer> {
         if (force) {
             terminal.warning(
                     "If these VMs are still running at the source site, both sites will write to their disks and the data will diverge.");
+        } else if (emergency) {
+            terminal.warning(
+                    "VMs that need your confirmation that the source site is off will not be recovered. To confirm it, add --force.");
         }
         return confirmed(
                 terminal,

@@ -40,6 +40,7 @@ final class ProtectCommand implements Callable<Integer> {
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
+            converter = Seconds.class,
             description = "How long to wait. The request continues after a timeout.")
     private @Nullable Integer timeout;
 

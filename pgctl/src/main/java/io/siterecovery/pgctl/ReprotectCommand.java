@@ -68,6 +68,7 @@ final class ReprotectCommand implements Callable<Integer> {
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
+            converter = Seconds.class,
             description = "How long to wait (default: 150). The repair continues after a timeout.")
     private int timeout = DEFAULT_TIMEOUT_SECONDS;
 

@@ -32,6 +32,7 @@ final class RunMonitor {
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
+            converter = Seconds.class,
             description = "How long to wait. The run continues after a timeout.")
     private @Nullable Integer timeout;
 

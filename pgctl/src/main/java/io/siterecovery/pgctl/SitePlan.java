@@ -4,6 +4,7 @@ import static io.siterecovery.pgctl.StatusCommand.count;
 
 import io.siterecovery.pgctl.failover.VmPlan;
 import io.siterecovery.pgctl.failover.VmPlan.Kind;
+import io.siterecovery.pgctl.output.KubectlCommands;
 import io.siterecovery.pgctl.output.Table;
 import io.siterecovery.pgctl.output.Terminal;
 import java.util.ArrayList;

@@ -38,6 +38,7 @@ final class SyncCommand implements Callable<Integer> {
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
+            converter = Seconds.class,
             description = "How long to wait (default: 60).")
     private int timeout = 60;
 

@@ -47,6 +47,7 @@ final class TestCommand implements Callable<Integer> {
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
+            converter = Seconds.class,
             description = "How long to wait. The test continues after a timeout.")
     private @Nullable Integer timeout;
 

@@ -50,6 +50,7 @@ final class UnfreezeCommand implements Callable<Integer> {
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
+            converter = Seconds.class,
             description = "How long to wait for the control plane (default: 90).")
     private int timeout = 90;
 

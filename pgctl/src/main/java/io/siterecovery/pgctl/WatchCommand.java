@@ -22,6 +22,7 @@ final class WatchCommand implements Callable<Integer> {
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
+            converter = Seconds.class,
             description = "How long to wait. The failover continues after a timeout.")
     private @Nullable Integer timeout;
 

@@ -6,6 +6,7 @@ import io.siterecovery.model.RecoveryRunStatus.Phase;
 import io.siterecovery.model.RecoveryRunStatus.Result;
 import io.siterecovery.model.RecoveryRunStatus.Step;
 import io.siterecovery.pgctl.failover.Outcome;
+import io.siterecovery.pgctl.output.KubectlCommands;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -67,10 +68,11 @@ public final class RunAdvice {
 
     /** Rewrites a message that advises users of kubectl. */
     public static String forPgctl(String message) {
-        return REQUEST.matcher(message)
+        return REQUEST.matcher(KubectlCommands.toPgctl(message))
                 .replaceFirst("")
                 .replaceFirst("^spec\\.(action|reason): ", "")
                 .replace("Create a decision with one", "Add --reason")
+                .replace("create a run with type: emergency", "add --emergency")
                 .replace("the causes in status.steps", "the causes above");
     }
 

@@ -116,7 +116,7 @@ public final class Timeline {
                                 ? Objects.requireNonNull(status.startedAt())
                                 : latest);
         Instant ended = endOf(step).orElse(began);
-        String outcome = String.valueOf(step.message());
+        String outcome = RunAdvice.forPgctl(String.valueOf(step.message()));
         return Optional.ofNullable(
                 switch (step.state()) {
                     case PENDING -> null;

@@ -125,6 +125,10 @@ final class GroupSteps implements StageSteps {
         return draft.groups().stream().allMatch(RunDraft::isDone);
     }
 
+    boolean areAtTarget() {
+        return draft.groups().stream().allMatch(step -> group(step).isAt(run.target()));
+    }
+
     /** Stops and verifies the groups. Those that the target owns have nothing to stop. */
     boolean stop(Stage stage) {
         for (Step step : draft.groups(stage)) {

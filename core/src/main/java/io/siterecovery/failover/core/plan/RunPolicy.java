@@ -149,12 +149,25 @@ public final class RunPolicy {
             draft.outageSince =
                     observed.source() instanceof Source.Unreachable(var since) ? since : draft.now;
             commit();
+        } else if (needsLostSource()) {
+            draft.refuse(
+                    "%s is unreachable, and a planned run requires both sites. If it is down, create a run with type: emergency"
+                            .formatted(run.source()));
         } else if (stages.check() && room.check()) {
             checked();
         } else {
             draft.enter(
                     Phase.CHECKING, "checking that every group can fail over to " + run.target());
         }
+    }
+
+    /** The dry runs would only advise failing over each group by itself, outside the plan. */
+    private boolean needsLostSource() {
+        return !run.isEmergency()
+                && !run.isTest()
+                && !run.isIndependent()
+                && observed.source() instanceof Source.Unreachable
+                && !groups.areAtTarget();
     }
 
     private void checked() {

@@ -41,6 +41,15 @@ class RunPolicyTest extends RunScene {
     }
 
     @Test
+    void a_planned_run_from_a_lost_site_advises_an_emergency_run() {
+        source = new Source.Unreachable(NOW.minusSeconds(60));
+        start("'type':'planned'");
+        assertThat(progress()).startsWith("Failed Refused");
+        assertThat(run.status().message()).endsWith("create a run with type: emergency");
+        assertThat(failovers).isEmpty();
+    }
+
+    @Test
     void a_failure_before_the_commit_rolls_back_in_start_order() {
         startPlanned();
         hold(WEB);

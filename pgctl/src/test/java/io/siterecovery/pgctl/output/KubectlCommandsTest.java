@@ -1,4 +1,4 @@
-package io.siterecovery.pgctl;
+package io.siterecovery.pgctl.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

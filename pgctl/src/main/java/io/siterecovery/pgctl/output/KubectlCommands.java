@@ -1,4 +1,4 @@
-package io.siterecovery.pgctl;
+package io.siterecovery.pgctl.output;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Rewrites the kubectl commands in control plane messages as the shorter pgctl equivalents. */
-final class KubectlCommands {
+public final class KubectlCommands {
 
     /** Introduces a command. Control planes of earlier releases write "type on". */
     private static final String RUN_ON =
@@ -28,7 +28,7 @@ final class KubectlCommands {
                     "kubectl patch failover (\\S+) -n (\\S+) --type merge -p"
                             + " '\\{\"spec\":\\{\"cancel\":true\\}\\}'");
 
-    static String toPgctl(String message) {
+    public static String toPgctl(String message) {
         String shorter =
                 CREATE.matcher(message)
                         .replaceAll(
