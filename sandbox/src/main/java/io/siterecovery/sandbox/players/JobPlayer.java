@@ -8,11 +8,14 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.siterecovery.sandbox.players.ClusterApi.Response;
 import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,22 +74,7 @@ final class JobPlayer implements WorkQueue.Work, AutoCloseable {
                         api.merge(
                                 "/apis/batch/v1/namespaces/%s/jobs/%s/status"
                                         .formatted(name.namespace(), name.name()),
-                                Map.of(
-                                        "status",
-                                        Map.of(
-                                                "conditions",
-                                                List.of(
-                                                        Map.of(
-                                                                "type",
-                                                                fails ? "Failed" : "Complete",
-                                                                "reason",
-                                                                terminated.equals(KILLED)
-                                                                        ? "DeadlineExceeded"
-                                                                        : fails
-                                                                                ? "BackoffLimitExceeded"
-                                                                                : "CompletionsReached",
-                                                                "status",
-                                                                "True"))))));
+                                Map.of("status", finished(fails, terminated))));
         return answer.ok() || answer.missing();
     }
 
@@ -206,6 +194,24 @@ final class JobPlayer implements WorkQueue.Work, AutoCloseable {
                                         container.getName(),
                                         "image",
                                         container.getImage()))));
+    }
+
+    /** An API server refuses a final condition without the one that announces it. */
+    private static Map<String, ?> finished(boolean fails, Map<String, ?> terminated) {
+        String reason =
+                terminated.equals(KILLED)
+                        ? "DeadlineExceeded"
+                        : fails ? "BackoffLimitExceeded" : "CompletionsReached";
+        List<Map<String, String>> conditions =
+                (fails
+                                ? Stream.of("FailureTarget", "Failed")
+                                : Stream.of("SuccessCriteriaMet", "Complete"))
+                        .map(type -> Map.of("type", type, "reason", reason, "status", "True"))
+                        .toList();
+        String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
+        return fails
+                ? Map.of("conditions", conditions, "startTime", now)
+                : Map.of("conditions", conditions, "startTime", now, "completionTime", now);
     }
 
     private static Map<String, ?> ended(boolean fails, Map<String, ?> terminated) {

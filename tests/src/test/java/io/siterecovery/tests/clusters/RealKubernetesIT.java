@@ -1,6 +1,7 @@
 package io.siterecovery.tests.clusters;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -24,8 +25,9 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * {@code ./quickstart --clusters DIR} on three clusters of Kubernetes' own programs, and restores
- * of their etcd while the control plane runs. Each test leaves the group at the primary site.
+ * {@code ./quickstart --clusters DIR} on three clusters of Kubernetes' own programs: restores of
+ * their etcd while the control plane runs, and a recovery plan. Each test leaves the group at the
+ * primary site.
  */
 @Tag("full")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -126,6 +128,41 @@ class RealKubernetesIT {
 
         assertThat(kubectl("dr", GUESTS)).isEqualTo(guests).isNotBlank();
         move("home-again", "primary");
+    }
+
+    @Test
+    @Order(3)
+    void the_example_plan_runs_with_an_approval_by_a_verified_user() throws Exception {
+        String groups = "-f state/manifests/shop-groups.yaml -n ''";
+        kubectl("primary", "apply " + groups);
+        kubectl("primary", "wait --for=condition=ReadyForFailover --timeout=120s " + groups);
+        kubectl("quorum", "apply -f state/manifests/shop-plan.yaml -n dr-prod");
+        kubectl("quorum", "wait --for=condition=Ready --timeout=120s recoveryplan/shop -n dr-prod");
+
+        String run = "recoveryrun/shop-1 -n dr-prod";
+        kubectl("quorum", order("RecoveryRun", "admin", "plan: shop, targetCluster: dr"));
+        waitFor("quorum", run, "{.status.phase}", "Waiting");
+        String approval =
+                "run: shop-1, runUid: %s, step: dba, attempt: 1, action: Approve"
+                        .formatted(
+                                kubectl("quorum", "get " + run + " -o jsonpath={.metadata.uid}"));
+        assertThatThrownBy(() -> kubectl("quorum", order("RecoveryDecision", "dba", approval)))
+                .hasMessageContaining("ordered-by");
+        kubectl("quorum", order("RecoveryDecision", "admin", approval));
+
+        String result = "{.status.result} {.status.decisions[0].user}";
+        waitFor("quorum", run, result, "Verified admin");
+    }
+
+    private static String order(String kind, String user, String spec) {
+        return """
+                create -n dr-prod -f - <<EOF
+                apiVersion: siterecovery.trilio.io/v1alpha1
+                kind: %s
+                metadata: {name: shop-1, annotations: {siterecovery.trilio.io/ordered-by: %s}}
+                spec: {%s}
+                EOF"""
+                .formatted(kind, user, spec);
     }
 
     private static void move(String name, String target) throws Exception {
