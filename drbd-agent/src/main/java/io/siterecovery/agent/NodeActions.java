@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -201,16 +202,33 @@ final class NodeActions {
         if (owner.isPresent()) {
             resource.running = running;
         }
+        Set<Integer> peersBehind = peersBehind(request.resource());
         threads.execute(
                 () -> {
-                    Report report = run(running, resource, owner, history);
+                    Report report = run(running, resource, owner, history, peersBehind);
                     loop.later(STREAM_LAG, () -> finish(running, resource, report));
                 });
     }
 
+    /** The kernel has forgotten this, so the state that an action reads does not show it. */
+    private Set<Integer> peersBehind(String resource) {
+        return states.apply(resource).stream()
+                .flatMap(state -> state.peers().stream())
+                .filter(
+                        peer ->
+                                peer.volumes().stream()
+                                        .anyMatch(v -> Boolean.TRUE.equals(v.newer())))
+                .map(DrbdResourceState.Peer::nodeId)
+                .collect(Collectors.toSet());
+    }
+
     /** Runs on the action's own thread. */
     private Report run(
-            Running running, Resource resource, Optional<Owner> owner, ActionHistory history) {
+            Running running,
+            Resource resource,
+            Optional<Owner> owner,
+            ActionHistory history,
+            Set<Integer> peersBehind) {
         DrbdActionRequest request = running.request();
         try {
             return runner.run(
@@ -224,7 +242,8 @@ final class NodeActions {
                                             Instant.now(),
                                             state,
                                             owner,
-                                            history)),
+                                            history,
+                                            peersBehind)),
                     running.wake(),
                     message ->
                             loop.execute(

@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -51,6 +52,7 @@ public final class ActionGuard {
         FROZEN,
         PEER_SECONDARY,
         LINK_IDLE,
+        HAS_NEWER_DATA,
         STANDALONE,
         NOT_SERVING,
         DATA_UNCHANGED,
@@ -68,6 +70,7 @@ public final class ActionGuard {
      *
      * @param state read just now, with generations; absent if the node has no such resource
      * @param history the earlier requests for the resource, without this one
+     * @param peersBehind the IDs of the peers that the agent has seen miss writes of this node
      */
     public record Local(
             String node,
@@ -75,7 +78,8 @@ public final class ActionGuard {
             Instant now,
             Optional<DrbdResourceState> state,
             Optional<Owner> owner,
-            ActionHistory history) {}
+            ActionHistory history,
+            Set<Integer> peersBehind) {}
 
     private final DrbdActionRequest request;
     private final List<Refusal> refusals = new ArrayList<>();
@@ -93,7 +97,8 @@ public final class ActionGuard {
                         state ->
                                 request.action()
                                         .known()
-                                        .ifPresent(action -> guard.checkState(action, state)));
+                                        .ifPresent(
+                                                action -> guard.checkState(action, state, local)));
         return List.copyOf(guard.refusals);
     }
 
@@ -136,7 +141,7 @@ public final class ActionGuard {
                 "the DRBD resource does not exist on the node");
     }
 
-    private void checkState(DrbdAction action, DrbdResourceState state) {
+    private void checkState(DrbdAction action, DrbdResourceState state, Local local) {
         Runnable checks =
                 switch (action) {
                     case REGAIN_QUORUM -> () -> regainQuorum(state);
@@ -145,7 +150,15 @@ public final class ActionGuard {
                     case RECONNECT -> () -> peer(state).ifPresent(peer -> reconnect(state, peer));
                     case CONNECT -> () -> peer(state).ifPresent(this::connect);
                     case VERIFY -> () -> peer(state).ifPresent(this::requireEstablished);
-                    case RESYNC -> () -> peer(state).ifPresent(peer -> resync(state, peer));
+                    case RESYNC ->
+                            () ->
+                                    peer(state)
+                                            .ifPresent(
+                                                    peer ->
+                                                            resync(
+                                                                    state,
+                                                                    peer,
+                                                                    local.peersBehind()));
                     case DISCARD_DIVERGED_DATA ->
                             () -> peer(state).ifPresent(peer -> discard(state, peer));
                 };
@@ -230,13 +243,18 @@ public final class ActionGuard {
                         && allVolumes(state, volume -> volume.disk().is(UP_TO_DATE)));
     }
 
-    private void resync(DrbdResourceState state, Peer peer) {
+    private void resync(DrbdResourceState state, Peer peer, Set<Integer> peersBehind) {
         requireSecondary(peer);
         requireEstablished(peer);
         require(
                 Check.DISK_USABLE,
                 allVolumes(state, volume -> volume.disk().is(UP_TO_DATE)),
                 "the disk is not UpToDate");
+        require(
+                Check.HAS_NEWER_DATA,
+                state.role().is(Role.PRIMARY) || peersBehind.contains(peer.nodeId()),
+                "the node is not Primary, and %s is not known to lack its writes"
+                        .formatted(peer.name()));
     }
 
     private void requireSecondary(Peer peer) {

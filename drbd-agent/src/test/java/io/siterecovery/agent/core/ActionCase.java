@@ -13,6 +13,7 @@ import io.siterecovery.events.drbd.Word;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A request and a node on which it may run. A test changes one field. */
@@ -46,6 +47,7 @@ final class ActionCase {
     boolean exists = true;
     Optional<Owner> owner = Optional.of(new Owner("prod", "shop"));
     ActionHistory history = ActionHistory.EMPTY;
+    Set<Integer> peersBehind = Set.of(1);
 
     ActionCase(DrbdAction action) {
         this.action = action.word();
@@ -85,7 +87,13 @@ final class ActionCase {
 
     Local local() {
         return new Local(
-                "n1", "i1", NOW, exists ? Optional.of(state()) : Optional.empty(), owner, history);
+                "n1",
+                "i1",
+                NOW,
+                exists ? Optional.of(state()) : Optional.empty(),
+                owner,
+                history,
+                peersBehind);
     }
 
     /** DRBD's names of the peers differ from the names of their Kubernetes nodes. */

@@ -45,6 +45,7 @@ import io.siterecovery.events.drbd.Generation;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -266,7 +267,18 @@ class ActionGuardTest {
                         "during a resync",
                         c -> c.farVolume = "replication:SyncSource peer-disk:Inconsistent",
                         LINK_IDLE),
-                row(RESYNC, "this end is Primary", c -> c.resource = "role:Primary"),
+                row(
+                        RESYNC,
+                        "this end is Primary",
+                        c -> {
+                            c.resource = "role:Primary";
+                            c.peersBehind = Set.of();
+                        }),
+                row(
+                        RESYNC,
+                        "only another peer is behind",
+                        c -> c.peersBehind = Set.of(2),
+                        Check.HAS_NEWER_DATA),
                 row(
                         RESYNC,
                         "the other end is Primary",

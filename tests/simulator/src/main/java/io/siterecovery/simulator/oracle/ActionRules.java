@@ -129,9 +129,7 @@ public final class ActionRules {
                             .orElse(noPeer);
             case RECONNECT -> peer.map(p -> ofReconnect(replica, p)).orElse(noPeer);
             case VERIFY -> peer.map(_ -> "").orElse(noPeer);
-            case RESYNC ->
-                    peer.map(p -> p.content() > replica.content() ? "the peer has newer data" : "")
-                            .orElse(noPeer);
+            case RESYNC -> peer.map(p -> ofResync(replica, p)).orElse(noPeer);
             case DISCARD_DIVERGED_DATA -> peer.map(_ -> ofDiscard(request, replica)).orElse(noPeer);
         };
     }
@@ -164,6 +162,15 @@ public final class ActionRules {
             return "a VM writes over the link";
         }
         return replica.isEstablishedWith(peer) ? "" : "a resync needs the link";
+    }
+
+    /**
+     * A peer is ahead of an UpToDate Primary only if a false confirmation has made a second one.
+     * The model then lets the peer follow both, which DRBD refuses.
+     */
+    private static String ofResync(Replica replica, Replica peer) {
+        boolean isCurrent = replica.isPrimary() && replica.upToDate();
+        return !isCurrent && peer.content() > replica.content() ? "the peer has newer data" : "";
     }
 
     private String ofDiscard(DrbdActionRequest request, Replica replica) {

@@ -186,7 +186,8 @@ public final class ActionWorker {
                         state(request.resource()),
                         world.groupOf(request.resource())
                                 .map(g -> new ActionGuard.Owner(g.deployment(), g.namespace())),
-                        history);
+                        history,
+                        Set.of());
         return ActionGuard.refusals(request, local).stream()
                 .filter(r -> !skipped.contains(r.check()))
                 .findFirst();
