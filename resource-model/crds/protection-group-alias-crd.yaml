@@ -77,7 +77,7 @@ spec:
             type: object
             properties:
               virtualMachines:
-                description: "VMs that are protected and fail over together. They must be in the same namespace. Maximum: 256."
+                description: "VMs that are protected and fail over together. They must be in the same namespace. Optional if selector is set. Maximum: 256."
                 type: array
                 items:
                   type: object
@@ -319,8 +319,126 @@ spec:
                 enum:
                 - Guest
                 - Quiesce
-            required:
-            - virtualMachines
+              selector:
+                description: Adds the VMs with these labels to virtualMachines. Removing a label does not remove a VM from the group.
+                type: object
+                properties:
+                  namespace:
+                    description: Namespace of the VMs. Needed only for a group that is defined on the quorum cluster.
+                    type: string
+                    pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                    maxLength: 63
+                  matchLabels:
+                    description: Labels that a VirtualMachine must have.
+                    type: object
+                    additionalProperties:
+                      type: string
+                      maxLength: 63
+                    maxProperties: 32
+                  matchExpressions:
+                    description: Further requirements for its labels.
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        key:
+                          description: Key of the label.
+                          type: string
+                          pattern: "^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$"
+                          maxLength: 317
+                        operator:
+                          description: Relation of the label to the values.
+                          type: string
+                          enum:
+                          - In
+                          - NotIn
+                          - Exists
+                          - DoesNotExist
+                        values:
+                          description: Values for In and NotIn.
+                          type: array
+                          items:
+                            type: string
+                            maxLength: 63
+                          minItems: 1
+                          maxItems: 64
+                      required:
+                      - key
+                      - operator
+                      x-kubernetes-validations:
+                      - rule: "(self.operator in ['In', 'NotIn']) == has(self.values)"
+                        message: "In and NotIn require values, and the other operators accept none"
+                    maxItems: 32
+              include:
+                description: "Other resources to sync to the standby site. Namespace: the VMs' namespace and its user-defined networks. Services: those that select a VM of the group. Routes: the Ingresses, Routes and HTTPRoutes of those Services. NetworkPolicies: the NetworkPolicies and MultiNetworkPolicies that select a VM of the group."
+                type: array
+                items:
+                  type: string
+                  enum:
+                  - Namespace
+                  - Services
+                  - Routes
+                  - NetworkPolicies
+                maxItems: 4
+                x-kubernetes-list-type: set
+              keepAddresses:
+                description: "Requests the same IP addresses at the other site: for VMs on kube-ovn or on a primary user-defined network of OVN-Kubernetes, and for included Services that have an address from MetalLB."
+                type: boolean
+              dns:
+                description: DNS names that follow the active site. Each must be in a domain that the platform has granted to the deployment.
+                type: array
+                items:
+                  type: object
+                  properties:
+                    name:
+                      description: "Fully qualified name, without a trailing dot."
+                      type: string
+                      pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                      maxLength: 253
+                    ttlSeconds:
+                      description: How long clients may cache the record. They may use the old site for this long after a failover.
+                      type: integer
+                      format: int32
+                      minimum: 1
+                      maximum: 3600
+                      default: 30
+                    targets:
+                      description: "What the name points to at each site: IP addresses, or one host name. Both sites need the same record types."
+                      type: object
+                      properties:
+                        primary:
+                          description: Targets while the primary site is active.
+                          type: array
+                          items:
+                            type: string
+                            pattern: "^[a-z0-9:]([-a-z0-9.:]*[a-z0-9:])?$"
+                            maxLength: 253
+                          minItems: 1
+                          maxItems: 8
+                          x-kubernetes-list-type: set
+                        dr:
+                          description: Targets while the DR site is active.
+                          type: array
+                          items:
+                            type: string
+                            pattern: "^[a-z0-9:]([-a-z0-9.:]*[a-z0-9:])?$"
+                            maxLength: 253
+                          minItems: 1
+                          maxItems: 8
+                          x-kubernetes-list-type: set
+                      required:
+                      - primary
+                      - dr
+                  required:
+                  - name
+                  - targets
+                maxItems: 16
+                x-kubernetes-list-type: map
+                x-kubernetes-list-map-keys:
+                - name
+            x-kubernetes-validations:
+            - rule: has(self.virtualMachines) || has(self.selector)
+              message: virtualMachines or selector is required
           status:
             description: Most recently observed state.
             type: object
@@ -613,4 +731,34 @@ spec:
                   - at
                   - bytes
                 maxItems: 50
+              unprotected:
+                description: "VMs that the group lists or selects, and cannot protect."
+                type: array
+                items:
+                  type: object
+                  properties:
+                    name:
+                      description: Name of the VM.
+                      type: string
+                      maxLength: 253
+                    reason:
+                      description: "NoGroup: it has not joined the group. NotReplicated: a disk cannot fail over. Ambiguous: it matches several groups, or runs at both sites. OverLimit: the group or the deployment is full."
+                      type: string
+                      enum:
+                      - NoGroup
+                      - NotReplicated
+                      - Ambiguous
+                      - OverLimit
+                    message:
+                      description: Human-readable details.
+                      type: string
+                      maxLength: 400
+                  required:
+                  - name
+                  - reason
+                  - message
+                maxItems: 512
+                x-kubernetes-list-type: map
+                x-kubernetes-list-map-keys:
+                - name
     storage: true

@@ -259,6 +259,51 @@ spec:
                 format: int32
                 minimum: 1
                 maximum: 100000
+              networkMappings:
+                description: Maps networks at the primary site to their equivalents at the DR site. Not needed for networks with the same name at both.
+                type: array
+                items:
+                  type: object
+                  properties:
+                    primary:
+                      description: The network at the primary site.
+                      type: object
+                      properties:
+                        network:
+                          description: "NetworkAttachmentDefinition as <namespace>/<name>. The namespace must be default, or belong to the deployment."
+                          type: string
+                          pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                          maxLength: 317
+                        cidr:
+                          description: "Address range, such as 10.1.0.0/24. If both ranges have the same size, requested addresses keep their host part."
+                          type: string
+                          pattern: "^[0-9a-fA-F.:]+/[0-9]{1,3}$"
+                          maxLength: 49
+                      required:
+                      - network
+                    dr:
+                      description: The network at the DR site.
+                      type: object
+                      properties:
+                        network:
+                          description: "NetworkAttachmentDefinition as <namespace>/<name>. The namespace must be default, or belong to the deployment."
+                          type: string
+                          pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                          maxLength: 317
+                        cidr:
+                          description: "Address range, such as 10.1.0.0/24. If both ranges have the same size, requested addresses keep their host part."
+                          type: string
+                          pattern: "^[0-9a-fA-F.:]+/[0-9]{1,3}$"
+                          maxLength: 49
+                      required:
+                      - network
+                  required:
+                  - primary
+                  - dr
+                maxItems: 64
+                x-kubernetes-validations:
+                - rule: "self.all(m, self.exists_one(n, n.primary.network == m.primary.network) && self.exists_one(n, n.dr.network == m.dr.network))"
+                  message: each network can be in only one mapping
             required:
             - primary
             - dr

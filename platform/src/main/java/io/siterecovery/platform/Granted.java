@@ -3,12 +3,17 @@ package io.siterecovery.platform;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.DnsSuffixes;
 import io.siterecovery.model.ReplacedSites;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +35,73 @@ public record Granted(
         OptionalInt eventBytesPerSecond,
         boolean platformSite,
         ReplacedSites replaced,
-        Hooks hooks) {
+        Hooks hooks,
+        Network network) {
+
+    /**
+     * @param resolver the DNS server that is asked whether a name has switched
+     * @param namespaceLabels keys of the labels that are copied with a namespace
+     */
+    public record Network(
+            DnsSuffixes dnsSuffixes,
+            Optional<InetSocketAddress> resolver,
+            boolean createsNamespaces,
+            List<String> namespaceLabels) {
+        public static final Network NONE = read(Map.of());
+
+        private static final int DNS_PORT = 53;
+
+        /** A mistake here grants nothing, and must not keep the deployment from failing over. */
+        static Network read(Map<String, String> values) {
+            return new Network(
+                    DnsSuffixes.parse(values.getOrDefault(ApiGroups.DNS_SUFFIXES, "")),
+                    resolver(values.getOrDefault(ApiGroups.DNS_RESOLVER, "").strip()),
+                    "true".equals(values.get(ApiGroups.CREATE_NAMESPACES)),
+                    Stream.of(values.getOrDefault(ApiGroups.NAMESPACE_LABELS, "").split(",", -1))
+                            .map(String::strip)
+                            .filter(key -> !key.isEmpty())
+                            .toList());
+        }
+
+        private static Optional<InetSocketAddress> resolver(String text) {
+            Matcher parts =
+                    Pattern.compile("(\\d+(?:\\.\\d+){3}|\\[[0-9a-fA-F:]+])(?::(\\d{1,5}))?")
+                            .matcher(text);
+            try {
+                return parts.matches()
+                        ? Optional.of(
+                                new InetSocketAddress(
+                                        InetAddress.ofLiteral(parts.group(1)),
+                                        parts.group(2) == null
+                                                ? DNS_PORT
+                                                : Integer.parseInt(parts.group(2))))
+                        : Optional.empty();
+            } catch (IllegalArgumentException reportedByGroups) {
+                return Optional.empty();
+            }
+        }
+    }
+
+    public Granted(
+            List<AddressRules.Cidr> allowed,
+            OptionalInt groups,
+            OptionalInt virtualMachines,
+            OptionalInt failoversAtOnce,
+            OptionalInt eventBytesPerSecond,
+            boolean platformSite,
+            ReplacedSites replaced,
+            Hooks hooks) {
+        this(
+                allowed,
+                groups,
+                virtualMachines,
+                failoversAtOnce,
+                eventBytesPerSecond,
+                platformSite,
+                replaced,
+                hooks,
+                Network.NONE);
+    }
 
     /**
      * @param allowed address ranges that http hooks may call; empty: none
@@ -66,7 +137,11 @@ public record Granted(
                     ApiGroups.PLATFORM_SITE,
                     ApiGroups.REPLACED_SITES,
                     ApiGroups.HOOK_CIDRS,
-                    ApiGroups.HOOK_IMAGE);
+                    ApiGroups.HOOK_IMAGE,
+                    ApiGroups.DNS_SUFFIXES,
+                    ApiGroups.DNS_RESOLVER,
+                    ApiGroups.CREATE_NAMESPACES,
+                    ApiGroups.NAMESPACE_LABELS);
 
     public static final Granted WITHOUT_LIMITS =
             new Granted(
@@ -122,7 +197,8 @@ public record Granted(
                 new Hooks(
                         hookRanges(values),
                         Optional.ofNullable(values.get(ApiGroups.HOOK_IMAGE))
-                                .filter(image -> !image.isBlank())));
+                                .filter(image -> !image.isBlank())),
+                Network.read(values));
     }
 
     /** Whether the number of groups or VMs is limited. */

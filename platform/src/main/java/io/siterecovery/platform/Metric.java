@@ -187,7 +187,13 @@ public enum Metric {
             Kind.GAUGE,
             "recovery runs that are waiting for a decision",
             Label.TENANT),
-    PLANS("site_recovery_plans", Kind.GAUGE, "recovery plans", Label.TENANT, Label.OBJECTIVE);
+    PLANS("site_recovery_plans", Kind.GAUGE, "recovery plans", Label.TENANT, Label.OBJECTIVE),
+    UNPROTECTED_VMS(
+            "site_recovery_unprotected_vms",
+            Kind.GAUGE,
+            "VMs that would not fail over, as `pgctl list unprotected` shows them; counted every 15 seconds",
+            Label.TENANT,
+            Label.REASON);
 
     /** The type of a metric. */
     public enum Kind {
@@ -234,6 +240,13 @@ public enum Metric {
                 "TooFewSamples",
                 "Invalid",
                 "none"),
+        REASON(
+                "why a VM is not protected; Exempt if it has the annotation `unprotected-because`",
+                "NoGroup",
+                "NotReplicated",
+                "Ambiguous",
+                "OverLimit",
+                "Exempt"),
         TYPE("the type of failover or run", "planned", "emergency", "dry-run"),
         RESULT("the final state of the failover or run", "Completed", "Failed"),
         FALLBACK(

@@ -173,6 +173,36 @@ public final class ApiGroups {
     /** On such a namespace: the container image of http and probe hooks. */
     public static final String HOOK_IMAGE = PREFIX + "hook-image";
 
+    /** On such a namespace: the {@link DnsSuffixes}, separated by commas. */
+    public static final String DNS_SUFFIXES = PREFIX + "dns-suffixes";
+
+    /**
+     * On such a namespace: {@code <IP address>[:<port>]} of the DNS server that is asked whether a
+     * name has switched.
+     */
+    public static final String DNS_RESOLVER = PREFIX + "dns-resolver";
+
+    /**
+     * On such a namespace: {@code true} if the deployment's listed namespaces may be created at the
+     * standby site.
+     */
+    public static final String CREATE_NAMESPACES = PREFIX + "create-namespaces";
+
+    /**
+     * On such a namespace: the keys of the labels that are copied with a namespace, separated by
+     * commas.
+     */
+    public static final String NAMESPACE_LABELS = PREFIX + "namespace-labels";
+
+    /**
+     * On a copy, or on its pod template: the keys of the annotations that its source lacks,
+     * separated by commas.
+     */
+    public static final String ADDED_ANNOTATIONS = PREFIX + "added-annotations";
+
+    /** Set by users on a VM that is intentionally in no group: the reason. */
+    public static final String UNPROTECTED_BECAUSE = PREFIX + "unprotected-because";
+
     /** Label of the copies in a plan's test: the namespace of the original. */
     public static final String TEST_SOURCE = PREFIX + "test-source";
 

@@ -1,24 +1,30 @@
 package io.siterecovery.model;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.siterecovery.model.TestFailoverSpec.Verification;
 import io.siterecovery.model.crd.Names;
 import io.siterecovery.model.crd.Rule;
 import io.siterecovery.model.crd.Schema;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The desired state of a group. */
+@Rule(
+        value = "has(self.virtualMachines) || has(self.selector)",
+        message = "virtualMachines or selector is required")
 public record ProtectionGroupSpec(
         @Schema(
                         value =
                                 "VMs that are protected and fail over together. They must be in "
-                                        + "the same namespace. Maximum: "
+                                        + "the same namespace. Optional if selector is set. Maximum: "
                                         + Names.MEMBERS
                                         + ".",
                         minItems = 1,
                         maxItems = Names.MEMBERS,
                         key = "name")
-                List<Member> virtualMachines,
+                @JsonInclude(JsonInclude.Include.NON_EMPTY)
+                @Nullable List<Member> virtualMachines,
         @Schema(
                         value =
                                 "Desired power state of all VMs in the group. A VM that is "
@@ -71,7 +77,59 @@ public record ProtectionGroupSpec(
                                         + "stopping its applications first. A VM whose guest agent does "
                                         + "not respond shuts down normally.",
                         words = {"Guest", "Quiesce"})
-                @Nullable String shutdown) {
+                @Nullable String shutdown,
+        @Schema(
+                        "Adds the VMs with these labels to virtualMachines. Removing a label does not remove a VM from the group.")
+                @Nullable VmSelector selector,
+        @Schema(
+                        value =
+                                "Other resources to sync to the standby site. Namespace: the VMs' namespace and its user-defined networks. "
+                                        + "Services: those that select a VM of the group. Routes: the Ingresses, Routes and HTTPRoutes of those Services. "
+                                        + "NetworkPolicies: the NetworkPolicies and MultiNetworkPolicies that select a VM of the group.",
+                        words = {"Namespace", "Services", "Routes", "NetworkPolicies"},
+                        maxItems = 4,
+                        distinct = true)
+                @Nullable List<String> include,
+        @Schema(
+                        "Requests the same IP addresses at the other site: for VMs on kube-ovn or on a primary user-defined network "
+                                + "of OVN-Kubernetes, and for included Services that have an address from MetalLB.")
+                @Nullable Boolean keepAddresses,
+        @Schema(
+                        value =
+                                "DNS names that follow the active site. Each must be in a domain that the platform has granted to the deployment.",
+                        maxItems = 16,
+                        key = "name")
+                @Nullable List<DnsName> dns) {
+
+    public ProtectionGroupSpec {
+        virtualMachines = Objects.requireNonNullElse(virtualMachines, List.of());
+    }
+
+    public ProtectionGroupSpec(
+            List<Member> virtualMachines,
+            @Nullable String desiredState,
+            @Nullable ReplicationPolicy replicationPolicy,
+            @Nullable Boolean paused,
+            @Nullable Integer priority,
+            @Nullable String driftPolicy,
+            @Nullable String vmPower,
+            @Nullable TestSchedule testSchedule,
+            @Nullable String shutdown) {
+        this(
+                virtualMachines,
+                desiredState,
+                replicationPolicy,
+                paused,
+                priority,
+                driftPolicy,
+                vmPower,
+                testSchedule,
+                shutdown,
+                null,
+                null,
+                null,
+                null);
+    }
 
     public ProtectionGroupSpec(
             List<Member> virtualMachines,
@@ -123,13 +181,19 @@ public record ProtectionGroupSpec(
         this(virtualMachines, desiredState, replicationPolicy, paused, priority, driftPolicy, null);
     }
 
+    /** Empty until the selector has added a VM. */
+    @Override
+    public List<Member> virtualMachines() {
+        return Objects.requireNonNull(virtualMachines);
+    }
+
     /** Whether a planned failover need not wait for the guests to shut down. */
     public boolean quiesces() {
         return "Quiesce".equals(shutdown);
     }
 
     public ProtectionGroupSpec withDesiredState(@Nullable String state) {
-        return with(virtualMachines, state);
+        return with(virtualMachines(), state);
     }
 
     public ProtectionGroupSpec withVirtualMachines(List<Member> members) {
@@ -146,7 +210,11 @@ public record ProtectionGroupSpec(
                 driftPolicy,
                 vmPower,
                 testSchedule,
-                shutdown);
+                shutdown,
+                selector,
+                include,
+                keepAddresses,
+                dns);
     }
 
     /** A VM of the group. */

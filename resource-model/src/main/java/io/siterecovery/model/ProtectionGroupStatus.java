@@ -61,10 +61,50 @@ public record ProtectionGroupStatus(
                                 "History of dataAtRisk over the last day, oldest first. Each "
                                         + "entry applies until the next one.",
                         maxItems = MOST_RISKS)
-                @Nullable List<RiskStatus> pastDataAtRisk) {
+                @Nullable List<RiskStatus> pastDataAtRisk,
+        @Schema(
+                        value = "VMs that the group lists or selects, and cannot protect.",
+                        maxItems = UnprotectedVm.MAX_ENTRIES,
+                        key = "name")
+                @Nullable List<UnprotectedVm> unprotected) {
 
     /** Maximum number of entries in {@code pastDataAtRisk}. */
     public static final int MOST_RISKS = 50;
+
+    public ProtectionGroupStatus(
+            @Nullable Long observedGeneration,
+            @Nullable String state,
+            @Nullable Integer vmCount,
+            @Nullable String replication,
+            @Nullable String currentState,
+            @Nullable String replicationHealth,
+            @Nullable String syncState,
+            @Nullable List<String> warnings,
+            @Nullable String activeCluster,
+            @Nullable Long ownershipEpoch,
+            @Nullable List<MemberStatus> virtualMachines,
+            @Nullable DataAtRisk dataAtRisk,
+            @Nullable List<Condition> conditions,
+            @Nullable LastTest lastTest,
+            @Nullable List<RiskStatus> pastDataAtRisk) {
+        this(
+                observedGeneration,
+                state,
+                vmCount,
+                replication,
+                currentState,
+                replicationHealth,
+                syncState,
+                warnings,
+                activeCluster,
+                ownershipEpoch,
+                virtualMachines,
+                dataAtRisk,
+                conditions,
+                lastTest,
+                pastDataAtRisk,
+                null);
+    }
 
     public ProtectionGroupStatus(
             @Nullable Long observedGeneration,

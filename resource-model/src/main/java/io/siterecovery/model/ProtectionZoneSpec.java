@@ -118,13 +118,56 @@ public record ProtectionZoneSpec(
                                         + "deleted. If unset, all are kept.",
                         min = 1,
                         max = 100000)
-                @Nullable Integer historyLimit) {
+                @Nullable Integer historyLimit,
+        @Schema(
+                        value =
+                                "Maps networks at the primary site to their equivalents at the DR site. Not needed for networks with the same name at both.",
+                        maxItems = 64)
+                @Rule(
+                        value =
+                                "self.all(m, self.exists_one(n, n.primary.network == m.primary.network)"
+                                        + " && self.exists_one(n, n.dr.network == m.dr.network))",
+                        message = "each network can be in only one mapping")
+                @Nullable List<NetworkMapping> networkMappings) {
 
     /** The {@code drbdActions} with which node agents run DRBD commands. */
     public static final String AGENT = "Agent";
 
     /** The {@code drbdActions} with which an administrator runs DRBD commands. */
     public static final String MANUAL = "Manual";
+
+    public ProtectionZoneSpec(
+            Site primary,
+            Site dr,
+            @Nullable String storageModel,
+            @Nullable List<String> namespaces,
+            @Nullable String failureResponse,
+            @Nullable Integer automaticDelaySeconds,
+            @Nullable String taintPolicy,
+            @Nullable List<String> drbdTaints,
+            @Nullable List<StorageClassMapping> storageClassMappings,
+            @Nullable Map<String, Integer> timeouts,
+            @Nullable LinstorService linstor,
+            @Nullable String drbdActions,
+            @Nullable TestIsolation testIsolation,
+            @Nullable Integer historyLimit) {
+        this(
+                primary,
+                dr,
+                storageModel,
+                namespaces,
+                failureResponse,
+                automaticDelaySeconds,
+                taintPolicy,
+                drbdTaints,
+                storageClassMappings,
+                timeouts,
+                linstor,
+                drbdActions,
+                testIsolation,
+                historyLimit,
+                null);
+    }
 
     public ProtectionZoneSpec(
             Site primary,
@@ -224,7 +267,8 @@ public record ProtectionZoneSpec(
                 linstor,
                 drbdActions,
                 testIsolation,
-                historyLimit);
+                historyLimit,
+                networkMappings);
     }
 
     public ProtectionZoneSpec withDrbdActions(@Nullable String mode) {
@@ -242,7 +286,8 @@ public record ProtectionZoneSpec(
                 linstor,
                 mode,
                 testIsolation,
-                historyLimit);
+                historyLimit,
+                networkMappings);
     }
 
     public ProtectionZoneSpec withHistoryLimit(@Nullable Integer limit) {
@@ -260,7 +305,8 @@ public record ProtectionZoneSpec(
                 linstor,
                 drbdActions,
                 testIsolation,
-                limit);
+                limit,
+                networkMappings);
     }
 
     /** Whether the control plane may ask node agents to run DRBD commands. */

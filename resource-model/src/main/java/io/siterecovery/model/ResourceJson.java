@@ -166,6 +166,11 @@ public final class ResourceJson {
         if (!node.isObject()) {
             throw new MalformedResource(path, "must be an object");
         }
+        if (type == ProtectionGroupSpec.class
+                && !node.hasNonNull("virtualMachines")
+                && !node.hasNonNull("selector")) {
+            throw new MalformedResource(path + ".virtualMachines", "is required");
+        }
         for (Field field : FIELDS.get(type)) {
             JsonNode value = node.get(field.name());
             if (value != null && !value.isNull()) {

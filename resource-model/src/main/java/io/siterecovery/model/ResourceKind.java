@@ -142,6 +142,40 @@ public final class ResourceKind {
                     CONTROLLER_REVISION,
                     PRIORITY_CLASS);
 
+    public static final ResourceKind INGRESS =
+            new ResourceKind("networking.k8s.io", "v1", "Ingress", "ingresses", true);
+    public static final ResourceKind ROUTE =
+            new ResourceKind("route.openshift.io", "v1", "Route", "routes", true);
+    public static final ResourceKind HTTP_ROUTE =
+            new ResourceKind("gateway.networking.k8s.io", "v1", "HTTPRoute", "httproutes", true);
+    public static final ResourceKind MULTI_NETWORK_POLICY =
+            new ResourceKind(
+                    "k8s.cni.cncf.io",
+                    "v1beta1",
+                    "MultiNetworkPolicy",
+                    "multi-networkpolicies",
+                    true);
+    public static final ResourceKind USER_DEFINED_NETWORK =
+            new ResourceKind(
+                    "k8s.ovn.org", "v1", "UserDefinedNetwork", "userdefinednetworks", true);
+    public static final ResourceKind ENDPOINT_SLICE =
+            new ResourceKind("discovery.k8s.io", "v1", "EndpointSlice", "endpointslices", true);
+    public static final ResourceKind KUBE_OVN_SUBNET =
+            new ResourceKind("kubeovn.io", "v1", "Subnet", "subnets", false);
+    public static final ResourceKind DNS_ENDPOINT =
+            new ResourceKind("externaldns.k8s.io", "v1alpha1", "DNSEndpoint", "dnsendpoints", true);
+
+    /** Kinds that are synced only for groups that ask for them. */
+    public static final List<ResourceKind> NETWORKING =
+            List.of(
+                    USER_DEFINED_NETWORK,
+                    NETWORK_POLICY,
+                    MULTI_NETWORK_POLICY,
+                    SERVICE,
+                    INGRESS,
+                    ROUTE,
+                    HTTP_ROUTE);
+
     public static final ResourceKind LEASE =
             new ResourceKind("coordination.k8s.io", "v1", "Lease", "leases", true);
     public static final ResourceKind ADMISSION_POLICY =
@@ -219,6 +253,11 @@ public final class ResourceKind {
     /** {@code <kind>.<group>}, or the kind alone for the core group, as in the keys of facts. */
     public String qualified() {
         return qualified;
+    }
+
+    /** Whether objects of this kind are synced, and are neither VMs nor disks. */
+    public boolean isConfiguration() {
+        return CONFIGURATION.contains(this) || NETWORKING.contains(this);
     }
 
     public String apiVersion() {

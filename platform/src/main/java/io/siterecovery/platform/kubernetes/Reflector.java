@@ -61,6 +61,7 @@ final class Reflector implements Watch {
     private volatile String version;
     private Duration retryDelay = MIN_RETRY_DELAY;
     private @Nullable Reason reported;
+    private int refusedWatches;
 
     /** Whether a stream broke, and no later one has delivered an event or ended normally. */
     private boolean resuming;
@@ -99,8 +100,17 @@ final class Reflector implements Watch {
                     watch();
                 } catch (RuntimeException e) {
                     if (!closed) {
+                        KubernetesFailure failure = ApiResponses.ofThrown(e);
+                        boolean onlyWatchRefused =
+                                !version.isEmpty() && failure.reason() == Reason.FORBIDDEN;
+                        refusedWatches = onlyWatchRefused ? refusedWatches + 1 : 0;
+                        // Each list resets the backoff, so a credential that may only list would do
+                        // so five times a second.
+                        if (refusedWatches > 1) {
+                            retryDelay = MAX_RETRY_DELAY_WHEN_REFUSED;
+                        }
                         version = "";
-                        failed(ApiResponses.ofThrown(e));
+                        failed(failure);
                     }
                 }
             }
@@ -156,6 +166,7 @@ final class Reflector implements Watch {
             try {
                 for (List<byte[]> lines = events.next(); !lines.isEmpty(); lines = events.next()) {
                     progressed = true;
+                    refusedWatches = 0;
                     resuming = false;
                     read(lines);
                 }

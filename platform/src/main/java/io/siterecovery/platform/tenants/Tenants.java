@@ -49,6 +49,7 @@ public final class Tenants {
     private final Map<String, NamespaceSettings> settings = new HashMap<>();
     private final Map<String, Map<String, GenericKubernetesResource>> zones = new HashMap<>();
     private final NamespaceAllocator allocator = new NamespaceAllocator();
+    private final DnsDomains domains = new DnsDomains();
     private final Map<String, String> faults = new ConcurrentHashMap<>();
     private final Map<String, TenantSupervisor> running = new ConcurrentHashMap<>();
     private final List<Watch> watches = new ArrayList<>();
@@ -247,7 +248,7 @@ public final class Tenants {
                     zonesHere.size() + " ProtectionZones exist, but none is named " + deployment);
         }
         ProtectionZoneSpec requested = KubernetesJson.part(zone, "spec", ProtectionZoneSpec.class);
-        Granted granted = Granted.read(own.granted());
+        Granted granted = Granted.read(domains.exclusive(namespace, own.granted()));
         Tenant tenant =
                 new Tenant(
                         deployment,
@@ -288,16 +289,19 @@ public final class Tenants {
                     Objects.requireNonNullElse(object.getMetadata().getLabels(), Map.of());
             String deployment = labels.get(ApiGroups.DEPLOYMENT_LABEL);
             boolean deleting = object.getMetadata().getDeletionTimestamp() != null;
-            set(
-                    name,
-                    deleting || deployment == null
-                            ? null
-                            : NamespaceSettings.of(deployment, object.getMetadata()));
+            if (deleting || deployment == null) {
+                vanished("", name);
+            } else {
+                set(
+                        name,
+                        NamespaceSettings.of(deployment, object.getMetadata()),
+                        domains.update(name, object.getMetadata()));
+            }
         }
 
         @Override
         public void vanished(String namespace, String name) {
-            set(name, null);
+            set(name, null, domains.update(name, null));
         }
 
         @Override
@@ -311,11 +315,14 @@ public final class Tenants {
             warn("namespaces", failure);
         }
 
-        private void set(String name, @Nullable NamespaceSettings own) {
+        private void set(String name, @Nullable NamespaceSettings own, boolean affectsOthers) {
             NamespaceSettings before =
                     own == null ? settings.remove(name) : settings.put(name, own);
             if (!Objects.equals(before, own)) {
                 update(name);
+            }
+            if (affectsOthers) {
+                updateAll();
             }
         }
     }

@@ -204,6 +204,8 @@ public final class DefinitionCopy {
         } else if (kind.equals(ResourceKind.SERVICE_ACCOUNT)) {
             // Tokens of the source's cluster are not valid on the other.
             copy.remove("secrets");
+        } else if (ResourceKind.NETWORKING.contains(kind)) {
+            NetworkFields.removeFrom(kind, copy);
         }
         return copy;
     }

@@ -68,12 +68,21 @@ final class Surface {
     private static boolean isMet(String demand, Set<String> before) {
         return before.contains(demand)
                 || before.contains(asPattern(demand))
+                || before.contains(asRequirement(demand))
                 || before.stream().anyMatch(old -> isNarrower(old, demand));
     }
 
     /** A pattern can also be a rule, which has a message for people. */
     private static String asPattern(String demand) {
         return RULE.matcher(demand).replaceFirst("! matches $1");
+    }
+
+    /**
+     * A rule that accepts every object with a field asks for no more than requiring that field did.
+     */
+    private static String asRequirement(String demand) {
+        return demand.replaceFirst(
+                "^! holds has\\(self\\.(\\w+)\\) \\|\\| has\\(self\\.\\w+\\)$", "! needs $1");
     }
 
     private static boolean isNarrower(String old, String demand) {
