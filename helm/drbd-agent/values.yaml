@@ -11,6 +11,7 @@ crds:
 
 controlPlaneAccess:
   create: true
+  network: false
 
 kafka:
   secret: drbd-agent-kafka

@@ -28,6 +28,7 @@ controlPlane:
   memory: 1792Mi
   cpu: 500m
   manyDeployments: false
+  dns: false
   appLabel: failover-controller
   kafkaSecret: control-plane-kafka
   image:

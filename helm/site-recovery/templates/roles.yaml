@@ -1,4 +1,8 @@
 {{ include "site-recovery.roles" (dict "root" . "file" "files/roles/rbac-quorum.yaml") }}
+{{- if .Values.controlPlane.dns }}
+---
+{{ include "site-recovery.roles" (dict "root" . "file" "files/roles/rbac-dns.yaml") }}
+{{- end }}
 ---
 {{ include "site-recovery.roles" (dict "root" . "file" "files/roles/rbac-tenant-manager.yaml") }}
 ---

@@ -120,3 +120,13 @@ tests:
         exp_samples:
           - {labels: '{alertname="SiteRecoveryObjectiveAtRisk",tenant="prod"}', value: 1}
           - {labels: '{alertname="SiteRecoveryRunWaiting",tenant="prod"}', value: 1}
+  - name: a VM stays unprotected, another joins its group, and a third is exempt
+    interval: 1m
+    input_series:
+      - {series: 'site_recovery_unprotected_vms{tenant="prod",reason="NotReplicated"}', values: '1x90'}
+      - {series: 'site_recovery_unprotected_vms{tenant="prod",reason="NoGroup"}', values: '0x50 1x20 0x20'}
+      - {series: 'site_recovery_unprotected_vms{tenant="prod",reason="Exempt"}', values: '1x90'}
+    promql_expr_test:
+      - expr: count by (reason) (ALERTS{alertname="SiteRecoveryUnprotectedVms",alertstate="firing"})
+        eval_time: 70m
+        exp_samples: [{labels: '{reason="NotReplicated"}', value: 1}]

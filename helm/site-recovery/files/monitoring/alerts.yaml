@@ -71,6 +71,14 @@ groups:
           summary: "{{ $value }} protection groups in deployment {{ $labels.tenant }} are overdue for a successful test failover."
           description: "The Tested condition shows the last successful test and why none has succeeded since: kubectl describe protectiongroup"
           runbook: docs/runbook.md#no-recent-proof
+      - alert: SiteRecoveryUnprotectedVms
+        expr: max by (tenant, reason) (site_recovery_unprotected_vms{reason!="Exempt"}) > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} VMs in deployment {{ $labels.tenant }} would not fail over ({{ $labels.reason }})."
+          description: "To see which VMs and why: pgctl list unprotected -A"
+          runbook: docs/failover.md#find-unprotected-vms
       - alert: SiteRecoveryObjectiveAtRisk
         expr: max by (tenant) (site_recovery_plans{objective="OverObjective"}) > 0
         for: 15m

@@ -11,12 +11,16 @@ import io.siterecovery.platform.Tenant;
 import io.siterecovery.platform.TenantContext;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /** Runs one deployment on its own virtual-thread context. */
 final class FailoverVerticle extends VerticleBase {
+
+    /** Counting reads every VM, so it is not done for each change. */
+    private static final Duration COUNT_INTERVAL = Duration.ofSeconds(15);
 
     private final TenantContext tenant;
     private final InstanceMetrics instanceMetrics;
@@ -63,6 +67,10 @@ final class FailoverVerticle extends VerticleBase {
                 .onSuccess(
                         _ -> {
                             starting.start();
+                            // Vert.x cancels the timer when the verticle is undeployed.
+                            vertx.setPeriodic(
+                                    COUNT_INTERVAL.toMillis(),
+                                    _ -> starting.unprotectedVms().ifPresent(counts::unprotected));
                             ready = true;
                         });
     }

@@ -11,6 +11,7 @@ import io.siterecovery.failover.adapter.DrbdRequests;
 import io.siterecovery.failover.adapter.FencePolicies;
 import io.siterecovery.failover.adapter.FenceWrites;
 import io.siterecovery.failover.adapter.GroupObjects;
+import io.siterecovery.failover.adapter.NamespaceWatches;
 import io.siterecovery.failover.adapter.OwnershipStore;
 import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
@@ -24,11 +25,14 @@ import io.siterecovery.failover.failovers.Failovers;
 import io.siterecovery.failover.groups.InvalidGroupReports;
 import io.siterecovery.failover.groups.MemberRemovals;
 import io.siterecovery.failover.groups.ProtectionGroups;
+import io.siterecovery.failover.groups.Selectors;
 import io.siterecovery.failover.history.History;
 import io.siterecovery.failover.plans.RecoveryPlans;
 import io.siterecovery.failover.plans.RecoveryRuns;
 import io.siterecovery.failover.plans.ScheduledRuns;
 import io.siterecovery.failover.protection.ProtectionRequests;
+import io.siterecovery.failover.reachability.DnsRecords;
+import io.siterecovery.failover.reachability.NetworkWatcher;
 import io.siterecovery.failover.requests.Requests;
 import io.siterecovery.failover.restores.RestoredClusters;
 import io.siterecovery.failover.runtime.ChangeWindow;
@@ -40,6 +44,7 @@ import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.testfailovers.ScheduledTests;
 import io.siterecovery.failover.testfailovers.TestFailovers;
 import io.siterecovery.failover.view.GroupViews;
+import io.siterecovery.failover.view.UnprotectedVms;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.failover.zones.FenceRepair;
@@ -53,6 +58,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -88,6 +94,7 @@ public final class TenantWork {
     private final FencePolicies policies;
     private final Definitions definitions;
     private final Failovers failovers;
+    private final NamespaceWatches watches;
 
     /** Changes are dispatched in this order. */
     private final List<Capability> capabilities;
@@ -137,6 +144,7 @@ public final class TenantWork {
         ProtectionGroups groups = new ProtectionGroups(services);
         definitions = new Definitions(services, groups::compared);
         failovers = new Failovers(services);
+        watches = new NamespaceWatches(ports, view, executor);
         // Failovers come first because users are waiting for them.
         capabilities =
                 List.of(
@@ -145,7 +153,10 @@ public final class TenantWork {
                         new OutageReads(services),
                         new FenceRepair(services),
                         groups,
+                        new DnsRecords(services),
+                        new NetworkWatcher(services, watches),
                         definitions,
+                        new Selectors(services, watches),
                         new MemberRemovals(services),
                         new Requests(services),
                         new TestFailovers(services),
@@ -195,6 +206,16 @@ public final class TenantWork {
         startup.enqueue();
     }
 
+    /**
+     * The number of unprotected VMs by reason; empty while the count would be wrong, or would delay
+     * a failover.
+     */
+    Optional<Map<String, Integer>> unprotectedVms() {
+        return started && views.isQuorumListed() && !views.isBeingListed() && !failovers.isAnyOpen()
+                ? Optional.of(new UnprotectedVms(view, views, ports.tenant()).byReason())
+                : Optional.empty();
+    }
+
     /** Reads all ownerships. No loop may act on a group until this completes. */
     private Optional<Instant> readOwnerships() {
         runtime.start(await(ownerships.readAll()));
@@ -209,6 +230,7 @@ public final class TenantWork {
             resync.cancel();
         }
         capabilities.forEach(Capability::close);
+        watches.close();
         policyQueue.close();
         startup.close();
     }

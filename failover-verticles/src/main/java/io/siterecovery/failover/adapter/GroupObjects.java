@@ -15,11 +15,13 @@ import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.ProtectionGroupSpec;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.definition.Difference;
 import io.siterecovery.platform.JsonPatch;
 import io.vertx.core.Future;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -207,6 +209,18 @@ public final class GroupObjects {
                 JsonPatch.create()
                         .testVersion(observed.meta().resourceVersion())
                         .add("/spec/desiredState", wanted));
+    }
+
+    /** Replaces the members in the user's object, unless that has changed since it was observed. */
+    public Future<?> setMembers(
+            Optional<ClusterId> site,
+            GroupId group,
+            String resourceVersion,
+            List<ProtectionGroupSpec.Member> members) {
+        ObjectNode patch = JsonNodeFactory.instance.objectNode();
+        patch.putObject("metadata").put("resourceVersion", resourceVersion);
+        patch.putObject("spec").set("virtualMachines", ResourceJson.mapper().valueToTree(members));
+        return merge(key(site, group), patch);
     }
 
     private Future<?> patchGroup(ClusterId cluster, GroupId group, JsonPatch patch) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.siterecovery.events.cluster.ClusterFact;
+import io.siterecovery.events.cluster.ConfigurationFact;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.FenceFact;
@@ -39,6 +40,10 @@ public final class ResponseFacts {
                 part(response, "spec"),
                 part(response, "status"),
                 response.getMetadata().getLabels());
+    }
+
+    public static ConfigurationFact configuration(GenericKubernetesResource object) {
+        return new ConfigurationFact(meta(object));
     }
 
     static FenceFact fence(GenericKubernetesResource response) {

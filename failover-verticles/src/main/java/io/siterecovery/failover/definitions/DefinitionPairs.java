@@ -16,6 +16,8 @@ import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.definition.DefinitionPair.Stamp;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.reachability.IncludedResources;
+import io.siterecovery.failover.core.group.reachability.KeptAddresses;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ResourceKind;
 import java.util.ArrayList;
@@ -37,7 +39,9 @@ public final class DefinitionPairs {
 
     private final TenantView view;
     private final Direction direction;
+    private final GroupObservation observed;
     private final String namespace;
+    private final KeptAddresses addresses;
     private final PvcVolumes volumes;
     private final List<Map<ObjectRef, DefinitionPair>> phases =
             List.of(
@@ -48,10 +52,12 @@ public final class DefinitionPairs {
 
     private final Map<ObjectRef, DefinitionPair> outdated = new LinkedHashMap<>();
 
-    private DefinitionPairs(TenantView view, Direction direction, String namespace) {
+    private DefinitionPairs(TenantView view, Direction direction, GroupObservation observed) {
         this.view = view;
         this.direction = direction;
-        this.namespace = namespace;
+        this.observed = observed;
+        this.namespace = observed.group().namespace();
+        this.addresses = new KeptAddresses(observed, direction.from());
         this.volumes = new PvcVolumes(view, direction);
     }
 
@@ -60,7 +66,24 @@ public final class DefinitionPairs {
             TenantView view, GroupObservation observed, Direction way) {
         // For a VM that was not recovered, the version at its own site is authoritative.
         Set<String> left = observed.notRecoveredAt(way.from());
-        return of(view, observed, way, member -> !left.contains(member.name()));
+        return of(
+                view,
+                observed,
+                way,
+                member -> !left.contains(member.name()),
+                new IncludedResources(observed, way.from()).toSync());
+    }
+
+    /** The policies that a failover in this direction is waiting for. */
+    static List<DefinitionPair> ofAbsentPolicies(
+            TenantView view, GroupObservation observed, Direction way) {
+        return of(
+                        view,
+                        observed,
+                        way,
+                        _ -> false,
+                        new IncludedResources(observed, way.from()).absentPolicies())
+                .getFirst();
     }
 
     /**
@@ -73,14 +96,25 @@ public final class DefinitionPairs {
             TenantView view, GroupObservation observed, Direction back) {
         Set<String> left = observed.notRecoveredAt(back.to());
         Predicate<Member> exists = member -> member.vm().isPresent();
-        return of(view, observed, back, exists.and(member -> left.contains(member.name()))).stream()
+        return of(
+                        view,
+                        observed,
+                        back,
+                        exists.and(member -> left.contains(member.name())),
+                        List.of())
+                .stream()
                 .map(phase -> phase.stream().filter(pair -> pair.there().isAbsent()).toList())
                 .toList();
     }
 
     private static List<List<DefinitionPair>> of(
-            TenantView view, GroupObservation observed, Direction way, Predicate<Member> which) {
-        DefinitionPairs pairs = new DefinitionPairs(view, way, observed.group().namespace());
+            TenantView view,
+            GroupObservation observed,
+            Direction way,
+            Predicate<Member> which,
+            List<ObjectRef> included) {
+        DefinitionPairs pairs = new DefinitionPairs(view, way, observed);
+        included.forEach(id -> pairs.add(0, id, "", !IncludedResources.isRequired(id.kind())));
         observed.site(way.from()).stream()
                 .flatMap(site -> site.members().stream())
                 .filter(member -> member.takenBy().isEmpty())
@@ -97,7 +131,11 @@ public final class DefinitionPairs {
     private void add(Member member) {
         for (Need need : needs(member)) {
             configuration(need)
-                    .filter(_ -> !need.isOutside(namespace))
+                    .filter(
+                            _ ->
+                                    !need.isOutside(namespace)
+                                            && !SharedNetworks.isMapped(
+                                                    need, observed.networksFrom(direction.from())))
                     .ifPresent(
                             kind ->
                                     add(
@@ -194,7 +232,8 @@ public final class DefinitionPairs {
         phases.get(phase)
                 .merge(
                         id,
-                        new DefinitionPair(id, vm, optional, here(id), there(id)),
+                        new DefinitionPair(
+                                id, vm, optional, withAddresses(id, here(id)), there(id)),
                         (first, second) -> first.optional() ? second : first);
     }
 
@@ -205,9 +244,22 @@ public final class DefinitionPairs {
         Map<String, String> macs = macs(member);
         String firmware = firmware(member).orElse("") + serial(member).orElse("");
         String discs = member.localDiscs().isEmpty() ? "" : "" + new TreeSet<>(member.localDiscs());
-        return (macs.isEmpty() && firmware.isEmpty() && discs.isEmpty()) || definition.isAbsent()
-                ? definition
-                : new Stamp(definition.text() + macs + firmware + discs);
+        // Equal digests prove nothing while a mapping may apply, even through an annotation.
+        String mapped = observed.network().toDr().entries().isEmpty() ? "" : "/mapped";
+        return withAddresses(
+                id,
+                (macs.isEmpty() && (firmware + discs + mapped).isEmpty()) || definition.isAbsent()
+                        ? definition
+                        : new Stamp(definition.text() + macs + firmware + discs + mapped));
+    }
+
+    /** The copy must be compared again when the addresses that it should request change. */
+    private Stamp withAddresses(ObjectRef id, Stamp stamp) {
+        return addresses
+                .requests(id)
+                .filter(requests -> !requests.isEmpty() && !stamp.isAbsent())
+                .map(requests -> new Stamp(stamp.text() + requests))
+                .orElse(stamp);
     }
 
     /** The UUID in the guest's firmware, if the definition does not set it. */
@@ -302,7 +354,7 @@ public final class DefinitionPairs {
     public static Stamp stamp(ResourceKind kind, JsonNode object, String digest) {
         JsonNode meta = object.path("metadata");
         return new Stamp(
-                ResourceKind.CONFIGURATION.contains(kind)
+                kind.isConfiguration()
                         ? version(meta.path("uid").asText(), meta.path("resourceVersion").asText())
                         : digest);
     }

@@ -5,16 +5,22 @@ import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.definition.DefinitionPair;
 import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
+import io.siterecovery.failover.core.definition.Finding;
 import io.siterecovery.failover.core.definition.Findings;
 import io.siterecovery.failover.core.group.membership.SyncDirection;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.reachability.IncludedResources;
+import io.siterecovery.failover.core.group.reachability.KeptAddresses;
+import io.siterecovery.failover.core.group.reachability.NetworkFeatures;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.Urgency;
 import java.time.Instant;
 import java.util.Comparator;
@@ -40,10 +46,12 @@ public final class Definitions implements Capability {
     private final PodAffinityCheck companions;
     private final NamespaceLimits limits;
     private final SharedNetworks networks;
+    private final NamespaceCopies namespaces;
     private final Consumer<GroupId> onFindingsChanged;
     private final ReconcileQueue<GroupId> queue;
     private final Map<GroupId, SyncCache> caches = new HashMap<>();
     private final Map<GroupId, SyncCache> reverseCaches = new HashMap<>();
+    private final Map<GroupId, SyncCache> failoverCaches = new HashMap<>();
     private final Map<GroupId, Findings> findings = new HashMap<>();
 
     /**
@@ -58,6 +66,7 @@ public final class Definitions implements Capability {
         this.companions = new PodAffinityCheck(services.ports());
         this.limits = new NamespaceLimits(services.ports());
         this.networks = new SharedNetworks(services.ports());
+        this.namespaces = new NamespaceCopies(services.ports());
         this.onFindingsChanged = onFindingsChanged;
         this.queue = runtime.queue(_ -> Urgency.TELLS, this::reconcile);
     }
@@ -96,8 +105,9 @@ public final class Definitions implements Capability {
 
     private Optional<Instant> reconcile(GroupId group) {
         if (views.isInOperation(group)) {
-            return Optional.empty();
+            return createAbsentPolicies(group);
         }
+        failoverCaches.remove(group);
         GroupObservation observed = views.observe(group, runtime.instanceId(), runtime.now());
         Optional<Direction> direction = SyncDirection.of(observed);
         if (direction.isEmpty() || !runtime.mayActFor(group, observed.ownership())) {
@@ -109,12 +119,25 @@ public final class Definitions implements Capability {
             }
             return Optional.empty();
         }
+        Optional<Finding> noNamespace = namespaces.ensure(observed, direction.get());
+        if (noNamespace.isEmpty()
+                && findings(group).findings().stream()
+                        .anyMatch(finding -> finding.id().kind().equals(ResourceKind.NAMESPACE))) {
+            // What was rejected for the lack of the namespace need not wait for its retry.
+            caches.remove(group);
+        }
+        IncludedResources included = new IncludedResources(observed, direction.get().from());
+        KeptAddresses addresses = new KeptAddresses(observed, direction.get().from());
         SyncCache memory = memory(group, direction.get(), observed);
         List<List<DefinitionPair>> phases = DefinitionPairs.of(view, observed, direction.get());
         SyncPass pass = new SyncPass(services, writes, group, observed, memory);
         List<String> exceeded = limits.exceeded(observed, direction.get());
         List<String> waiting =
-                Stream.of(companions.waiting(group, observed, direction.get()), exceeded)
+                Stream.of(
+                                companions.waiting(group, observed, direction.get()),
+                                exceeded,
+                                included.remarks(),
+                                addresses.remarks())
                         .flatMap(List::stream)
                         .toList();
         SharedNetworks.Result shared =
@@ -136,7 +159,15 @@ public final class Definitions implements Capability {
             if (memory.endPass()) {
                 queue.enqueue(group);
             }
-            updateFindings(group, memory.findings(phases).and(shared.missing()).with(waiting));
+            updateFindings(
+                    group,
+                    memory.findings(phases)
+                            .and(noNamespace.stream().toList())
+                            .and(shared.missing())
+                            .and(included.findings())
+                            .and(addresses.findings())
+                            .comparedIf(included.isListed())
+                            .with(waiting));
         }
         phases.forEach(new SyncAnnotations(services, memory)::seal);
         Optional<Instant> back = syncNotRecovered(group, direction.get(), observed);
@@ -145,9 +176,41 @@ public final class Definitions implements Capability {
                         back,
                         companions.requeueAt(group),
                         shared.recheckAt(),
+                        noNamespace.map(_ -> runtime.now().plus(NamespaceCopies.RETRY)),
                         NamespaceLimits.requeueAt(exceeded, runtime.now()))
                 .flatMap(Optional::stream)
                 .min(Comparator.naturalOrder());
+    }
+
+    /**
+     * Nothing else is synced during a failover, but a planned one waits for a policy that is new or
+     * was deleted.
+     */
+    private Optional<Instant> createAbsentPolicies(GroupId group) {
+        if (views.definition(group)
+                .filter(definition -> NetworkFeatures.of(definition.spec()).policies())
+                .isEmpty()) {
+            return Optional.empty();
+        }
+        GroupObservation observed = views.observe(group, runtime.instanceId(), runtime.now());
+        if (!(observed.ownership().orElseThrow().ownership().owner()
+                        instanceof Owner.Moving(var from, var to))
+                || !observed.sites().stream().allMatch(GroupObservation.Site::known)
+                || observed.frozenBy().isPresent()
+                || !runtime.mayActFor(group, observed.ownership())) {
+            return Optional.empty();
+        }
+        SyncCache memory =
+                failoverCaches.compute(
+                        group,
+                        (_, known) ->
+                                known != null && known.epoch == epoch(observed)
+                                        ? known
+                                        : new SyncCache(
+                                                new Direction(from, to), false, epoch(observed)));
+        new SyncPass(services, writes, group, observed, memory)
+                .sync(DefinitionPairs.ofAbsentPolicies(view, observed, memory.direction));
+        return memory.requeueAt(runtime.now());
     }
 
     /**

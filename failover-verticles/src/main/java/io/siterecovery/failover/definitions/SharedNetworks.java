@@ -8,6 +8,7 @@ import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
 import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.definition.Finding;
 import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.network.NetworkMap;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.model.ResourceKind;
@@ -18,9 +19,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Checks that the networks which VMs use from other namespaces exist at the standby site. They are
- * never copied or compared, because the VM's owner may neither read nor create them. They may
- * belong to no deployment, so they are not watched.
+ * Checks that mapped networks, and those which VMs use from other namespaces, exist at the standby
+ * site. They are never copied or compared, because the VM's owner may neither read nor create them.
+ * They may belong to no deployment, so they are not watched.
  */
 final class SharedNetworks {
 
@@ -45,21 +46,25 @@ final class SharedNetworks {
      * @param before the previous findings, which remain valid while the site is unreachable
      */
     Result check(GroupObservation observed, Direction direction, List<Finding> before) {
+        NetworkMap map = observed.networksFrom(direction.from());
         List<Need> networks =
                 observed.site(direction.from()).stream()
                         .flatMap(site -> site.members().stream())
                         .flatMap(member -> member.vm().map(VirtualMachineFact::definition).stream())
                         .flatMap(definition -> definition.needs().stream())
-                        .filter(need -> need.isOutside(observed.group().namespace()))
+                        .filter(
+                                need ->
+                                        need.isOutside(observed.group().namespace())
+                                                || isMapped(need, map))
                         .distinct()
                         .toList();
         List<Finding> missing =
                 Stream.concat(
                                 networks.stream()
-                                        .map(network -> missing(network, direction))
-                                        .filter(
-                                                finding ->
-                                                        isMissing(finding, direction.to(), before)),
+                                        .flatMap(
+                                                network ->
+                                                        atTarget(network, map, direction, before)
+                                                                .stream()),
                                 networks.stream()
                                         .map(network -> lost(network, direction))
                                         .filter(
@@ -70,6 +75,44 @@ final class SharedNetworks {
                         .toList();
         Instant next = observed.now().plus(missing.isEmpty() ? RECHECK : RECHECK_MISSING);
         return new Result(missing, networks.isEmpty() ? Optional.empty() : Optional.of(next));
+    }
+
+    static boolean isMapped(Need need, NetworkMap map) {
+        return need.kind().equals(ResourceKind.NETWORK_ATTACHMENT.qualified())
+                && map.entry(need.namespace(), need.name()).isPresent();
+    }
+
+    private Optional<Finding> atTarget(
+            Need network, NetworkMap map, Direction direction, List<Finding> before) {
+        Optional<NetworkMap.Entry> mapping = map.entry(network.namespace(), network.name());
+        Finding finding =
+                mapping.map(entry -> unmapped(entry, direction))
+                        .orElseGet(() -> missing(network, direction));
+        return mapping.flatMap(NetworkMap.Entry::fault).isPresent()
+                        || isMissing(finding, direction.to(), before)
+                ? Optional.of(finding)
+                : Optional.empty();
+    }
+
+    private static Finding unmapped(NetworkMap.Entry entry, Direction direction) {
+        String network = entry.fault().isPresent() ? entry.from() : entry.to();
+        return new Finding.Missing(
+                new ObjectRef(
+                        ResourceKind.NETWORK_ATTACHMENT,
+                        NetworkMap.namespaceOf(network),
+                        NetworkMap.nameOf(network)),
+                entry.fault()
+                        .map(
+                                "has an invalid mapping: %s. Correct spec.networkMappings of the ProtectionZone"
+                                        ::formatted)
+                        .orElseGet(
+                                () ->
+                                        "does not exist in namespace %s on %s, and %s is mapped to it. Create it there"
+                                                .formatted(
+                                                        NetworkMap.namespaceOf(network),
+                                                        direction.to(),
+                                                        entry.from())),
+                true);
     }
 
     private boolean isMissing(Finding finding, ClusterId site, List<Finding> before) {

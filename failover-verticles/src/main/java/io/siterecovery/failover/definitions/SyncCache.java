@@ -151,8 +151,7 @@ final class SyncCache {
         ResourceKind kind = pair.id().kind();
         if (!there.isAbsent()
                 && !notHalted.contains(pair.vm())
-                && (kind.equals(ResourceKind.VIRTUAL_MACHINE)
-                        || ResourceKind.CONFIGURATION.contains(kind))) {
+                && (kind.equals(ResourceKind.VIRTUAL_MACHINE) || kind.isConfiguration())) {
             lastInSync.put(pair.id(), there);
         }
     }

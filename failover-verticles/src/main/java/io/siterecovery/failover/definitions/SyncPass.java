@@ -4,6 +4,7 @@ import static io.vertx.core.Future.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.failover.adapter.NetworkUsers;
 import io.siterecovery.failover.adapter.ObjectUsers;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.definition.DefinitionPair;
@@ -16,6 +17,8 @@ import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.core.deletion.Workloads.Used;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.reachability.KeptAddresses;
+import io.siterecovery.failover.core.network.ObjectSummary;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
@@ -57,6 +60,7 @@ final class SyncPass {
     private final SyncCache memory;
     private final SyncAnnotations marks;
     private final Ownership decidedOn;
+    private final KeptAddresses addresses;
     private @Nullable Future<Boolean> ownershipUnchanged;
 
     SyncPass(
@@ -73,6 +77,7 @@ final class SyncPass {
         this.observed = observed;
         this.memory = memory;
         this.marks = new SyncAnnotations(services, memory);
+        this.addresses = new KeptAddresses(observed, memory.direction.from());
         this.decidedOn = observed.ownership().map(ObservedOwnership::ownership).orElseThrow();
     }
 
@@ -107,7 +112,7 @@ final class SyncPass {
         boolean unseen =
                 pair.there().isAbsent()
                         && memory.accepted(pair).isEmpty()
-                        && !ResourceKind.CONFIGURATION.contains(pair.id().kind());
+                        && !pair.id().kind().isConfiguration();
         Future<Void> looked = sync(pair, unseen ? nothing() : found(pair));
         return (unseen ? looked.recover(why -> syncExisting(pair, why)) : looked)
                 .recover(failure -> refused(pair, failure));
@@ -132,8 +137,7 @@ final class SyncPass {
 
     /** After a failover, the recovered site's watch may lag, so its cache is bypassed. */
     private Future<Optional<JsonNode>> found(DefinitionPair pair) {
-        return ResourceKind.CONFIGURATION.contains(pair.id().kind())
-                        && memory.mayHaveUnsyncedEdit(pair.id())
+        return pair.id().kind().isConfiguration() && memory.mayHaveUnsyncedEdit(pair.id())
                 ? writes.read(memory.direction.to(), pair.id(), "")
                 : read(memory.direction.to(), pair.id());
     }
@@ -150,6 +154,7 @@ final class SyncPass {
                         decidedOn.fencingToken(services.tenant().name(), group),
                         memory.repairsDrift,
                         CopyAdaptation.of(pair, memory.direction, observed, services.tenant()),
+                        addresses.adaptation(pair.id()),
                         memory.standbyEdits(
                                 pair.id(),
                                 found.map(object -> stamp(pair, object)).orElse(Stamp.ABSENT)));
@@ -174,12 +179,12 @@ final class SyncPass {
             Optional<JsonNode> found) {
         return switch (step) {
             // A VM's last-sync record is part of each write, so a failover causes no extra writes.
-            case Step.Nothing() when ResourceKind.CONFIGURATION.contains(pair.id().kind()) ->
+            case Step.Nothing() when pair.id().kind().isConfiguration() ->
                     record(pair, source, found).compose(_ -> recordFinding(pair, Optional.empty()));
             case Step.Nothing() -> recordFinding(pair, Optional.empty());
             case Step.Superseded() -> Future.succeededFuture();
             case Step.SyncIfUnused(var repair) ->
-                    ifUnused(pair, () -> execute(repair, pair, policy, source, found));
+                    ifUnused(pair, found.get(), () -> execute(repair, pair, policy, source, found));
             case Step.Report(var finding) -> recordFinding(pair, Optional.of(finding));
             case Step.Create(var copy) ->
                     write(
@@ -207,6 +212,7 @@ final class SyncPass {
             case Step.Recreate(_, var differences) ->
                     ifUnused(
                             pair,
+                            found.get(),
                             () ->
                                     delete(
                                             pair,
@@ -216,6 +222,7 @@ final class SyncPass {
             case Step.Discard _ ->
                     ifUnused(
                             pair,
+                            found.get(),
                             () ->
                                     delete(
                                             pair,
@@ -283,17 +290,10 @@ final class SyncPass {
     }
 
     /** Writes unless a running workload outside the group uses the object. */
-    private Future<Void> ifUnused(DefinitionPair pair, Supplier<Future<Void>> write) {
-        Set<String> members =
-                observed.sites().getFirst().members().stream()
-                        .map(Member::name)
-                        .collect(Collectors.toSet());
+    private Future<Void> ifUnused(
+            DefinitionPair pair, JsonNode found, Supplier<Future<Void>> write) {
         ObjectRef id = pair.id();
-        return new ObjectUsers(
-                        services.ports().cluster(memory.direction.to().name()),
-                        group.namespace(),
-                        members)
-                .isInUseNow(new Used(id.kind(), id.namespace(), id.name()))
+        return isInUse(id, found)
                 .compose(
                         used -> {
                             if (!used) {
@@ -303,6 +303,26 @@ final class SyncPass {
                                     pair, new Finding.InUse(id, memory.direction), runtime.now());
                             return Future.succeededFuture();
                         });
+    }
+
+    /**
+     * A Service or policy that groups at both sites need follows its original, so drift in its copy
+     * is always corrected.
+     */
+    private Future<Boolean> isInUse(ObjectRef id, JsonNode found) {
+        ClusterId site = memory.direction.to();
+        if (ResourceKind.NETWORKING.contains(id.kind())) {
+            return ObjectSummary.isCopy(found)
+                    ? Future.succeededFuture(false)
+                    : new NetworkUsers(services.ports(), view, site, id.namespace())
+                            .isInUse(id, found);
+        }
+        Set<String> members =
+                observed.sites().getFirst().members().stream()
+                        .map(Member::name)
+                        .collect(Collectors.toSet());
+        return new ObjectUsers(services.ports().cluster(site.name()), group.namespace(), members)
+                .isInUseNow(new Used(id.kind(), id.namespace(), id.name()));
     }
 
     /** Writes an object. The result is empty if the ownership has changed since the decision. */

@@ -16,6 +16,9 @@ import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.InvalidGroups;
 import io.siterecovery.failover.view.InvalidGroups.InvalidGroup;
 import io.siterecovery.failover.view.facts.Change;
+import io.siterecovery.failover.view.facts.NetworkFacts;
+import io.siterecovery.model.ResourceJson;
+import io.siterecovery.model.UnprotectedVm;
 import io.vertx.core.Future;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,6 +32,7 @@ public final class InvalidGroupReports implements Capability {
     private final GroupViews views;
     private final InvalidGroups invalidGroups;
     private final GroupObjects objects;
+    private final NetworkFacts network;
     private final ReconcileLoop loop;
 
     public InvalidGroupReports(DeploymentServices services) {
@@ -36,6 +40,7 @@ public final class InvalidGroupReports implements Capability {
         this.views = services.views();
         this.invalidGroups = new InvalidGroups(services.view(), services.tenant());
         this.objects = services.groupObjects();
+        this.network = services.view().network();
         this.loop = runtime.loop("invalid groups", this::reconcile);
     }
 
@@ -84,6 +89,7 @@ public final class InvalidGroupReports implements Capability {
                                         invalid.object().meta().resourceVersion(),
                                         GroupReport.ofInvalid(
                                                 invalid.why(),
+                                                unprotected(invalid),
                                                 invalid.object().meta().generation(),
                                                 runtime.now()))));
             }
@@ -92,7 +98,26 @@ public final class InvalidGroupReports implements Capability {
         return Optional.empty();
     }
 
-    private static boolean isReported(InvalidGroup invalid) {
+    /** Why the VMs that a group without members selects have not joined it. */
+    private List<UnprotectedVm> unprotected(InvalidGroup invalid) {
+        String namespace =
+                invalid.cluster().isPresent()
+                        ? invalid.namespace()
+                        : invalid.object().spec().at("/selector/namespace").asText();
+        return network.selection(new GroupId(namespace, invalid.name())).refused().stream()
+                .limit(UnprotectedVm.MAX_ENTRIES)
+                .toList();
+    }
+
+    private boolean isReported(InvalidGroup invalid) {
+        if (!invalid.object()
+                .status()
+                .path("unprotected")
+                .valueStream()
+                .toList()
+                .equals(unprotected(invalid).stream().map(ResourceJson::write).toList())) {
+            return false;
+        }
         for (JsonNode condition : invalid.object().status().path("conditions")) {
             if (condition.path("type").asText().equals("ValidationFailed")) {
                 return condition.path("status").asText().equals("True")

@@ -48,6 +48,7 @@ public final class MemberRemovals implements Capability {
     private final OwnershipStore ownerships;
     private final ReconcileQueue<GroupId> queue;
     private final Map<GroupId, Instant> goneSince = new HashMap<>();
+    private final Map<GroupId, Instant> lastRemoval = new HashMap<>();
 
     /**
      * Groups with a removal in progress, and the VMs still to release. Tracked here because changes
@@ -117,6 +118,7 @@ public final class MemberRemovals implements Capability {
         if (observed.ownership().isEmpty()) {
             goneSince.remove(group);
             unfinished.remove(group);
+            lastRemoval.remove(group);
             return Optional.empty();
         }
         Optional<Instant> since = Optional.ofNullable(goneSince.get(group));
@@ -125,12 +127,22 @@ public final class MemberRemovals implements Capability {
                 && departing.fencedAndGone().isEmpty()
                 && since.isEmpty()) {
             unfinished.remove(group);
+            lastRemoval.remove(group);
         } else {
             Set<String> vms = new HashSet<>(departing.fencedAndGone());
             departing.removedVms().forEach(leaver -> vms.add(leaver.name()));
+            if (!unfinished.getOrDefault(group, Set.of()).containsAll(vms)) {
+                lastRemoval.put(group, observed.now());
+            }
             unfinished.put(group, vms);
         }
         Decision answer = MemberRemoval.decide(departing);
+        if (observed.definition()
+                        .filter(definition -> definition.spec().selector() != null)
+                        .isPresent()
+                && lastRemoval.containsKey(group)) {
+            answer = answer.afterGracePeriod(lastRemoval.get(group), observed.now());
+        }
         if (answer.steps().isEmpty() || !runtime.mayActFor(group, observed.ownership())) {
             return answer.requeueAt();
         }

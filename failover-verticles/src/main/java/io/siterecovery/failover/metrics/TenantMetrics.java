@@ -52,6 +52,7 @@ public final class TenantMetrics {
     private final Set<String> counted = new LinkedHashSet<>();
     private final AtomicLong version = new AtomicLong(1);
     private volatile GroupCounts sums = GroupCounts.NONE;
+    private volatile Map<String, Integer> unprotected = Map.of();
 
     public TenantMetrics(Tenant tenant, Clock clock, Meters meters, InstanceMetrics totals) {
         this.tenant = tenant;
@@ -65,6 +66,12 @@ public final class TenantMetrics {
         gaugesByLabel(Metric.GROUPS_EMERGENCY, Label.READINESS, GroupCounts::readiness);
         gaugesByLabel(Metric.GROUPS_STANDBY_LOSS, Label.OUTCOME, GroupCounts::standbyLoss);
         meters.gauge(Metric.RUNS_WAITING, Map.of(), waitingRuns::size);
+        for (String reason : Label.REASON.words()) {
+            meters.gauge(
+                    Metric.UNPROTECTED_VMS,
+                    Map.of(Label.REASON, reason),
+                    () -> unprotected.getOrDefault(reason, 0));
+        }
         for (String objective : Label.OBJECTIVE.words()) {
             meters.gauge(
                     Metric.PLANS,
@@ -137,6 +144,10 @@ public final class TenantMetrics {
                 waitingRuns.remove(key.name());
             }
         }
+    }
+
+    public void unprotected(Map<String, Integer> byReason) {
+        unprotected = Map.copyOf(byReason);
     }
 
     public void close() {

@@ -8,6 +8,7 @@ import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
 import io.siterecovery.failover.core.group.power.Sides;
+import io.siterecovery.failover.core.group.reachability.ReachableCondition;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
@@ -160,7 +161,10 @@ final class RunObserver {
                         .filter(side -> side.allRunning() || isSwitchedOff(side, ownership, busy))
                         .isPresent();
         return new GroupState(
-                Optional.of(site), settled && ownership.notRecovered().isEmpty(), busy);
+                Optional.of(site),
+                settled && ownership.notRecovered().isEmpty(),
+                busy,
+                ReachableCondition.of(observed));
     }
 
     /**

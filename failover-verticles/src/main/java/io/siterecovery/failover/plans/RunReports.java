@@ -63,9 +63,12 @@ final class RunReports {
                 before.steps().stream().collect(Collectors.toMap(Step::name, step -> step));
         for (Step step : run.steps()) {
             Step was = former.get(step.name());
-            if (was != null
-                    && step.state() != StepState.PENDING
-                    && (was.state() != step.state() || was.attempt() != step.attempt())) {
+            // A run may add a step when its turn comes.
+            boolean changed =
+                    was == null
+                            ? before.hasStarted() && step.attempt() > 0
+                            : was.state() != step.state() || was.attempt() != step.attempt();
+            if (changed && step.state() != StepState.PENDING) {
                 publish(
                         run,
                         new RecoveryRunStep(

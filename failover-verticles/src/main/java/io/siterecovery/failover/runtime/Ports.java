@@ -7,6 +7,7 @@ import io.siterecovery.platform.ServiceClient;
 import io.siterecovery.platform.Tenant;
 import io.siterecovery.platform.TenantContext;
 import java.time.Clock;
+import java.util.Optional;
 
 /**
  * The connections of one deployment's work: three clusters, the broker and a clock.
@@ -22,7 +23,8 @@ public record Ports(
         EventWriter writer,
         Clock clock,
         ServiceClient.Factory services,
-        Counters counters) {
+        Counters counters,
+        Optional<Resolver> resolver) {
 
     /** Ports without services and metrics. */
     public Ports(
@@ -42,7 +44,8 @@ public record Ports(
                 writer,
                 clock,
                 ServiceClient.Factory.NONE,
-                Counters.NONE);
+                Counters.NONE,
+                Optional.empty());
     }
 
     public static Ports of(TenantContext context, Counters counters) {
@@ -55,7 +58,12 @@ public record Ports(
                 context.writer(),
                 context.clock(),
                 context.services(),
-                counters);
+                counters,
+                context.tenant()
+                        .granted()
+                        .network()
+                        .resolver()
+                        .map(address -> new DnsServer(context.vertx(), address)));
     }
 
     /**

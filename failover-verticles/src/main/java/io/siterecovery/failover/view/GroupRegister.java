@@ -343,7 +343,11 @@ final class GroupRegister {
                                         copy.spec().driftPolicy(),
                                         now.spec().vmPower(),
                                         now.spec().testSchedule(),
-                                        now.spec().shutdown()))
+                                        now.spec().shutdown(),
+                                        copy.spec().selector(),
+                                        copy.spec().include(),
+                                        copy.spec().keepAddresses(),
+                                        copy.spec().dns()))
                 .map(spec -> new Definition(written, now.meta(), spec));
     }
 

@@ -19,6 +19,9 @@ import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
 import io.siterecovery.failover.core.group.model.GroupObservation.Operation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.network.NetworkMap;
+import io.siterecovery.failover.core.network.NetworkObservation;
+import io.siterecovery.failover.core.network.SiteObjects;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
@@ -47,6 +50,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -71,6 +75,7 @@ public final class GroupViews {
     private final MemberRemovalViews removals;
     private final TaintViews taints;
     private final SiteLiveness liveness;
+    private final NetworkMap networks;
     private final Map<GroupId, CachedObservation> observations = new HashMap<>();
 
     /**
@@ -94,6 +99,10 @@ public final class GroupViews {
         this.newcomers = new NewMembers(view, tenant, sites());
         this.removals = new MemberRemovalViews(view, register, members, sites());
         this.liveness = new SiteLiveness(view, sites());
+        this.networks =
+                NetworkMap.of(
+                        Objects.requireNonNullElse(tenant.zone().networkMappings(), List.of()),
+                        tenant::ownsNamespace);
     }
 
     public List<ClusterId> sites() {
@@ -420,7 +429,12 @@ public final class GroupViews {
                 && isCurrent(last.observed(), instanceId)) {
             return last.observed().at(now);
         }
-        GroupObservation observed = buildObservation(group, instanceId, now);
+        GroupObservation observed =
+                buildObservation(
+                        group,
+                        register.members(group, register.definition(group)),
+                        instanceId,
+                        now);
         observations.put(
                 group, new CachedObservation(view.version(), view.factsVersion(), observed));
         return observed;
@@ -434,11 +448,17 @@ public final class GroupViews {
                         .allMatch(s -> s.fenceEnforced().equals(fenceEnforced.apply(s.cluster())));
     }
 
-    private GroupObservation buildObservation(GroupId group, String instanceId, Instant now) {
+    /** The observation that a group would have if this VM were its only member. */
+    public GroupObservation observeCandidate(GroupId group, String vm, Instant now) {
+        return buildObservation(group, List.of(vm), "", now);
+    }
+
+    private GroupObservation buildObservation(
+            GroupId group, List<String> named, String instanceId, Instant now) {
         Optional<ObservedOwnership> ownership = ownership(group);
         boolean held = ownership.filter(GroupRegister::hasActiveSite).isPresent();
         Optional<Definition> written = register.definition(group);
-        List<String> named = register.members(group, written);
+
         ExcessMembers surplus = held ? newcomers.surplus(group, named) : ExcessMembers.NONE;
         Optional<Definition> definition =
                 written.map(
@@ -474,7 +494,19 @@ public final class GroupViews {
                 findings.apply(group),
                 view.pastFailovers(group),
                 restrictions(held, present).with(surplus),
-                view.pastTests(group));
+                view.pastTests(group),
+                network(group),
+                view.network().selection(group));
+    }
+
+    private NetworkObservation network(GroupId group) {
+        Map<ClusterId, SiteObjects> objects = new HashMap<>();
+        sites().forEach(site -> objects.put(site, view.network().at(site, group.namespace())));
+        return new NetworkObservation(
+                objects,
+                networks,
+                tenant.granted().network().dnsSuffixes(),
+                view.network().dns(group));
     }
 
     /** The restrictions for the group. Usage is counted only if the group may exceed a limit. */

@@ -9,9 +9,11 @@ import io.siterecovery.model.ProtectionGroupSpec;
 import io.siterecovery.model.ProtectionGroupSpec.Member;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.VmSelector;
 import io.siterecovery.platform.Tenant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -89,10 +91,28 @@ public final class InvalidGroups {
     static String fault(ProtectionGroupSpec spec, @Nullable String own, Tenant tenant) {
         List<String> faults = new ArrayList<>();
         List<Member> members = spec.virtualMachines();
-        if (members.isEmpty()) {
+        VmSelector selector = spec.selector();
+        String selected = selector == null ? null : selector.namespace();
+        if (members.isEmpty() && selector == null) {
             faults.add("spec.virtualMachines: must list at least one VM");
+        } else if (members.isEmpty()) {
+            faults.add(
+                    own == null && selected == null
+                            ? "spec.selector.namespace: is required for a group defined in "
+                                    + tenant.namespace()
+                            : "spec.selector: no VM has joined the group yet. To see why, run: pgctl list unprotected -n "
+                                    + Objects.requireNonNullElse(own, selected));
         }
-        String first = own;
+        if (selected != null
+                && (own != null ? !selected.equals(own) : !tenant.ownsNamespace(selected))) {
+            faults.add(
+                    "spec.selector.namespace: "
+                            + selected
+                            + (own != null
+                                    ? " is not the namespace of the group"
+                                    : " does not belong to this deployment"));
+        }
+        String first = own == null ? selected : own;
         for (int i = 0; i < members.size(); i++) {
             String path = "spec.virtualMachines[" + i + "].namespace: ";
             String namespace = members.get(i).namespace();

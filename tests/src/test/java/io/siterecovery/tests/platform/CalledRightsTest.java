@@ -59,8 +59,9 @@ class CalledRightsTest {
 
     @Test
     void each_call_of_the_control_plane_is_allowed_on_its_cluster() throws Exception {
-        Map<String, Set<String>> quorum = RightsTest.rights("rbac-quorum.yaml");
-        Map<String, Set<String>> site = RightsTest.rights("rbac-workload.yaml");
+        Map<String, Set<String>> quorum = RightsTest.rights("rbac-quorum.yaml", "rbac-dns.yaml");
+        Map<String, Set<String>> site =
+                RightsTest.rights("rbac-workload.yaml", "rbac-network.yaml");
         Map<Call, Set<String>> calls =
                 calls("io.siterecovery.failover", "io.siterecovery.watchers");
         assertThat(calls).hasSizeGreaterThan(50);

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,13 +30,18 @@ class RightsTest {
 
     private static final String QUORUM = "rbac-quorum.yaml";
     private static final String WORKLOAD = "rbac-workload.yaml";
+    private static final String NETWORK = "rbac-network.yaml";
     private static final Set<String> VERBS =
             Set.of("get", "list", "watch", "create", "patch", "delete");
 
-    /** Calls to paths that are not objects: LINSTOR's API and KubeVirt's subresources. */
+    /**
+     * Calls to paths that are not objects: LINSTOR's API, and subresources of KubeVirt and
+     * OpenShift.
+     */
     private static final Set<String> CALLS =
             Set.of(
                     "/services/proxy",
+                    "route.openshift.io/routes/custom-host",
                     "subresources.kubevirt.io/virtualmachineinstances/filesystemlist",
                     "subresources.kubevirt.io/virtualmachines/start",
                     "subresources.kubevirt.io/virtualmachineinstances/freeze",
@@ -49,6 +55,23 @@ class RightsTest {
                 .filteredOn(rule -> words(rule, "verbs").contains("delete"))
                 .isNotEmpty()
                 .allMatch(rule -> words(rule, "resourceNames").equals(List.of("dr-test-isolated")));
+    }
+
+    @Test
+    void the_optional_role_covers_each_network_kind_and_deletes_no_network_or_namespace()
+            throws Exception {
+        for (ResourceKind kind : ResourceKind.NETWORKING) {
+            assertThat(verbs(NETWORK, kind))
+                    .as(kind.kind())
+                    .contains("get", "list", "watch", "create", "patch");
+        }
+        assertThat(verbs(NETWORK, ResourceKind.USER_DEFINED_NETWORK)).doesNotContain("delete");
+        assertThat(verbs(NETWORK, ResourceKind.NAMESPACE)).containsOnly("get", "create");
+    }
+
+    @Test
+    void users_cannot_write_dns_endpoints() throws Exception {
+        assertThat(verbs("rbac-people.yaml", ResourceKind.DNS_ENDPOINT)).isEmpty();
     }
 
     @Test
@@ -77,7 +100,7 @@ class RightsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {QUORUM, WORKLOAD})
+    @ValueSource(strings = {QUORUM, WORKLOAD, NETWORK, "rbac-dns.yaml"})
     void nothing_is_granted_but_verbs_of_ours_on_kinds_of_ours(String file) throws Exception {
         Set<String> known = kinds();
         rights(file)
@@ -126,9 +149,13 @@ class RightsTest {
     }
 
     /** Verbs by {@code group/resource}. */
-    static Map<String, Set<String>> rights(String file) throws Exception {
+    static Map<String, Set<String>> rights(String... files) throws Exception {
         Map<String, Set<String>> rights = new TreeMap<>();
-        for (JsonNode rule : rules(file)) {
+        List<JsonNode> rules = new ArrayList<>();
+        for (String file : files) {
+            rules.addAll(rules(file));
+        }
+        for (JsonNode rule : rules) {
             for (String group : words(rule, "apiGroups")) {
                 for (String resource : words(rule, "resources")) {
                     rights.computeIfAbsent(key(group, resource), _ -> new TreeSet<>())

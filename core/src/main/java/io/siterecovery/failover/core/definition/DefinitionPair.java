@@ -90,8 +90,6 @@ public record DefinitionPair(
      * not be read. ConfigMaps and other configuration objects have no such digest.
      */
     public boolean hasEqualDigests() {
-        return !here.isAbsent()
-                && here.equals(there)
-                && !ResourceKind.CONFIGURATION.contains(id.kind());
+        return !here.isAbsent() && here.equals(there) && !id.kind().isConfiguration();
     }
 }

@@ -9,6 +9,7 @@ import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
 import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.definition.Overwrite.Verdict;
 import io.siterecovery.failover.core.deletion.Provenance;
+import io.siterecovery.failover.core.network.NetworkAdaptation;
 import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
@@ -95,6 +96,7 @@ public final class DefinitionPolicy {
     private final boolean correctsDrift;
     private final Adaptation adaptation;
     private final StandbyEdits observed;
+    private final NetworkAdaptation network;
 
     /**
      * @param claim the group's current fencing token
@@ -106,6 +108,17 @@ public final class DefinitionPolicy {
             boolean correctsDrift,
             Adaptation adaptation,
             StandbyEdits observed) {
+        this(direction, claim, correctsDrift, adaptation, NetworkAdaptation.NONE, observed);
+    }
+
+    public DefinitionPolicy(
+            Direction direction,
+            FencingToken claim,
+            boolean correctsDrift,
+            Adaptation adaptation,
+            NetworkAdaptation network,
+            StandbyEdits observed) {
+        this.network = network;
         this.observed = observed;
         this.direction = direction;
         this.claim = claim;
@@ -160,10 +173,24 @@ public final class DefinitionPolicy {
                     : new Step.Report(
                             new Finding.Missing(id, "is not synced: " + unusable, prevents));
         }
+        boolean isOurs =
+                found.map(object -> new Overwrite(id.kind(), source.get(), object).isAdapted())
+                        .orElse(true);
+        Optional<String> refusal = network.refusal(id.kind(), source.get());
+        if (refusal.isPresent()) {
+            return isOurs
+                    ? new Step.Report(
+                            new Finding.Missing(
+                                    id,
+                                    "is not synced: " + refusal.get(),
+                                    prevents && found.isEmpty()))
+                    : new Step.Nothing();
+        }
         if (wouldBeDeleted(id, source.get())) {
             return new Step.Retain(retain(source.get()));
         }
         ObjectNode wanted = DefinitionCopy.of(id.kind(), source.get(), adaptation);
+        network.apply(id.kind(), wanted, source.get(), found, isOurs);
         if (found.isEmpty() && isUnbound(id, source.get())) {
             // If the PersistentVolumeClaim were copied now, the other site might bind it to a new
             // and empty volume.
@@ -224,8 +251,7 @@ public final class DefinitionPolicy {
             return new Step.Superseded();
         }
         boolean wasThere =
-                ResourceKind.CONFIGURATION.contains(id.kind())
-                        && Provenance.of(found, source) == Provenance.FOREIGN;
+                id.kind().isConfiguration() && Provenance.of(found, source) == Provenance.FOREIGN;
         if (wasThere && SIZES.contains(id.kind())) {
             // VMs keep the revision with which they were created, and that is copied.
             return new Step.Nothing();
@@ -233,7 +259,10 @@ public final class DefinitionPolicy {
         if (wasThere) {
             removeMarks(wanted.withObject("/metadata"));
         }
-        JsonNode form = DefinitionCopy.comparedWith(wanted, id.kind(), found);
+        ObjectNode form = DefinitionCopy.comparedWith(wanted, id.kind(), found);
+        if (!wasThere) {
+            NetworkAdaptation.compareAdditions(id.kind(), wanted, form, found);
+        }
         Optional<String> unusable = unusable(id.kind(), found);
         List<String> differences =
                 Stream.concat(

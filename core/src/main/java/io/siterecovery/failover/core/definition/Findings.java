@@ -2,7 +2,6 @@ package io.siterecovery.failover.core.definition;
 
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.model.ApiGroups;
-import io.siterecovery.model.ResourceKind;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -45,6 +44,13 @@ public record Findings(
                 count,
                 Stream.concat(findings.stream(), more.stream()).toList(),
                 waiting);
+    }
+
+    /**
+     * @param listed whether all resources that have to be compared are known
+     */
+    public Findings comparedIf(boolean listed) {
+        return new Findings(site, compared && listed, count, findings, waiting);
     }
 
     public Findings of(Predicate<Finding> which) {
@@ -95,7 +101,7 @@ public record Findings(
                     id
                             + " differs and is not managed by Site Recovery: "
                             + String.join(", ", differences)
-                            + (ResourceKind.CONFIGURATION.contains(id.kind())
+                            + (id.kind().isConfiguration()
                                     ? ". To keep the difference, annotate it with %s=true; to overwrite it, annotate it with %s=true"
                                             .formatted(ApiGroups.SITE_SPECIFIC, ApiGroups.ADOPT)
                                     : "");

@@ -18,6 +18,10 @@ final class ImmutableFields {
         if (kind.equals(ResourceKind.CONTROLLER_REVISION)) {
             return patch.has("data");
         }
+        if (kind.equals(ResourceKind.SERVICE)) {
+            return patch.path("spec").has("clusterIP")
+                    || patch.path("spec").has("loadBalancerClass");
+        }
         boolean sealed =
                 found.path("immutable").asBoolean()
                         && List.of("data", "binaryData", "stringData", "immutable").stream()

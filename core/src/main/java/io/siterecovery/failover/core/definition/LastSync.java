@@ -12,6 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Determines which of two objects was edited since they were last in sync. Each sync records the
@@ -25,15 +27,18 @@ record LastSync(ResourceKind kind, JsonNode source, JsonNode standby) {
 
     /** Users edit these kinds. Disks and revisions are written by controllers. */
     static final Set<ResourceKind> KINDS =
-            Set.of(
-                    ResourceKind.VIRTUAL_MACHINE,
-                    ResourceKind.SECRET,
-                    ResourceKind.CONFIG_MAP,
-                    ResourceKind.NETWORK_ATTACHMENT,
-                    ResourceKind.INSTANCETYPE,
-                    ResourceKind.CLUSTER_INSTANCETYPE,
-                    ResourceKind.PREFERENCE,
-                    ResourceKind.CLUSTER_PREFERENCE);
+            Stream.concat(
+                            ResourceKind.NETWORKING.stream(),
+                            Stream.of(
+                                    ResourceKind.VIRTUAL_MACHINE,
+                                    ResourceKind.SECRET,
+                                    ResourceKind.CONFIG_MAP,
+                                    ResourceKind.NETWORK_ATTACHMENT,
+                                    ResourceKind.INSTANCETYPE,
+                                    ResourceKind.CLUSTER_INSTANCETYPE,
+                                    ResourceKind.PREFERENCE,
+                                    ResourceKind.CLUSTER_PREFERENCE))
+                    .collect(Collectors.toUnmodifiableSet());
 
     /** Count, own digest, the peer's digest, and namespace/name, which differs in a clone. */
     private static final Pattern RECORD = Pattern.compile("(\\d{1,18}) (\\S+) (\\S+) (\\S+)");

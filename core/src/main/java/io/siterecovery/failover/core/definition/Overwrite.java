@@ -23,7 +23,15 @@ public record Overwrite(ResourceKind kind, JsonNode source, JsonNode found) {
 
     /** Networks and instance types of a site are its administrator's, and never follow a copy. */
     private static final Set<ResourceKind> SYNCED_BACK =
-            Set.of(ResourceKind.SECRET, ResourceKind.CONFIG_MAP);
+            Set.of(
+                    ResourceKind.SECRET,
+                    ResourceKind.CONFIG_MAP,
+                    ResourceKind.SERVICE,
+                    ResourceKind.INGRESS,
+                    ResourceKind.ROUTE,
+                    ResourceKind.HTTP_ROUTE,
+                    ResourceKind.NETWORK_POLICY,
+                    ResourceKind.MULTI_NETWORK_POLICY);
 
     enum Verdict {
         ALLOWED,
@@ -95,7 +103,7 @@ public record Overwrite(ResourceKind kind, JsonNode source, JsonNode found) {
             return true;
         }
         // The record also links a copy that has lost its annotations to kubectl replace.
-        return ResourceKind.CONFIGURATION.contains(kind)
+        return kind.isConfiguration()
                 ? SYNCED_BACK.contains(kind) && (isOriginal() || sync().edited() != Edited.UNKNOWN)
                 : isOriginal();
     }
@@ -104,9 +112,16 @@ public record Overwrite(ResourceKind kind, JsonNode source, JsonNode found) {
         return Provenance.of(found, source).mayOverwrite();
     }
 
+    /**
+     * Whether the object gets what only copies have. An original does not, even while it is
+     * adopted.
+     */
+    boolean isAdapted() {
+        return isCopy() && !(isOriginal() && annotation(found, ApiGroups.COPY_OF).isEmpty());
+    }
+
     boolean isSiteSpecific() {
-        return ResourceKind.CONFIGURATION.contains(kind)
-                && (isSiteSpecific(source) || isSiteSpecific(found));
+        return kind.isConfiguration() && (isSiteSpecific(source) || isSiteSpecific(found));
     }
 
     /**

@@ -8,6 +8,7 @@ public enum DeletionReason {
     MEMBER_REMOVED("it was a copy for a VM that is no longer in its group"),
     COPY_REPLACED("it was a copy that cannot be updated in place, and is being recreated"),
     DISK_REPLACED("it was a copy for a disk that the VM no longer uses"),
+    COPY_UNUSED("it was a copy that no group includes any more"),
     GROUP_COPY_ORPHANED("it was a copy of a ProtectionGroup that was deleted or released"),
     GROUP_RELEASED("its group was deleted, and all VMs are released"),
     LOCK_RELEASED("its Failover has finished"),

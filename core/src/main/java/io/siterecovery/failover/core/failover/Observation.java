@@ -97,6 +97,8 @@ public record Observation(
      * @param unverified VMs that the ownership transfer does not cover, and that may be running at
      *     the unreachable other site. They are not started, and {@code vms} does not contain them
      * @param closedNodes nodes that take no new pods until their disks are released
+     * @param missingPolicies network policies that the VMs have at the other site, and would lack
+     *     here
      */
     public record Side(
             boolean reachable,
@@ -104,12 +106,23 @@ public record Observation(
             DesiredPower desired,
             boolean lost,
             List<String> unverified,
-            Set<String> closedNodes) {
-
+            Set<String> closedNodes,
+            List<String> missingPolicies) {
         public Side {
             vms = List.copyOf(vms);
             unverified = List.copyOf(unverified);
             closedNodes = Set.copyOf(closedNodes);
+            missingPolicies = List.copyOf(missingPolicies);
+        }
+
+        public Side(
+                boolean reachable,
+                List<Vm> vms,
+                DesiredPower desired,
+                boolean lost,
+                List<String> unverified,
+                Set<String> closedNodes) {
+            this(reachable, vms, desired, lost, unverified, closedNodes, List.of());
         }
 
         public Side(
@@ -138,7 +151,8 @@ public record Observation(
                             desired,
                             lost,
                             unverified.stream().filter(vm -> !names.contains(vm)).toList(),
-                            closedNodes);
+                            closedNodes,
+                            missingPolicies);
         }
 
         Side withoutHosts(Set<String> hosts) {
@@ -148,7 +162,8 @@ public record Observation(
                     desired,
                     lost,
                     unverified,
-                    closedNodes);
+                    closedNodes,
+                    missingPolicies);
         }
 
         /** VMs that are not known to exist at this site. */
@@ -161,7 +176,8 @@ public record Observation(
 
         /** The same site, marked as lost, so that no step waits for it. */
         public Side asLost() {
-            return new Side(reachable, vms, desired, true, unverified, closedNodes);
+            return new Side(
+                    reachable, vms, desired, true, unverified, closedNodes, missingPolicies);
         }
 
         /**

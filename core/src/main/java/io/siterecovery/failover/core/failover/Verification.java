@@ -125,6 +125,13 @@ record Verification(
                     commandsToStart(observed, evidence),
                     evidence.overridden());
         }
+        observed.target()
+                .missingPolicies()
+                .forEach(
+                        policy ->
+                                gaps.add(
+                                        ProofGap.transientForGroup(
+                                                new ReplicaIssue.MissingPolicy(policy))));
         if (gaps.isEmpty()) {
             gaps.addAll(
                     PlannedProof.gaps(

@@ -30,6 +30,7 @@ public final class ReplicaMessages {
                             .formatted(i.pvc(), i.vm(), i.volume(), i.otherVolume());
             case ReplicaIssue.MissingPvc i ->
                     VmMessages.missing(i.site(), List.of("PVC " + i.pvc()));
+            case ReplicaIssue.MissingPolicy i -> "the VMs would start unprotected: " + i.problem();
             case ReplicaIssue.VmsStillRunning i ->
                     "VMs are still running on %s: %s".formatted(i.site(), VmMessages.of(i.vms()));
             case ReplicaIssue.StillExists i -> i.kind() + " " + i.name() + " still exists";

@@ -63,7 +63,11 @@ final class ActionSteps {
 
     List<Step> running() {
         return draft.steps().stream()
-                .filter(step -> !step.isGroup() && step.state() == StepState.RUNNING)
+                .filter(
+                        step ->
+                                !step.isGroup()
+                                        && !ReachableStep.is(step)
+                                        && step.state() == StepState.RUNNING)
                 .toList();
     }
 

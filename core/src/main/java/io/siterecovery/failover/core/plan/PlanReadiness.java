@@ -95,7 +95,11 @@ public final class PlanReadiness {
     }
 
     private static Set<String> names(RecoveryPlanSpec plan, RecoveryPlanSpec resolved) {
-        return Stream.concat(plan.steps().map(RecoveryPlanSpec.Step::name), groups(resolved))
+        return Stream.of(
+                        plan.steps().map(RecoveryPlanSpec.Step::name),
+                        groups(resolved),
+                        Stream.of(ReachableStep.NAME))
+                .flatMap(names -> names)
                 .collect(Collectors.toSet());
     }
 

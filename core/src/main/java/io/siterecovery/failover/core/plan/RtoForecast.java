@@ -57,6 +57,9 @@ final class RtoForecast {
             }
             stage.stepsAfter().forEach(this::add);
         }
+        if (measured.containsKey(ReachableStep.NAME)) {
+            sequence.add(List.of(samples(ReachableStep.NAME)));
+        }
         plan.stepsToVerify().forEach(this::add);
     }
 

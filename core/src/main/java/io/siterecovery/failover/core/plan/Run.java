@@ -81,7 +81,9 @@ public record Run(String name, ObjectMeta meta, RecoveryRunSpec spec, RecoveryRu
     public Map<String, ClusterId> runningHooks() {
         Map<String, ClusterId> jobs = new TreeMap<>();
         for (RecoveryRunStatus.Step step : steps()) {
-            if (!step.isGroup() && step.state() == RecoveryRunStatus.StepState.RUNNING) {
+            if (!step.isGroup()
+                    && !ReachableStep.is(step)
+                    && step.state() == RecoveryRunStatus.StepState.RUNNING) {
                 jobs.put(Objects.requireNonNull(step.child()), siteOf(step.name()));
             }
         }

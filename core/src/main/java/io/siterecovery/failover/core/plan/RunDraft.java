@@ -195,6 +195,12 @@ final class RunDraft {
         steps.put(name, new StepEdit(name, stage).step());
     }
 
+    /** Adds a step that comes before the named ones, which are the last. */
+    void addBefore(String name, List<String> later) {
+        add(name, null);
+        later.forEach(other -> steps.put(other, Objects.requireNonNull(steps.remove(other))));
+    }
+
     void edit(Step step, Consumer<StepEdit> change) {
         StepEdit edit = StepEdit.of(step(step.name()));
         change.accept(edit);

@@ -6,14 +6,17 @@ import io.siterecovery.model.RecoveryRunStatus.Result;
 import io.siterecovery.model.RecoveryRunStatus.Step;
 import io.siterecovery.model.RecoveryRunStatus.StepState;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The result of a run, which claims no more than its steps have shown. */
 final class RunEnding {
 
-    /** The steps of {@code verify} that failed and were not skipped. */
+    /** The steps that check the service, have failed, and were not skipped. */
     static List<Step> failedChecks(RunDraft draft) {
-        return draft.run.plan().stepsToVerify().stream()
-                .map(step -> draft.step(step.name()))
+        return Stream.concat(
+                        draft.find(ReachableStep.NAME).stream(),
+                        draft.run.plan().stepsToVerify().stream()
+                                .map(step -> draft.step(step.name())))
                 .filter(RunDraft::hasFailed)
                 .toList();
     }

@@ -1,6 +1,7 @@
 package io.siterecovery.failover.core.plan;
 
 import io.siterecovery.events.cluster.CustomResourceFact;
+import io.siterecovery.failover.core.network.Reachability;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.model.RecoveryDecisionSpec;
@@ -40,8 +41,16 @@ public record RunObservation(
      * @param activeSite empty while the group is between sites, or unknown
      * @param settled all its VMs run at the active site, except those that are meant to be off
      * @param busy an unfinished Failover that does not give way has the group's lock
+     * @param reachability empty if the group has nothing to check
      */
-    public record GroupState(Optional<ClusterId> activeSite, boolean settled, boolean busy) {
+    public record GroupState(
+            Optional<ClusterId> activeSite,
+            boolean settled,
+            boolean busy,
+            Optional<Reachability> reachability) {
+        public GroupState(Optional<ClusterId> activeSite, boolean settled, boolean busy) {
+            this(activeSite, settled, busy, Optional.empty());
+        }
 
         boolean isAt(ClusterId site) {
             return activeSite.filter(site::equals).isPresent();

@@ -255,6 +255,10 @@ public final class RunPolicy {
                 return;
             }
         }
+        if (!new ReachableStep(draft, observed).run()) {
+            waitIn(Phase.VERIFYING, "waiting until clients reach the service on " + run.target());
+            return;
+        }
         if (!actions.run(run.plan().stepsToVerify())) {
             waitIn(Phase.VERIFYING, "verifying the service on " + run.target());
             return;

@@ -76,6 +76,11 @@ public sealed interface ReplicaIssue {
 
     record MissingPvc(ClusterId site, String pvc) implements ReplicaIssue {}
 
+    /**
+     * @param problem the policy that the target lacks, or why that is not known
+     */
+    record MissingPolicy(String problem) implements ReplicaIssue {}
+
     record VmsStillRunning(ClusterId site, PendingVms vms) implements ReplicaIssue {}
 
     record StillExists(String kind, String name) implements ReplicaIssue {}

@@ -43,6 +43,7 @@ public final class TenantView {
     private final ConnectionOutages cuts = new ConnectionOutages();
     private final Heartbeats heartbeats = new Heartbeats();
     private final Consumer<Change> changed;
+    private final NetworkFacts network;
     private Optional<Outage.Kafka> kafkaOutage = Optional.empty();
     private boolean heartbeatsAwaited;
     private long version;
@@ -54,6 +55,11 @@ public final class TenantView {
      */
     public TenantView(Consumer<Change> changed) {
         this.changed = changed;
+        this.network = new NetworkFacts(() -> version++, changed);
+    }
+
+    public NetworkFacts network() {
+        return network;
     }
 
     /** Changes with every new fact. */
@@ -89,6 +95,14 @@ public final class TenantView {
         } else if (overtaken.skip(key, Objects.requireNonNull(fact))) {
             changed.accept(new Change.Overtaken(CollectionKey.of(key)));
         }
+    }
+
+    /**
+     * Stores the state of an object that this instance watches itself. Such a watch is never
+     * behind.
+     */
+    public void replace(FactKey key, @Nullable ClusterFact fact) {
+        store(key, known.get(key), fact);
     }
 
     private void reached(String cluster, ReachabilityFact now) {

@@ -171,7 +171,23 @@ public final class MemberRemoval {
     /**
      * @param requeueAt when to requeue, if the result depends on time alone
      */
-    public record Decision(List<Step> steps, Optional<Instant> requeueAt) {}
+    public record Decision(List<Step> steps, Optional<Instant> requeueAt) {
+
+        /**
+         * The decision for a group with a selector, which may be about to add a removed VM again.
+         * During the grace period, VMs are only fenced and halted.
+         *
+         * @param since when the last VM was removed
+         */
+        public Decision afterGracePeriod(Instant since, Instant now) {
+            Instant end = since.plus(DELETION_GRACE_PERIOD);
+            return now.isBefore(end)
+                    ? new Decision(
+                            steps.stream().filter(Step.Hold.class::isInstance).toList(),
+                            Optional.of(end))
+                    : this;
+        }
+    }
 
     public static Decision decide(Observed observed) {
         GroupObservation group = observed.group();

@@ -8,6 +8,8 @@ import io.siterecovery.failover.core.definition.Finding;
 import io.siterecovery.failover.core.definition.Findings;
 import io.siterecovery.failover.core.failover.FailoverStep;
 import io.siterecovery.failover.core.failover.Observation.Power;
+import io.siterecovery.failover.core.network.NetworkMap;
+import io.siterecovery.failover.core.network.NetworkObservation;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.ownership.GroupId;
@@ -57,7 +59,46 @@ public record GroupObservation(
         Findings definitions,
         FailoverDurations past,
         DeploymentRestrictions restrictions,
-        List<LastTest> tested) {
+        List<LastTest> tested,
+        NetworkObservation network,
+        Selection selection) {
+
+    /** For a group without a selector or network resources. */
+    public GroupObservation(
+            Instant now,
+            String deployment,
+            String instanceId,
+            GroupId group,
+            boolean quorumClusterListed,
+            Optional<Definition> definition,
+            Optional<ObservedOwnership> ownership,
+            Optional<Operation> operation,
+            List<Site> sites,
+            Replication replication,
+            DrbdTaints taints,
+            Findings definitions,
+            FailoverDurations past,
+            DeploymentRestrictions restrictions,
+            List<LastTest> tested) {
+        this(
+                now,
+                deployment,
+                instanceId,
+                group,
+                quorumClusterListed,
+                definition,
+                ownership,
+                operation,
+                sites,
+                replication,
+                taints,
+                definitions,
+                past,
+                restrictions,
+                tested,
+                NetworkObservation.NONE,
+                Selection.NONE);
+    }
 
     /**
      * The authoritative, user-created ProtectionGroup.
@@ -242,7 +283,9 @@ public record GroupObservation(
                 found,
                 past,
                 restrictions,
-                tested);
+                tested,
+                network,
+                selection);
     }
 
     /** Whether one of the VMs needs the object of the finding. */
@@ -350,6 +393,22 @@ public record GroupObservation(
             }
         }
         return Optional.empty();
+    }
+
+    /** The other one of the two sites. */
+    public ClusterId otherThan(ClusterId cluster) {
+        return sites.stream()
+                .map(Site::cluster)
+                .filter(site -> !site.equals(cluster))
+                .findFirst()
+                .orElse(cluster);
+    }
+
+    /** The network mappings from this site to the other. */
+    public NetworkMap networksFrom(ClusterId cluster) {
+        return sites.getFirst().cluster().equals(cluster)
+                ? network.toDr()
+                : network.toDr().reversed();
     }
 
     public Optional<Site> site(ClusterId cluster) {

@@ -7,6 +7,8 @@ import io.siterecovery.failover.core.failover.Observation.Vm;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.MisplacedMembers;
+import io.siterecovery.failover.core.group.reachability.IncludedResources;
+import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.Ownership.DesiredPower;
 import io.siterecovery.model.ProtectionGroupSpec;
 import java.time.Duration;
@@ -63,7 +65,13 @@ public record Sides(GroupObservation seen) {
                 meant(site),
                 false,
                 unproven,
-                site.unreleasedNodes());
+                site.unreleasedNodes(),
+                missingPolicies(site.cluster()));
+    }
+
+    /** The network policies that the group has at the other site, and lacks at this one. */
+    public List<String> missingPolicies(ClusterId site) {
+        return new IncludedResources(seen, seen.otherThan(site)).missingPolicies();
     }
 
     private DesiredPower meant(Site site) {

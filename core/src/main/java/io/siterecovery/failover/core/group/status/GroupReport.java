@@ -14,6 +14,7 @@ import io.siterecovery.failover.core.failover.StopObstacles;
 import io.siterecovery.failover.core.group.membership.ReplicatedDisks;
 import io.siterecovery.failover.core.group.membership.SpecReconciliation;
 import io.siterecovery.failover.core.group.membership.SyncDirection;
+import io.siterecovery.failover.core.group.membership.UnprotectedMembers;
 import io.siterecovery.failover.core.group.membership.Validation;
 import io.siterecovery.failover.core.group.model.GroupConditions;
 import io.siterecovery.failover.core.group.model.GroupEffect.WriteStatus;
@@ -29,6 +30,7 @@ import io.siterecovery.failover.core.group.power.MigratedVms;
 import io.siterecovery.failover.core.group.power.PowerConflict;
 import io.siterecovery.failover.core.group.power.Sides;
 import io.siterecovery.failover.core.group.power.StuckVms;
+import io.siterecovery.failover.core.group.reachability.ReachableCondition;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Owner;
@@ -38,6 +40,7 @@ import io.siterecovery.model.ProtectionGroupSpec;
 import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ProtectionGroupStatus.DataAtRisk;
 import io.siterecovery.model.ProtectionGroupStatus.MemberStatus;
+import io.siterecovery.model.UnprotectedVm;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -120,7 +123,8 @@ public final class GroupReport {
     }
 
     /** The status of a ProtectionGroup object that does not define a valid group. */
-    public static ProtectionGroupStatus ofInvalid(String why, long generation, Instant now) {
+    public static ProtectionGroupStatus ofInvalid(
+            String why, List<UnprotectedVm> unprotected, long generation, Instant now) {
         Condition failed = condition("ValidationFailed", "True", "InvalidConfiguration", why);
         return new ProtectionGroupStatus(
                 generation,
@@ -142,7 +146,10 @@ public final class GroupReport {
                                 failed.reason(),
                                 failed.message(),
                                 now,
-                                generation)));
+                                generation)),
+                null,
+                null,
+                unprotected.isEmpty() ? null : unprotected);
     }
 
     /**
@@ -161,6 +168,10 @@ public final class GroupReport {
             target.map(syncState().found()::preventing)
                     .ifPresent(
                             all -> all.forEach(what -> missing.add(new MissingPrerequisite(what))));
+            target.filter(to -> !observed.activeSite().equals(Optional.of(to)))
+                    .map(new Sides(observed)::missingPolicies)
+                    .ifPresent(
+                            all -> all.forEach(what -> missing.add(new MissingPrerequisite(what))));
         }
         return new ObservedGroup(
                 observed.ownership()
@@ -174,8 +185,18 @@ public final class GroupReport {
                 target.filter(this::isBeingCopiedTo).isPresent(),
                 emergency ? Optional.empty() : readinessConditions().refusal(),
                 observed.frozenBy(),
-                emergency ? siteLoss.remarks(target) : readinessConditions().remarks(),
+                emergency ? emergencyRemarks(target) : readinessConditions().remarks(),
                 target.map(to -> StuckVms.of(observed, to)).orElse(StopObstacles.NOTHING));
+    }
+
+    private List<String> emergencyRemarks(Optional<ClusterId> target) {
+        List<String> remarks = new ArrayList<>(siteLoss.remarks(target));
+        target.ifPresent(
+                to ->
+                        remarks.addAll(
+                                ReachableCondition.emergencyWarnings(
+                                        observed, observed.otherThan(to))));
+        return remarks;
     }
 
     private Set<String> notRecovered() {
@@ -344,7 +365,21 @@ public final class GroupReport {
                 risk,
                 conditions(validation, before, copy.meta().generation()),
                 tests.last().orElse(null),
-                RiskRecord.with(before.pastDataAtRisk(), risk, observed.now()));
+                RiskRecord.with(before.pastDataAtRisk(), risk, observed.now()),
+                unprotected());
+    }
+
+    private @Nullable List<UnprotectedVm> unprotected() {
+        List<UnprotectedVm> all =
+                primarySite()
+                        .map(
+                                site ->
+                                        UnprotectedMembers.of(
+                                                observed,
+                                                site,
+                                                validation(site).faults().isEmpty()))
+                        .orElse(List.of());
+        return all.isEmpty() ? null : all;
     }
 
     private List<Condition> conditions(
@@ -383,6 +418,7 @@ public final class GroupReport {
             ReplicaRebuild.condition(observed).ifPresent(known::add);
             known.add(new EmergencyAftermath(observed, health(), diverged).reprotecting());
             tests.condition().ifPresent(known::add);
+            ReachableCondition.condition(observed).ifPresent(known::add);
             shared = known;
         }
         return known;
@@ -423,8 +459,9 @@ public final class GroupReport {
         };
     }
 
-    private static @Nullable List<String> warnings(Validation validation) {
-        List<String> all = validation.warnings();
+    private @Nullable List<String> warnings(Validation validation) {
+        List<String> all = new ArrayList<>(validation.warnings());
+        all.addAll(observed.selection().warnings());
         return all.isEmpty() ? null : all.stream().limit(MAX_WARNINGS).toList();
     }
 }

@@ -17,6 +17,7 @@ import io.siterecovery.failover.core.taint.AffectedGroups;
 import io.siterecovery.failover.core.taint.NodeTaint;
 import io.siterecovery.failover.core.taint.Taints;
 import io.siterecovery.model.Condition;
+import io.siterecovery.model.ResourceKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -191,7 +192,7 @@ record ReadinessConditions(
         }
         ClusterId site = found.site().get();
         if (!found.findings().isEmpty()) {
-            boolean prevents = found.findings().stream().anyMatch(Finding::prevents);
+            boolean prevents = found.findings().stream().anyMatch(ReadinessConditions::isNotCopied);
             return condition(
                     SYNCED,
                     "False",
@@ -213,5 +214,14 @@ record ReadinessConditions(
                                         found.count() == 1 ? "resource is" : "resources are",
                                         site))
                 : condition(SYNCED, "Unknown", "Copying", "syncing resources to " + site);
+    }
+
+    private static boolean isNotCopied(Finding finding) {
+        ResourceKind kind = finding.id().kind();
+        return finding.prevents()
+                || ((ResourceKind.NETWORKING.contains(kind)
+                                || kind.equals(ResourceKind.PROTECTION_GROUP))
+                        && (finding instanceof Finding.Missing
+                                || finding instanceof Finding.Refused));
     }
 }

@@ -1,0 +1,232 @@
+package io.siterecovery.failover.core.group.membership;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.events.cluster.VirtualMachineFact;
+import io.siterecovery.failover.core.failover.Observation.Power;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.model.Selection;
+import io.siterecovery.failover.core.network.Listing;
+import io.siterecovery.failover.core.network.ObjectSummary;
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.ownership.Owner;
+import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.ProtectionGroupSpec;
+import io.siterecovery.model.ResourceJson;
+import io.siterecovery.model.UnprotectedVm;
+import io.siterecovery.model.VmSelector;
+import io.siterecovery.model.crd.Names;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Decides which VMs a group's selector adds to {@code spec.virtualMachines}.
+ *
+ * <p>Safety: it never removes a VM. It adds none that would make the group invalid, or that the
+ * group would start or stop at either site.
+ *
+ * @param spec the group's, with all present members
+ * @param definedAt the site of the user's object; empty for the quorum cluster
+ * @param vms the VMs of the namespace at a site, with their labels
+ * @param selectors of all groups in the namespace
+ * @param candidate the observation that the group would have with only this VM
+ * @param room how many more VMs the deployment may protect
+ */
+public record SelectorPolicy(
+        GroupObservation observed,
+        ProtectionGroupSpec spec,
+        Optional<ClusterId> definedAt,
+        Function<ClusterId, Listing> vms,
+        Map<GroupId, VmSelector> selectors,
+        Predicate<String> isInOtherGroup,
+        Function<String, GroupObservation> candidate,
+        int room) {
+
+    public record Decision(List<String> add, Selection selection) {}
+
+    /** Empty while the VMs are not known, or the group is between sites. */
+    public Optional<Decision> decide() {
+        VmSelector selector = Objects.requireNonNull(selectors.get(observed.group()));
+        boolean inOperation =
+                observed.ownership().flatMap(current -> current.ownership().lock()).isPresent();
+        return site(ResourceJson.write(selector))
+                .filter(site -> !inOperation && site.known() && vms.apply(site.cluster()).isKnown())
+                .map(site -> decide(site, ResourceJson.write(selector)));
+    }
+
+    /** A group without an active site selects where it was created, or else where its VMs run. */
+    private Optional<Site> site(JsonNode selector) {
+        if (observed.ownership()
+                .filter(current -> !(current.ownership().owner() instanceof Owner.Unclaimed))
+                .isPresent()) {
+            return observed.activeSite().flatMap(observed::site);
+        }
+        return definedAt
+                .flatMap(observed::site)
+                .or(
+                        () ->
+                                observed.sites().stream()
+                                        .filter(
+                                                site ->
+                                                        matching(site, selector)
+                                                                .anyMatch(
+                                                                        vm ->
+                                                                                member(
+                                                                                                        candidate
+                                                                                                                .apply(
+                                                                                                                        vm),
+                                                                                                        site
+                                                                                                                .cluster())
+                                                                                                .power()
+                                                                                        == Power
+                                                                                                .UP))
+                                        .findFirst())
+                .or(() -> observed.sites().stream().findFirst());
+    }
+
+    private Stream<String> matching(Site site, JsonNode selector) {
+        return vms.apply(site.cluster()).stream()
+                .filter(vm -> VmSelector.matches(selector, vm.at("/metadata/labels")))
+                .map(ObjectSummary::name);
+    }
+
+    private Decision decide(Site site, JsonNode selector) {
+        Set<String> members =
+                spec.virtualMachines().stream()
+                        .map(ProtectionGroupSpec.Member::name)
+                        .collect(Collectors.toCollection(TreeSet::new));
+        List<String> matching = matching(site, selector).toList();
+        List<String> add = new ArrayList<>();
+        List<UnprotectedVm> refused = new ArrayList<>();
+        for (String vm : matching) {
+            if (!members.contains(vm) && !isInOtherGroup.test(vm)) {
+                GroupObservation alone = candidate.apply(vm);
+                if (isEligible(member(alone, site.cluster()))) {
+                    refusal(site, alone, vm)
+                            .or(() -> overLimit(vm, add.size()))
+                            .ifPresentOrElse(refused::add, () -> add.add(vm));
+                }
+            }
+        }
+        members.removeAll(Set.copyOf(matching));
+        members.removeIf(vm -> vms.apply(site.cluster()).get(vm).isEmpty());
+        return new Decision(add, new Selection(refused, List.copyOf(members)));
+    }
+
+    /** A copy never matches, unless it still has this group's fencing token. */
+    private static boolean isEligible(Member member) {
+        return member.takenBy().isEmpty()
+                && member.vm()
+                        .map(VirtualMachineFact::meta)
+                        .filter(
+                                meta ->
+                                        !meta.deleting()
+                                                && !meta.annotations()
+                                                        .containsKey(ApiGroups.UNPROTECTED_BECAUSE))
+                        .filter(
+                                meta ->
+                                        !meta.annotations().containsKey(ApiGroups.COPY_OF)
+                                                || member.claim().isPresent())
+                        .isPresent();
+    }
+
+    private Optional<UnprotectedVm> refusal(Site site, GroupObservation alone, String vm) {
+        JsonNode labels = vms.apply(site.cluster()).get(vm).orElseThrow().at("/metadata/labels");
+        List<String> groups =
+                selectors.entrySet().stream()
+                        .filter(group -> group.getValue().matches(labels))
+                        .map(group -> group.getKey().name())
+                        .sorted()
+                        .toList();
+        if (groups.size() > 1) {
+            return refuse(
+                    vm,
+                    UnprotectedVm.AMBIGUOUS,
+                    "it matches the groups %s. Change its labels, or list it in one group"
+                            .formatted(String.join(", ", groups)));
+        }
+        Member twin = member(alone, observed.otherThan(site.cluster()));
+        if (twin.power() != Power.DOWN || (twin.vm().isPresent() && !twin.halted())) {
+            return refuse(
+                    vm,
+                    UnprotectedVm.AMBIGUOUS,
+                    "a VM with this name also runs on %s. Stop one of them"
+                            .formatted(observed.otherThan(site.cluster())));
+        }
+        return UnprotectedMembers.notReplicated(alone, site.cluster(), vm)
+                .or(
+                        () ->
+                                powerChange(site, member(alone, site.cluster()))
+                                        .or(this::notSettled)
+                                        .flatMap(why -> refuse(vm, UnprotectedVm.NO_GROUP, why)));
+    }
+
+    private Optional<String> powerChange(Site site, Member member) {
+        boolean isStopped = "stopped".equals(observed.specAt(site).orElse(spec).desiredState());
+        if (isStopped) {
+            return member.halted()
+                    ? Optional.empty()
+                    : Optional.of(
+                            "the group's desiredState would stop it. It joins when both have the same power state");
+        }
+        return (member.power() == Power.UP && !member.halted()) || "Owner".equals(spec.vmPower())
+                ? Optional.empty()
+                : Optional.of(
+                        "it is not running. It joins when it starts, or when the group has vmPower: Owner");
+    }
+
+    /**
+     * Why the user's object must not be edited now. An edit of one that differs from its copy would
+     * be a conflict.
+     */
+    public Optional<String> notSettled() {
+        if (!observed.sites().stream().allMatch(Site::known)) {
+            return Optional.of("it joins when both sites are reachable");
+        }
+        QuorumEdits edits = new QuorumEdits(observed);
+        boolean isEdited =
+                SpecReconciliation.of(observed)
+                                .filter(both -> both.isCopyEdited() || both.isUnrecorded())
+                                .isPresent()
+                        || observed.sites().stream()
+                                .anyMatch(site -> edits.isEdited(site) || edits.isUnrecorded(site));
+        return isEdited || observed.frozenBy().isPresent()
+                ? Optional.of(
+                        "it joins when the group is neither frozen nor edited at the other site")
+                : Optional.empty();
+    }
+
+    private Optional<UnprotectedVm> overLimit(String vm, int added) {
+        if (spec.virtualMachines().size() + added >= Names.MEMBERS) {
+            return refuse(
+                    vm,
+                    UnprotectedVm.OVER_LIMIT,
+                    "a group has at most %d VMs. Put it in another group".formatted(Names.MEMBERS));
+        }
+        return added >= room
+                ? refuse(
+                        vm,
+                        UnprotectedVm.OVER_LIMIT,
+                        "the deployment has reached its limit of VMs. Ask the platform administrator to raise it")
+                : Optional.empty();
+    }
+
+    private static Optional<UnprotectedVm> refuse(String vm, String reason, String message) {
+        return Optional.of(new UnprotectedVm(vm, reason, message));
+    }
+
+    private static Member member(GroupObservation alone, ClusterId site) {
+        return alone.site(site).orElseThrow().members().getFirst();
+    }
+}

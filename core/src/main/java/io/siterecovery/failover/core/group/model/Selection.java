@@ -1,0 +1,22 @@
+package io.siterecovery.failover.core.group.model;
+
+import io.siterecovery.model.UnprotectedVm;
+import java.util.List;
+
+/**
+ * What a group's selector has found at the active site.
+ *
+ * @param refused VMs that match, and were not added
+ * @param unmatched members that do not match
+ */
+public record Selection(List<UnprotectedVm> refused, List<String> unmatched) {
+    public static final Selection NONE = new Selection(List.of(), List.of());
+
+    public List<String> warnings() {
+        return unmatched.stream()
+                .map(
+                        "VM %s does not match spec.selector. It stays protected until you remove it from spec.virtualMachines"
+                                ::formatted)
+                .toList();
+    }
+}

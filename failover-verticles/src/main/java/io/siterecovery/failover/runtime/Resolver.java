@@ -1,0 +1,14 @@
+package io.siterecovery.failover.runtime;
+
+import io.vertx.core.Future;
+import java.util.List;
+
+/** Asks the DNS server that the platform has configured for a deployment. */
+public interface Resolver {
+    /**
+     * The targets of a name's records, without any caching. Fails if the server does not answer.
+     *
+     * @param type A, AAAA or CNAME
+     */
+    Future<List<String>> resolve(String name, String type);
+}
