@@ -29,7 +29,7 @@ sealed class GetCommand implements Callable<Integer> {
             index = "0",
             paramLabel = "pg|failovers",
             description =
-                    "Resource type: protectiongroups (pg), vms, failovers (fo) or testfailovers (tests, tfo).")
+                    "Resource type: protectiongroups (pg), vms, unprotected (VMs that would not fail over), failovers (fo) or testfailovers (tests, tfo).")
     private String kind = "";
 
     @Parameters(
@@ -65,6 +65,9 @@ sealed class GetCommand implements Callable<Integer> {
             new VmLister(clusters, output, allClusters).list(name);
             return 0;
         }
+        if (wanted.equals(UnprotectedLister.KIND)) {
+            return new UnprotectedLister(clusters, output).list(name);
+        }
         if (FAILOVERS.contains(wanted)) {
             new FailoverLister(clusters, output, TableLayout.FAILOVERS).list(name);
             return 0;
@@ -76,7 +79,7 @@ sealed class GetCommand implements Callable<Integer> {
         throw new UsageError(
                 "unknown resource type "
                         + Failure.quoted(kind)
-                        + ". Use protectiongroups, vms, failovers or tests");
+                        + ". Use protectiongroups, vms, unprotected, failovers or tests");
     }
 
     /** The error for an empty list, worded like kubectl's. */

@@ -3,6 +3,10 @@ package io.siterecovery.pgctl;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.VmSelector;
+import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.output.Terminal;
 import java.util.List;
@@ -49,6 +53,7 @@ final class RemoveCommand implements Callable<Integer> {
                                         Advice.names(defined.names(), one -> one)));
             }
         }
+        refuseSelected(group.current(), vms);
         ObjectNode preview = defined.resource().path("spec").deepCopy();
         boolean dependedOn = remove(preview, vms, group.name());
         terminal.step("Removing from group %s: %s".formatted(group.name(), String.join(", ", vms)));
@@ -67,6 +72,33 @@ final class RemoveCommand implements Callable<Integer> {
             terminal.println("  The cleanup starts when all clusters are reachable again.");
         }
         return 0;
+    }
+
+    /** The group's selector would add such a VM again at once. */
+    private static void refuseSelected(StoredGroup at, List<String> vms) {
+        JsonNode selector = at.group().resource().at("/spec/selector");
+        for (String name : selector.isObject() && at.isWithItsVms() ? vms : List.<String>of()) {
+            boolean isSelected =
+                    at.site()
+                            .api()
+                            .find(
+                                    ApiServer.path(
+                                            ResourceKind.VIRTUAL_MACHINE,
+                                            at.group().namespace(),
+                                            name))
+                            .filter(vm -> VmSelector.matches(selector, vm.at("/metadata/labels")))
+                            .filter(
+                                    vm ->
+                                            !vm.at("/metadata/annotations")
+                                                    .has(ApiGroups.UNPROTECTED_BECAUSE))
+                            .isPresent();
+            if (isSelected) {
+                throw new Failure(
+                        Failure.Kind.REFUSED,
+                        "VM %s matches the selector of group %s, which would add it again. Remove its label first"
+                                .formatted(name, at.group().name()));
+            }
+        }
     }
 
     /** Prints what the control plane does with VMs that leave a group. */

@@ -62,7 +62,9 @@ record StoredGroup(Site site, ResourceKind kind, Group group) {
     }
 
     String vmNamespace() {
-        return group.resource().at("/spec/virtualMachines/0/namespace").asText(group.namespace());
+        return group.resource()
+                .at("/spec/virtualMachines/0/namespace")
+                .asText(group.resource().at("/spec/selector/namespace").asText(group.namespace()));
     }
 
     /** The {@code dr.linstor.io} object that this one was created from. */
