@@ -1,5 +1,7 @@
 package io.siterecovery.simulator;
 
+import io.siterecovery.model.RecoveryDecisionSpec.Action;
+import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.control.ControlPlane;
 import io.siterecovery.simulator.control.Network;
 import io.siterecovery.simulator.control.Process;
@@ -397,7 +399,9 @@ final class FaultInjector implements WriteInterceptor {
             return Action.GO_ON;
         }
         injectAtWrite(write);
-        if (has(FaultKind.PAUSES) && random.chance(0.01)) {
+        // A name is written once for each failover, too rarely for the usual share.
+        double paused = write.key().kind().equals(ResourceKind.DNS_ENDPOINT) ? 0.3 : 0.01;
+        if (has(FaultKind.PAUSES) && random.chance(paused)) {
             pause(process);
             return Action.GO_ON;
         }

@@ -104,7 +104,12 @@ public enum FaultKind {
      * A VM is protected and unprotected while the DRBD Operator fails and users interfere. Runs a
      * separate kind of schedule: {@link ProtectionSchedule}.
      */
-    PROTECTIONS;
+    PROTECTIONS,
+    /**
+     * Groups have selectors, Services, routes, policies, mapped networks and DNS names, which users
+     * change.
+     */
+    NETWORKS;
 
     private static final String NONE = "none";
     private static final String MIXED = "mixed";

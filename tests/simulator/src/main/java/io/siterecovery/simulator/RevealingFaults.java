@@ -43,6 +43,10 @@ final class RevealingFaults {
         if (isIn(Mutants.OF_USER_CHANGES, mutant)) {
             return EnumSet.of(FaultKind.CHANGES, FaultKind.ORDERS);
         }
+        if (isIn(Mutants.OF_NETWORKS, mutant)) {
+            return EnumSet.of(
+                    FaultKind.NETWORKS, FaultKind.ORDERS, FaultKind.CALLS, FaultKind.PAUSES);
+        }
         if (isIn(Mutants.OF_LOSSES, mutant)) {
             return EnumSet.of(FaultKind.RESCUES, FaultKind.TIMEOUTS, FaultKind.REPLICATION);
         }

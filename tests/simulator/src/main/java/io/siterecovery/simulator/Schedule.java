@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Runs one seed from the first event to the final checks. */
 public final class Schedule {
@@ -36,6 +37,9 @@ public final class Schedule {
 
     /** Shorter after a rescue, because all other schedules check the full time. */
     private static final long QUIET_AFTER_A_RESCUE = 20 * SECOND;
+
+    /** Unused copies are deleted after a minute. */
+    private static final long CLEANUP = 130 * SECOND;
 
     private static final long IDLE = 3_600 * SECOND;
 
@@ -55,6 +59,7 @@ public final class Schedule {
     private final Operators operators;
     private final Oracle oracle;
     private final Optional<TaintedNodeFailovers> closures;
+    private final Optional<NetworkChanges> networks;
     private final Optional<Rescue> rescue;
     private final Optional<EarlyReturn> earlyReturn;
     private final long chaosEnds;
@@ -101,6 +106,18 @@ public final class Schedule {
             }
         }
         oracle = new Oracle(world, events, trace);
+        networks =
+                wanted.contains(FaultKind.NETWORKS)
+                        ? Optional.of(
+                                new NetworkChanges(
+                                        events,
+                                        setting.fork(),
+                                        trace,
+                                        world,
+                                        oracle,
+                                        wanted.contains(FaultKind.RESCUES),
+                                        chaosEnds))
+                        : Optional.empty();
         Network network = new Network(random.fork());
         faults = new FaultInjector(events, random.fork(), trace, world, network, wanted, chaosEnds);
         control =
@@ -172,7 +189,7 @@ public final class Schedule {
         if (wanted.contains(FaultKind.RESCUES)) {
             layout = Disaster.layout(layout, wanted);
         }
-        if (wanted.contains(FaultKind.DISKS)) {
+        if (wanted.contains(FaultKind.DISKS) || wanted.contains(FaultKind.NETWORKS)) {
             layout = layout.emptied();
         }
         if (wanted.contains(FaultKind.UNREACHABLE)) {
@@ -193,12 +210,9 @@ public final class Schedule {
                 wanted.add(fault);
             }
         }
-        if (allowed.contains(FaultKind.RESCUES)) {
-            wanted.add(FaultKind.RESCUES);
-        }
-        if (allowed.contains(FaultKind.CHANGES)) {
-            wanted.add(FaultKind.CHANGES);
-        }
+        Stream.of(FaultKind.RESCUES, FaultKind.CHANGES, FaultKind.NETWORKS)
+                .filter(allowed::contains)
+                .forEach(wanted::add);
         return wanted;
     }
 
@@ -236,6 +250,7 @@ public final class Schedule {
             faults.whenSiteIsLost(operators::emergency);
             operators.needlessEmergency();
         }
+        networks.ifPresent(NetworkChanges::start);
         closures.ifPresent(TaintedNodeFailovers::begin);
         rescue.ifPresent(Rescue::begin);
         control.start();
@@ -259,6 +274,10 @@ public final class Schedule {
         }
         // The last edits of users and slow guests still have consequences.
         until(events.micros() + 30 * SECOND);
+        if (networks.isPresent()) {
+            networks.get().end();
+            until(events.micros() + CLEANUP);
+        }
         while (!isQuiet() && events.micros() < deadline + 3 * QUIET && !failed()) {
             until(oracle.lastWrite() + quiet());
         }
@@ -270,6 +289,7 @@ public final class Schedule {
             }
             oracle.end().check();
             oracle.rescue().check();
+            networks.ifPresent(changed -> changed.rules().checkEnd());
             if (calm) {
                 oracle.end().checkCalm();
             }

@@ -67,9 +67,10 @@ public final class Simulate implements Callable<Integer> {
                 "Permanent site loss in every seed: rescues. Combine it with hosts, modules, consistent, names, copies, disks, edits, half, returns, namespaces, claims, cables.",
                 "Must not affect the outcome: tiebreakers, verify.",
                 "Users edit and clone objects: changes.",
+                "Groups use selectors, included resources, mapped networks and DNS names: networks.",
                 "Node agents alone, with arbitrary requests: requests.",
                 "A ProtectionRequest, with any of the faults from calls to replication: protections.",
-                "Presets: none; mixed (infrastructure, DRBD, permanent site loss, tiebreakers and verify); all (everything except requests, changes and protections)."
+                "Presets: none; mixed (infrastructure, DRBD, permanent site loss, tiebreakers and verify); all (everything except requests, changes, networks and protections)."
             })
     private @Nullable String faults;
 

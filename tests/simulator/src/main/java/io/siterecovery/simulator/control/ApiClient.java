@@ -231,7 +231,7 @@ final class ApiClient implements KubernetesApi {
     public Watch follow(
             ResourceKind kind, @Nullable String namespace, Selector selector, Follower follower) {
         if (namespace == null || selector.fields() == null) {
-            throw new UnsupportedOperationException("only single-object watches are supported");
+            return new KindWatch(process, server, kind, namespace, network, follower);
         }
         return new ObjectWatch(
                 process,

@@ -34,6 +34,9 @@ public final class Mutants {
     /** Bugs detected by user edits and clones. */
     public static final List<Mutant> OF_USER_CHANGES = KeepMutants.all();
 
+    /** Bugs detected by groups with selectors, included resources and DNS names. */
+    public static final List<Mutant> OF_NETWORKS = NetworkMutants.all();
+
     /** Bugs detected by the test failover runs. Seeded schedules have no test failovers. */
     public static final List<Mutant> OF_TEST_FAILOVERS = TestFailoverMutants.all();
 
@@ -48,6 +51,7 @@ public final class Mutants {
                             OF_LOSSES,
                             OF_GUARDS,
                             OF_USER_CHANGES,
+                            OF_NETWORKS,
                             TaintMutants.all())
                     .flatMap(List::stream)
                     .toList();

@@ -11,6 +11,7 @@ import io.siterecovery.sandbox.kubernetes.patch.PatchFailure;
 import io.siterecovery.simulator.engine.EventQueue;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -55,6 +56,8 @@ public final class ApiServer {
     private final Admission admission;
     private final TreeMap<ObjectKey, Stored> objects = new TreeMap<>();
     private final List<Consumer<Change>> listeners = new ArrayList<>();
+    private final Set<ResourceKind> overQuota = new HashSet<>();
+    private final Set<String> requiredNamespaces = new HashSet<>();
     private boolean off;
     private long version = 100;
     private long uids;
@@ -88,6 +91,20 @@ public final class ApiServer {
     /** Loses the API server with its site. The clients there do not write either. */
     public void off(boolean now) {
         off = now;
+    }
+
+    /** While the quota is exhausted, no object of the kind can be created. */
+    public void exhaustQuota(ResourceKind kind, boolean now) {
+        if (now) {
+            overQuota.add(kind);
+        } else {
+            overQuota.remove(kind);
+        }
+    }
+
+    /** Objects can be created in this namespace only once it exists. Other namespaces always do. */
+    public void requireNamespace(String namespace) {
+        requiredNamespaces.add(namespace);
     }
 
     public boolean isOff() {
@@ -129,6 +146,14 @@ public final class ApiServer {
         }
         if (objects.containsKey(key)) {
             throw new KubernetesFailure(Reason.ALREADY_EXISTS, 409, key + " already exists");
+        }
+        if (requiredNamespaces.contains(namespace)
+                && get(ResourceKind.NAMESPACE, "", namespace).isEmpty()) {
+            throw new KubernetesFailure(
+                    Reason.NOT_FOUND, 404, "namespaces \"%s\" not found".formatted(namespace));
+        }
+        if (overQuota.contains(kind)) {
+            throw new KubernetesFailure(Reason.FORBIDDEN, 403, "exceeded quota");
         }
         if (WITH_STATUS.contains(kind.kind())) {
             tree.remove("status");

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** The true state of everything outside the control plane. */
@@ -289,14 +290,18 @@ public final class World {
 
     /** Sets {@code drbdActions: Agent}, before the control plane starts. */
     public void letAgentsAct(String deployment) {
-        tenants.replaceAll(
+        changeTenant(
+                deployment,
                 t ->
-                        t.name().equals(deployment)
-                                ? new Tenant(
-                                        t.name(),
-                                        t.namespace(),
-                                        t.zone().withDrbdActions(ProtectionZoneSpec.AGENT))
-                                : t);
+                        new Tenant(
+                                t.name(),
+                                t.namespace(),
+                                t.zone().withDrbdActions(ProtectionZoneSpec.AGENT)));
+    }
+
+    /** Has an effect only before the control plane starts. */
+    public void changeTenant(String deployment, UnaryOperator<Tenant> change) {
+        tenants.replaceAll(t -> t.name().equals(deployment) ? change.apply(t) : t);
     }
 
     public boolean agentsAct(Group group) {
