@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.storage.VolumeAttachment;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -31,6 +32,8 @@ final class ClusterView implements AutoCloseable {
         void node(Node node);
 
         void job(Job job);
+
+        void service(Service service);
     }
 
     private static final String VM = "vm ";
@@ -45,6 +48,7 @@ final class ClusterView implements AutoCloseable {
     final InformerCache<VolumeAttachment> attachments;
     final InformerCache<Node> nodes;
     final InformerCache<Job> jobs;
+    final InformerCache<Service> services;
 
     ClusterView(KubernetesClient client, Changes changes) {
         vms =
@@ -87,6 +91,11 @@ final class ClusterView implements AutoCloseable {
                 new InformerCache<>(
                         () -> client.batch().v1().jobs().inAnyNamespace().runnableInformer(0),
                         changes::job);
+        services =
+                new InformerCache<>(
+                        () -> client.services().inAnyNamespace().runnableInformer(0),
+                        changes::service,
+                        service -> List.of(service.getMetadata().getNamespace()));
     }
 
     /**
@@ -142,6 +151,6 @@ final class ClusterView implements AutoCloseable {
     }
 
     private Stream<InformerCache<?>> all() {
-        return Stream.of(vms, vmis, pods, claims, volumes, attachments, nodes, jobs);
+        return Stream.of(vms, vmis, pods, claims, volumes, attachments, nodes, jobs, services);
     }
 }

@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.storage.VolumeAttachment;
 import io.siterecovery.sandbox.kubernetes.KubernetesApiServer;
@@ -60,6 +61,7 @@ public final class WorkloadPlayers implements AutoCloseable {
     private final WorkQueue storage;
     private final WorkQueue nodes;
     private final WorkQueue jobs;
+    private final WorkQueue endpoints;
     private final JobPlayer jobPlayer;
     private final QuorumTaints taints;
     private final DrbdHosts.Listener hardware = new Hardware();
@@ -87,6 +89,7 @@ public final class WorkloadPlayers implements AutoCloseable {
         nodes = new WorkQueue("nodes", 2, timer, new NodePlayer(site, api, view, drbd));
         jobPlayer = new JobPlayer(api, view);
         jobs = new WorkQueue("jobs", 2, timer, jobPlayer);
+        endpoints = new WorkQueue("endpoints", 2, timer, new EndpointPlayer(api, view));
     }
 
     /**
@@ -141,7 +144,7 @@ public final class WorkloadPlayers implements AutoCloseable {
     public void close() {
         drbd.removeListener(hardware);
         timer.shutdownNow();
-        List.of(vms, statuses, storage, nodes, jobs).forEach(WorkQueue::close);
+        List.of(vms, statuses, storage, nodes, jobs, endpoints).forEach(WorkQueue::close);
         jobPlayer.close();
         view.close();
         api.close();
@@ -154,7 +157,7 @@ public final class WorkloadPlayers implements AutoCloseable {
                 view.start()
                         .thenRun(
                                 () -> {
-                                    List.of(vms, statuses, storage, nodes, jobs)
+                                    List.of(vms, statuses, storage, nodes, jobs, endpoints)
                                             .forEach(WorkQueue::open);
                                     log.atInfo()
                                             .addKeyValue("site", site)
@@ -259,6 +262,12 @@ public final class WorkloadPlayers implements AutoCloseable {
         @Override
         public void virtualMachine(HasMetadata vmOrVmi) {
             WorkloadPlayers.this.virtualMachine(vmOrVmi);
+            endpoints.add(vmOrVmi.getMetadata().getNamespace());
+        }
+
+        @Override
+        public void service(Service service) {
+            endpoints.add(service.getMetadata().getNamespace());
         }
 
         @Override

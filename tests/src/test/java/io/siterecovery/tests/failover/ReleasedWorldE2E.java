@@ -49,15 +49,55 @@ class ReleasedWorldE2E {
 
     @Test
     void is_taken_over_as_it_is() throws IOException {
-        takesOver(RECORDED);
+        // Both recordings have the same names, so this one needs a world of its own.
+        try (var own = new FailoverWorld(EmbeddedWorld::start)) {
+            ReleasedWorldE2E released = new ReleasedWorldE2E(own);
+            released.takesOver(RECORDED);
+            released.optsIn();
+        }
     }
 
     @Test
     void is_taken_over_from_the_first_format_too() throws IOException {
-        // Both recordings have the same names, so this one needs a world of its own.
-        try (var own = new FailoverWorld(EmbeddedWorld::start)) {
-            new ReleasedWorldE2E(own).takesOver(RECORDED.resolveSibling("world-format-1"));
-        }
+        takesOver(RECORDED.resolveSibling("world-format-1"));
+    }
+
+    /**
+     * A group of format 8 gets the fields that format 9 added. That is no conflict with its copy.
+     */
+    private void optsIn() {
+        List.of(in.primary, in.dr).forEach(site -> NetworkSetup.grant(site, "network"));
+        in.primary.apply(
+                """
+                apiVersion: v1
+                kind: Service
+                metadata: {name: db, namespace: production}
+                spec: {selector: {kubevirt.io/vm: database-primary}, ports: [{port: 5432}]}
+                """);
+        in.primary.ok("label", "vm", "web-vm-1", "tier=steady", "-n", NAMESPACE);
+        in.primary.ok(
+                "patch",
+                "pg",
+                "steady",
+                "-n",
+                NAMESPACE,
+                "--type=merge",
+                "-p",
+                "{'spec':{'include':['Services'],'selector':{'matchLabels':{'tier':'steady'}}}}"
+                        .replace('\'', '"'));
+
+        NetworkSetup.eventually(
+                () -> in.dr.field("pg", "steady", NAMESPACE, "{.spec}"),
+                "database-primary",
+                "web-vm-1",
+                "Services");
+        NetworkSetup.eventually(
+                () -> in.dr.field("service", "db", NAMESPACE, "{.spec.selector}"),
+                "database-primary");
+        NetworkSetup.condition(
+                in.primary, NAMESPACE, "steady", "Reachable", "Services have endpoints");
+        NetworkSetup.condition(in.primary, NAMESPACE, "steady", "ReadyForFailover", "Ready:");
+        assertThat(in.world.drbd().doubleUses()).isEmpty();
     }
 
     private void takesOver(Path recorded) throws IOException {

@@ -153,6 +153,15 @@ final class BuiltIns {
                 in("networking.k8s.io", "v1", "NetworkPolicy", "networkpolicies", "netpol")
                         .with(Kinds.COUNTED)
                         .build());
+        all.add(
+                in("networking.k8s.io", "v1", "Ingress", "ingresses", "ing")
+                        .status()
+                        .with(Kinds.COUNTED)
+                        .build());
+        all.add(
+                in("discovery.k8s.io", "v1", "EndpointSlice", "endpointslices")
+                        .with(Kinds.COUNTED)
+                        .build());
         String rbac = "rbac.authorization.k8s.io";
         all.add(in(rbac, "v1", "Role", "roles").build());
         all.add(in(rbac, "v1", "RoleBinding", "rolebindings").with(Kinds.BINDING).build());

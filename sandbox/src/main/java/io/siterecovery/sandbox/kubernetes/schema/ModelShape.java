@@ -39,6 +39,7 @@ public final class ModelShape {
                     Map.entry(
                             "admissionregistration.k8s.io/v1", MODEL + "admissionregistration.v1."),
                     Map.entry("apiextensions.k8s.io/v1", MODEL + "apiextensions.v1."),
+                    Map.entry("discovery.k8s.io/v1", MODEL + "discovery.v1."),
                     Map.entry("batch/v1", MODEL + "batch.v1."),
                     Map.entry("policy/v1", MODEL + "policy.v1."),
                     Map.entry("scheduling.k8s.io/v1", MODEL + "scheduling.v1."));
