@@ -115,10 +115,23 @@ paths:
       summary: Streams the current state of the deployment's resources on all its clusters, then every change, as server-sent events. The stream ends when the deployment is removed or the caller loses access to it.
       description: >-
         A `resource` event has `key`, `cluster`, `kind`, `namespace`, `name` and `object`, which is null if the resource was deleted.
-        For VirtualMachines, only the name is sent. `listed` marks the end of the initial state. `beat` is a heartbeat, sent every
+        For VirtualMachines, PersistentVolumeClaims, StorageClasses and Nodes, `object` has only a few status fields. `listed` marks the end of the initial state. `beat` is a heartbeat, sent every
         second while nothing changes and Kafka is reachable. Its `controlPlane` field is false if no control plane is running the deployment.
       responses:
         '200': {description: 'A stream of `resource`, `listed` and `beat` events.', content: {text/event-stream: {schema: {type: string}}}}
+        '429': {$ref: '#/components/responses/TooOften'}
+        default: {$ref: '#/components/responses/Problem'}
+  /deployments/{deployment}/replicas:
+    parameters:
+      - {$ref: '#/components/parameters/Deployment'}
+    get:
+      operationId: followReplicas
+      summary: Streams the current state of the deployment's DRBD replicas and node agents, then every change, as server-sent events.
+      description: >-
+        The events have the form of those of `/resources`. The kind `Replica` has the node as its `namespace` and the DRBD resource as
+        its `name`. The kind `Agents` has the latest heartbeats of a cluster's node agents. The AsyncAPI document describes both objects.
+      responses:
+        '200': {description: 'A stream of `resource` and `listed` events.', content: {text/event-stream: {schema: {type: string}}}}
         '429': {$ref: '#/components/responses/TooOften'}
         default: {$ref: '#/components/responses/Problem'}
   /deployments/{deployment}/credentials:rotate:

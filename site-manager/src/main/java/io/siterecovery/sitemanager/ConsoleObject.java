@@ -13,15 +13,20 @@ import java.util.Set;
 final class ConsoleObject {
 
     /** A Failover on a workload cluster is a request. Its operation is on the quorum cluster. */
-    private static final String QUORUM = "quorum";
+    static final String QUORUM = "quorum";
 
     private static final Set<String> KINDS =
             Set.of(
                     "Cluster",
+                    "DRBDReplicationPolicy",
                     "Failover",
+                    "Node",
                     "ProtectionGroup",
                     "ProtectionRequest",
                     "ProtectionZone",
+                    "RecoveryDecision",
+                    "RecoveryPlan",
+                    "RecoveryRun",
                     "TestFailover",
                     "VirtualMachine");
 
@@ -29,6 +34,18 @@ final class ConsoleObject {
 
     private static final List<String> GROUP =
             List.of("activeCluster", "replication", "replicationHealth", "dataAtRisk");
+
+    /** Conditions of a group that report a problem when they are true. Others do when not. */
+    private static final Set<String> FAULTS =
+            Set.of(
+                    "Contested",
+                    "Frozen",
+                    "LeftBehind",
+                    "MigratedAway",
+                    "PowerContested",
+                    "Reprotecting",
+                    "SplitBrainSuspected",
+                    "ValidationFailed");
 
     /** An object's JSON; empty if the console does not display it, or if it was removed. */
     static Optional<String> of(String cluster, String kind, JsonObject resource) {
@@ -39,10 +56,21 @@ final class ConsoleObject {
             return Optional.empty();
         }
         JsonObject shown =
-                kind.equals("ProtectionGroup")
-                        ? group(String.valueOf(resource.getString("namespace")), object)
-                        : other(object);
+                switch (kind) {
+                    case "ProtectionGroup" ->
+                            group(String.valueOf(resource.getString("namespace")), object);
+                    case "VirtualMachine" -> some(object, List.of("printableStatus"));
+                    default -> other(object);
+                };
         return Optional.of(shown.encode());
+    }
+
+    /** The DRBD resources of a group's disks. */
+    static List<String> drbdResources(JsonObject group) {
+        return list(part(group, "status"), "virtualMachines").stream()
+                .flatMap(vm -> list(vm, "volumes").stream())
+                .map(volume -> volume.getString("drbdResource", ""))
+                .toList();
     }
 
     private static JsonObject other(JsonObject object) {
@@ -50,7 +78,7 @@ final class ConsoleObject {
         JsonObject meta = shown.getJsonObject("meta");
         if (meta != null) {
             JsonObject annotations = part(meta, "annotations");
-            JsonObject rest = some(meta, List.of("uid", "createdAt"));
+            JsonObject rest = some(meta, List.of("uid", "createdAt", "deletedAt"));
             for (String name : ANNOTATIONS) {
                 if (annotations.containsKey(name)) {
                     rest.put(name.substring(name.indexOf('/') + 1), annotations.getValue(name));
@@ -59,6 +87,7 @@ final class ConsoleObject {
             shown.put("meta", rest);
         }
         shown.remove("finalizers");
+        part(shown, "status").remove("history");
         return shown;
     }
 
@@ -71,16 +100,19 @@ final class ConsoleObject {
         if (priority != null) {
             shown.put("priority", priority);
         }
+        if (object.getValue("labels") instanceof JsonObject labels) {
+            shown.put("labels", labels);
+        }
         JsonArray machines = new JsonArray();
         for (JsonObject vm : list(spec, "virtualMachines")) {
             String of = vm.getString("namespace", namespace);
             String name = vm.getString("name");
             machines.add(of.equals(namespace) ? name : of + "/" + name);
         }
-        long running = machines(status, "Running");
-        long leftBehind = machines(status, "LeftBehind");
-        if (leftBehind > 0) {
-            shown.put("leftBehind", leftBehind);
+        int running = machines(status, "Running").size();
+        List<String> leftBehind = machines(status, "LeftBehind");
+        if (!leftBehind.isEmpty()) {
+            shown.put("leftBehind", leftBehind.size()).put("notRecovered", leftBehind);
         }
         JsonArray past = new JsonArray();
         for (JsonObject change : list(status, "pastDataAtRisk")) {
@@ -93,8 +125,12 @@ final class ConsoleObject {
         if (testedAt != null) {
             shown.put("provenAt", testedAt);
         }
+        JsonObject conditions = new JsonObject();
         for (JsonObject condition : list(status, "conditions")) {
             String type = condition.getString("type", "");
+            if (isNotable(type, condition.getString("status", ""))) {
+                conditions.put(type, some(condition, List.of("status", "reason", "message")));
+            }
             if (type.equals("ReadyForFailover")) {
                 shown.put("ready", "True".equals(condition.getString("status")));
                 shown.put("why", condition.getString("message", ""));
@@ -102,13 +138,25 @@ final class ConsoleObject {
                 shown.put("owned", condition.getString("message", ""));
             }
         }
+        if (!conditions.isEmpty()) {
+            shown.put("conditions", conditions);
+        }
         return shown.put("vms", machines).put("running", running);
     }
 
-    private static long machines(JsonObject status, String state) {
+    /** Whether lists need a condition. The page of a group requests all of them. */
+    private static boolean isNotable(String type, String status) {
+        if (FAULTS.contains(type)) {
+            return status.equals("True");
+        }
+        return type.equals("ReadyForEmergency") || !status.equals("True");
+    }
+
+    private static List<String> machines(JsonObject status, String state) {
         return list(status, "virtualMachines").stream()
                 .filter(vm -> state.equals(vm.getString("state")))
-                .count();
+                .map(vm -> vm.getString("name"))
+                .toList();
     }
 
     private static JsonObject some(JsonObject object, List<String> fields) {

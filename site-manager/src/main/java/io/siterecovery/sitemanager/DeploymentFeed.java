@@ -12,6 +12,7 @@ import java.time.Clock;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,7 +39,8 @@ final class DeploymentFeed {
     private static final long LINGER_MS = 10_000;
 
     private static final int HEARTBEATS_BETWEEN_CHECKS = 30;
-    private static final int MAX_EVENT_BYTES = 4 << 20;
+    private static final Set<String> DETAILED =
+            Set.of("ProtectionGroup", "VirtualMachine", "PersistentVolumeClaim", "StorageClass");
 
     private final Vertx vertx;
     private final UserClient calls;
@@ -49,6 +51,8 @@ final class DeploymentFeed {
     private final RiskHistory history = new RiskHistory();
     private final StringBuilder changes = new StringBuilder();
     private ConsoleResources resources = new ConsoleResources();
+    private ResourceDetails incoming = new ResourceDetails(DETAILED);
+    private @Nullable ResourceDetails details;
     private @Nullable FeedPart state;
     private boolean listed;
     private boolean connecting;
@@ -94,6 +98,11 @@ final class DeploymentFeed {
         }
     }
 
+    /** The resources as of the last complete list and its changes; null before that list. */
+    @Nullable ResourceDetails details() {
+        return details;
+    }
+
     private void leave(FeedReader viewer) {
         if (viewers.remove(viewer) && viewers.isEmpty()) {
             vertx.cancelTimer(timer);
@@ -105,6 +114,8 @@ final class DeploymentFeed {
         if (viewers.isEmpty()) {
             disconnect();
             resources = new ConsoleResources();
+            incoming = new ResourceDetails(DETAILED);
+            details = null;
             state = null;
             listed = false;
         }
@@ -153,9 +164,10 @@ final class DeploymentFeed {
             return;
         }
         resources.relist();
+        incoming = new ResourceDetails(DETAILED);
         int mine = generation;
         RecordParser events = RecordParser.newDelimited("\n\n", event -> onEvent(mine, event));
-        events.maxRecordSize(MAX_EVENT_BYTES);
+        events.maxRecordSize(ServerEvent.MAX_BYTES);
         events.exceptionHandler(_ -> ended(mine, "an event was too large"));
         response.handler(events);
         response.exceptionHandler(_ -> ended(mine, "the connection was lost"));
@@ -193,15 +205,9 @@ final class DeploymentFeed {
         if (stream != generation) {
             return;
         }
-        String type = "";
-        String data = "";
-        for (String line : event.toString().split("\n", -1)) {
-            if (line.startsWith("event: ")) {
-                type = line.substring("event: ".length());
-            } else if (line.startsWith("data: ")) {
-                data = line.substring("data: ".length());
-            }
-        }
+        ServerEvent parsed = ServerEvent.parse(event);
+        String type = parsed.type();
+        String data = parsed.data();
         if (type.isEmpty()) {
             // A comment only keeps the connection open.
             return;
@@ -212,6 +218,7 @@ final class DeploymentFeed {
         } else if (type.equals("listed")) {
             String message = resources.listed();
             listed = true;
+            details = incoming;
             history.resumed(lastEventAt);
             history.retainOnly(resources.groups());
             changes.setLength(0);
@@ -237,6 +244,7 @@ final class DeploymentFeed {
     private void changed(String data) {
         JsonObject resource = new JsonObject(data);
         history.observe(resource, lastEventAt);
+        incoming.apply(resource);
         String event = resources.apply(resource);
         if (event.isEmpty()) {
             return;

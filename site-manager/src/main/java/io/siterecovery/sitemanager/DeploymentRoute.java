@@ -20,7 +20,25 @@ public enum DeploymentRoute {
     TEST("POST", "/tests"),
     /** Cleans up a test failover. */
     CLEAR("DELETE", "/tests/:test"),
-    CORDON("POST", "/cordon");
+    CORDON("POST", "/cordon"),
+    /** A group's complete objects on all clusters. */
+    GROUP("GET", "/groups/:namespace/:name"),
+    REPLICAS("GET", "/groups/:namespace/:name/replicas"),
+    /** The VMs and PVCs of a namespace, and the storage classes. */
+    DISKS("GET", "/namespaces/:namespace/disks"),
+    AGENTS("GET", "/agents"),
+    REPORT("GET", "/runs/:name/report"),
+    READ("GET", "/objects/:kind/:name"),
+    CREATE("POST", "/objects/:kind"),
+    EDIT("PUT", "/objects/:kind/:name"),
+    PATCH("PATCH", "/objects/:kind/:name"),
+    DELETE("DELETE", "/objects/:kind/:name"),
+    /** Stores the user's token for a workload cluster in the session. */
+    SITE_LOGIN("POST", "/sites/:site/session"),
+    ROTATE("POST", "/credentials"),
+    REPLACE_SITE("POST", "/site-replacement"),
+    CHANGE("PATCH", ""),
+    REMOVE("DELETE", "");
 
     static final String DEPLOYMENT = "/api/deployments/:deployment";
 

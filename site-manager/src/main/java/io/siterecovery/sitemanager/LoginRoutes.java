@@ -60,20 +60,20 @@ final class LoginRoutes {
         }
     }
 
-    private void withToken(RoutingContext context) {
+    /** The token in the body of a request. */
+    static SecretText token(RoutingContext context, String cluster) {
         String text = SiteManager.body(context).getString("token", "").strip();
         if (text.isEmpty() || text.length() > MAX_TOKEN || !text.matches("[!-~]+")) {
-            SiteManager.refuse(context, 400, "enter a valid token from the quorum cluster");
-            return;
+            throw new IllegalArgumentException("enter a valid token from " + cluster);
         }
-        SecretText token = SecretText.of(text);
-        Response review = review(token);
-        if (review.ok()) {
-            Session session = open(context, token, isSecure(context));
-            SiteManager.json(context, 200, new JsonObject().put("user", session.user()));
-        } else {
-            SiteManager.refuseAs(context, review);
-        }
+        return SecretText.of(text);
+    }
+
+    private void withToken(RoutingContext context) {
+        SecretText token = token(context, "the quorum cluster");
+        review(token).orRefuse();
+        Session session = open(context, token, isSecure(context));
+        SiteManager.json(context, 200, new JsonObject().put("user", session.user()));
     }
 
     private void begin(RoutingContext context, OidcLogin issuer) {

@@ -55,7 +55,8 @@ final class PageFiles {
         router.get("/assets/*")
                 .handler(StaticHandler.create(FOLDER + "/assets").setMaxAgeSeconds(FOREVER));
         boolean built = PageFiles.class.getResource("/" + FOLDER + "/index.html") != null;
-        router.get("/")
+        // The console's router resolves the URLs of its views.
+        router.getWithRegex("/(onboard|deployments(/.*)?)?")
                 .handler(
                         context -> {
                             context.response().putHeader(HttpHeaders.CACHE_CONTROL, "no-cache");

@@ -14,6 +14,9 @@ final class RequestBodies {
 
     static final int MAX_BYTES = 64 << 10;
 
+    /** For manifests and kubeconfigs. The onboarding API has the same limit. */
+    static final int MAX_LARGE_BYTES = 1 << 20;
+
     /** Leaves the body in the socket. If no handler reads it, it is discarded with the response. */
     static void hold(RoutingContext context) {
         HttpServerRequest request = context.request();
@@ -30,9 +33,18 @@ final class RequestBodies {
     /**
      * Waits for the body; an empty one is an empty object.
      *
-     * @throws HttpException with 413 as soon as it exceeds {@link #MAX_BYTES}
+     * @throws Refusal with 413 as soon as it exceeds {@link #MAX_BYTES}
      */
     static JsonObject read(RoutingContext context) {
+        return read(context, MAX_BYTES);
+    }
+
+    /** Like {@link #read}, with the limit {@link #MAX_LARGE_BYTES}. */
+    static JsonObject readLarge(RoutingContext context) {
+        return read(context, MAX_LARGE_BYTES);
+    }
+
+    private static JsonObject read(RoutingContext context, int limit) {
         HttpServerRequest request = context.request();
         if ("100-continue".equalsIgnoreCase(request.getHeader("Expect"))) {
             request.response().writeContinue();
@@ -41,8 +53,13 @@ final class RequestBodies {
         Promise<Void> complete = Promise.promise();
         request.handler(
                         chunk -> {
-                            if (body.length() + chunk.length() > MAX_BYTES) {
-                                complete.tryFail(new HttpException(413));
+                            if (body.length() + chunk.length() > limit) {
+                                complete.tryFail(
+                                        new Refusal(
+                                                413,
+                                                "the request body must not exceed "
+                                                        + limit
+                                                        + " bytes"));
                             } else {
                                 body.appendBuffer(chunk);
                             }

@@ -8,7 +8,9 @@ import io.vertx.core.http.CookieSameSite;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +30,13 @@ final class Sessions {
      *
      * @param name the user name reported by the quorum cluster; empty if it reports none
      * @param latest the token; one from an issuer is replaced before it expires
+     * @param siteTokens the user's tokens for workload clusters, by cluster ID
      */
-    record Session(String id, Optional<String> name, AtomicReference<SecretText> latest) {
+    record Session(
+            String id,
+            Optional<String> name,
+            AtomicReference<SecretText> latest,
+            Map<String, SecretText> siteTokens) {
 
         String user() {
             return name.orElse("unknown");
@@ -55,7 +62,8 @@ final class Sessions {
                 new Session(
                         Base64.getUrlEncoder().withoutPadding().encodeToString(id),
                         name,
-                        new AtomicReference<>(token));
+                        new AtomicReference<>(token),
+                        new ConcurrentHashMap<>());
         sessions.put(session.id(), session);
         return session;
     }

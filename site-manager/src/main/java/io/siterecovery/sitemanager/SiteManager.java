@@ -6,8 +6,8 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.siterecovery.platform.Configuration.Certificate;
 import io.siterecovery.sitemanager.Sessions.Session;
-import io.siterecovery.sitemanager.UserClient.Response;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServer;
@@ -21,10 +21,9 @@ import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,7 +56,6 @@ final class SiteManager extends VerticleBase {
     private final SiteManagerSettings settings;
     private final Sessions sessions = new Sessions();
     private final Clock clock = Clock.systemUTC();
-    private final Map<String, DeploymentFeed> feeds = new HashMap<>();
     private final Cache<String, Preflight> preflights =
             Caffeine.newBuilder()
                     .maximumSize(MAX_PREFLIGHTS)
@@ -93,13 +91,7 @@ final class SiteManager extends VerticleBase {
         router.route("/api/*").handler(this::authenticate);
         router.get("/api/session").handler(context -> whoAmI(context, calls));
         router.delete("/api/session").handler(this::logOut);
-        ActionRoutes orders = new ActionRoutes(calls, clock);
-        for (DeploymentRoute route : DeploymentRoute.values()) {
-            router.route(
-                            HttpMethod.valueOf(route.method()),
-                            DeploymentRoute.DEPLOYMENT + route.path())
-                    .handler(context -> answer(route, context, calls, orders));
-        }
+        routeDeployments(router, calls);
         router.route("/api/*").failureHandler(SiteManager::failed);
         PageFiles.serve(router);
         router.errorHandler(
@@ -115,19 +107,48 @@ final class SiteManager extends VerticleBase {
         return Future.succeededFuture();
     }
 
-    private void answer(
-            DeploymentRoute route, RoutingContext context, UserClient calls, ActionRoutes orders) {
-        switch (route) {
-            case SHOW -> deployment(context, calls, orders);
-            case FOLLOW -> follow(context, calls);
-            case CHECK -> preflight(context, calls);
-            case ORDER -> orders.failover(context);
-            case RUN -> orders.run(context);
-            case CANCEL -> orders.cancel(context);
-            case FORGET -> orders.deleteDryRun(context);
-            case TEST -> orders.test(context);
-            case CLEAR -> orders.deleteTest(context);
-            case CORDON -> orders.cordon(context);
+    private void routeDeployments(Router router, UserClient calls) {
+        AccessReviews access = new AccessReviews(calls);
+        FeedRoutes feeds = new FeedRoutes(vertx, calls, sessions, clock);
+        ActionRoutes actions = new ActionRoutes(calls, clock);
+        SiteLogins sites = new SiteLogins(calls, access);
+        ObjectRoutes objects = new ObjectRoutes(calls, access, sites);
+        OnboardingRoutes onboarding = new OnboardingRoutes(calls, access);
+        router.get(OnboardingRoutes.PATH).handler(onboarding::list);
+        router.post(OnboardingRoutes.PATH).handler(onboarding::create);
+        for (DeploymentRoute route : DeploymentRoute.values()) {
+            Handler<RoutingContext> handler =
+                    switch (route) {
+                        case SHOW -> context -> deployment(context, calls, access);
+                        case FOLLOW -> feeds::follow;
+                        case CHECK -> context -> preflight(context, calls);
+                        case ORDER -> actions::failover;
+                        case RUN -> actions::run;
+                        case CANCEL -> actions::cancel;
+                        case FORGET -> actions::deleteDryRun;
+                        case TEST -> actions::test;
+                        case CLEAR -> actions::deleteTest;
+                        case CORDON -> onboarding::cordon;
+                        case GROUP -> feeds::group;
+                        case REPLICAS -> feeds::replicas;
+                        case DISKS -> feeds::disks;
+                        case AGENTS -> feeds::agents;
+                        case REPORT -> objects::report;
+                        case READ -> objects::read;
+                        case CREATE -> objects::create;
+                        case EDIT -> objects::edit;
+                        case PATCH -> objects::patch;
+                        case DELETE -> objects::delete;
+                        case SITE_LOGIN -> sites::logIn;
+                        case ROTATE -> onboarding::rotate;
+                        case REPLACE_SITE -> onboarding::replaceSite;
+                        case CHANGE -> onboarding::change;
+                        case REMOVE -> onboarding::remove;
+                    };
+            router.route(
+                            HttpMethod.valueOf(route.method()),
+                            DeploymentRoute.DEPLOYMENT + route.path())
+                    .handler(handler);
         }
     }
 
@@ -198,16 +219,19 @@ final class SiteManager extends VerticleBase {
 
     private void whoAmI(RoutingContext context, UserClient calls) {
         Session session = session(context);
-        Response list = calls.api(session.token(), HttpMethod.GET, "/deployments?limit=500", null);
-        if (!list.ok()) {
-            refuseAs(context, list);
-            return;
-        }
         JsonArray names = new JsonArray();
-        list.body()
+        calls.api(session.token(), HttpMethod.GET, OnboardingRoutes.LIST, null)
+                .orRefuse()
                 .getJsonArray("items", new JsonArray())
                 .forEach(item -> names.add(((JsonObject) item).getString("name")));
-        json(context, 200, new JsonObject().put("user", session.user()).put("deployments", names));
+        json(
+                context,
+                200,
+                new JsonObject()
+                        .put("user", session.user())
+                        .put("verified", session.name().isPresent())
+                        .put("deployments", names)
+                        .put("mayOnboard", new AccessReviews(calls).mayOnboard(session)));
     }
 
     private void logOut(RoutingContext context) {
@@ -217,40 +241,11 @@ final class SiteManager extends VerticleBase {
     }
 
     /** The deployment, and the actions that this user is allowed to perform. */
-    private void deployment(RoutingContext context, UserClient calls, ActionRoutes orders) {
+    private void deployment(RoutingContext context, UserClient calls, AccessReviews access) {
         Session session = session(context);
         String name = name(context, "deployment");
-        Response answer = calls.api(session.token(), HttpMethod.GET, "/deployments/" + name, null);
-        if (!answer.ok()) {
-            refuseAs(context, answer);
-            return;
-        }
-        Response rights = orders.permissions(session, name);
-        if (rights.ok()) {
-            json(context, 200, answer.body().put("may", rights.body()));
-        } else {
-            refuseAs(context, rights);
-        }
-    }
-
-    private void follow(RoutingContext context, UserClient calls) {
-        Session session = session(context);
-        String name = name(context, "deployment");
-        Response answer = calls.api(session.token(), HttpMethod.GET, "/deployments/" + name, null);
-        if (!answer.ok()) {
-            refuseAs(context, answer);
-            return;
-        }
-        if (!context.response().closed()) {
-            feeds.computeIfAbsent(
-                            name, _ -> new DeploymentFeed(vertx, calls, sessions, name, clock))
-                    .join(
-                            new FeedReader(
-                                    session,
-                                    context.response(),
-                                    PageFiles.acceptsGzip(context),
-                                    "true".equals(context.request().getParam("brief"))));
-        }
+        JsonObject deployment = calls.deployment(session.token(), name);
+        json(context, 200, deployment.put("may", access.shown(session, name)));
     }
 
     /**
@@ -260,27 +255,19 @@ final class SiteManager extends VerticleBase {
     private void preflight(RoutingContext context, UserClient calls) {
         Session session = session(context);
         String name = name(context, "deployment");
-        String path = "/deployments/" + name;
-        Response deployment = calls.api(session.token(), HttpMethod.GET, path, null);
-        if (!deployment.ok()) {
-            refuseAs(context, deployment);
-            return;
-        }
-        String clusters = String.valueOf(deployment.body().getValue("clusters"));
+        String clusters =
+                String.valueOf(calls.deployment(session.token(), name).getValue("clusters"));
         Preflight known = preflights.getIfPresent(name);
         boolean fresh = "true".equals(context.request().getParam("fresh"));
         if (known != null && known.clusters().equals(clusters) && !fresh) {
             json(context, 200, known.shown(clock.millis()));
             return;
         }
-        Response answer = calls.api(session.token(), HttpMethod.GET, path + "/preflight", null);
-        if (answer.ok()) {
-            Preflight found = new Preflight(clock.millis(), clusters, answer.body());
-            preflights.put(name, found);
-            json(context, 200, found.shown(found.at()));
-        } else {
-            refuseAs(context, answer);
-        }
+        String path = "/deployments/" + name + "/preflight";
+        JsonObject result = calls.slowApi(session.token(), HttpMethod.GET, path, null).orRefuse();
+        Preflight found = new Preflight(clock.millis(), clusters, result);
+        preflights.put(name, found);
+        json(context, 200, found.shown(found.at()));
     }
 
     static Session session(RoutingContext context) {
@@ -288,8 +275,16 @@ final class SiteManager extends VerticleBase {
     }
 
     static String name(RoutingContext context, String parameter) {
-        String name = String.valueOf(context.pathParam(parameter));
-        if (!name.matches(NAME)) {
+        return validName(parameter, context.pathParam(parameter));
+    }
+
+    /** A query parameter that must be a name. */
+    static String parameter(RoutingContext context, String parameter) {
+        return validName(parameter, context.request().getParam(parameter));
+    }
+
+    private static String validName(String parameter, @Nullable String name) {
+        if (name == null || !name.matches(NAME)) {
             throw new IllegalArgumentException(
                     parameter + " must consist of at most 253 lowercase letters, digits, - and .");
         }
@@ -300,24 +295,17 @@ final class SiteManager extends VerticleBase {
         return RequestBodies.read(context);
     }
 
-    static void refuseAs(RoutingContext context, Response answer) {
-        refuse(context, answer.status() == 0 ? 502 : answer.status(), answer.message());
-    }
-
     private static void failed(RoutingContext context) {
         Throwable cause = context.failure();
         if (context.response().headWritten()) {
             context.response().reset();
+        } else if (cause instanceof Refusal refusal) {
+            refuse(context, refusal.status(), String.valueOf(refusal.getMessage()));
         } else if (cause instanceof IllegalArgumentException) {
             refuse(context, 400, String.valueOf(cause.getMessage()));
         } else if (cause instanceof io.vertx.core.json.DecodeException
                 || cause instanceof ClassCastException) {
             refuse(context, 400, "the request body is not the expected JSON");
-        } else if (context.statusCode() == 413) {
-            refuse(
-                    context,
-                    413,
-                    "the request body must not exceed " + RequestBodies.MAX_BYTES + " bytes");
         } else if (cause != null && !(cause instanceof HttpException)) {
             LOG.atError().setCause(cause).log("request failed");
             refuse(context, 500, "internal error; see the Site Manager log for details");

@@ -35,7 +35,10 @@ import picocli.CommandLine.Command;
             "                                   the cluster's OIDC client credentials",
             "  SITE_RECOVERY_OIDC_SCOPES        default: openid profile email",
             "  SITE_RECOVERY_OIDC_CA_FILE       PEM file with the issuer's CA certificate",
-            "  SITE_RECOVERY_OIDC_PROXY         proxy for the issuer: http://HOST:PORT"
+            "  SITE_RECOVERY_OIDC_PROXY         proxy for the issuer: http://HOST:PORT",
+            "  SITE_RECOVERY_SITES              workload clusters that users can log in to:",
+            "                                   a JSON list of clusterId, server and",
+            "                                   certificateAuthority"
         })
 public final class SiteManagerCommand implements Callable<Integer> {
 

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param apiAuthority PEM file; absent: the authorities that the JDK trusts
  * @param certificate absent: plain HTTP, for a sandbox or behind a TLS proxy
  * @param issuer absent if users log in with a token only
+ * @param sites workload clusters that users can log in to, by cluster ID
  */
 record SiteManagerSettings(
         URI api,
@@ -27,7 +28,8 @@ record SiteManagerSettings(
         String httpHost,
         int httpPort,
         @Nullable Certificate certificate,
-        OidcLogin.@Nullable Issuer issuer) {
+        OidcLogin.@Nullable Issuer issuer,
+        Map<String, SiteAddress> sites) {
 
     static final String API_URL = "SITE_RECOVERY_API_URL";
     static final String API_CA_FILE = "SITE_RECOVERY_API_CA_FILE";
@@ -55,7 +57,8 @@ record SiteManagerSettings(
                 certificate(
                         file(text(environment, Setting.HTTP_CERTIFICATE_FILE)),
                         file(text(environment, Setting.HTTP_KEY_FILE))),
-                issuer(environment));
+                issuer(environment),
+                SiteAddress.parse(environment.getOrDefault(SiteAddress.SETTING, "")));
     }
 
     private static OidcLogin.@Nullable Issuer issuer(Map<String, String> environment) {

@@ -11,12 +11,17 @@ import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.PemTrustOptions;
 import io.vertx.core.net.SocketAddress;
 import java.net.URI;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +31,13 @@ import org.jspecify.annotations.Nullable;
 final class UserClient {
 
     private static final long TIMEOUT_MS = 10_000;
+
+    /** For calls that make the onboarding API inspect clusters, which may be unreachable. */
+    private static final long SLOW_TIMEOUT_MS = 90_000;
+
+    /** Streams keep their connections, so they must not use up those for other calls. */
+    private static final int MAX_API_CONNECTIONS = 512;
+
     private static final int HTTPS = 443;
     private static final int HTTP = 80;
 
@@ -36,9 +48,26 @@ final class UserClient {
             return status >= 200 && status < 300;
         }
 
+        /**
+         * The body of a successful response.
+         *
+         * @throws Refusal otherwise
+         */
+        JsonObject orRefuse() {
+            if (!ok()) {
+                throw Refusal.of(this);
+            }
+            return body;
+        }
+
         /** The error message to display. */
         String message() {
             String detail = body.getString("detail", body.getString("message", ""));
+            for (Object fault : body.getJsonArray("faults", new JsonArray())) {
+                if (!detail.contains(fault.toString())) {
+                    detail += "\n" + fault;
+                }
+            }
             return detail.isEmpty() ? "the server returned HTTP " + status : detail;
         }
     }
@@ -47,6 +76,7 @@ final class UserClient {
 
     private final Server api;
     private final Server quorum;
+    private final Map<String, Server> sites = new HashMap<>();
 
     UserClient(Vertx vertx, SiteManagerSettings settings) {
         HttpClientOptions toApi = options();
@@ -58,21 +88,34 @@ final class UserClient {
                 new Server(
                         settings.api(),
                         settings.api().getHost(),
-                        vertx.createHttpClient(toApi),
+                        vertx.createHttpClient(
+                                toApi, new PoolOptions().setHttp1MaxSize(MAX_API_CONNECTIONS)),
                         SiteManagerSettings.API_CA_FILE + " (chart value api.caSecret)");
         Kubeconfig cluster = settings.quorum();
-        HttpClientOptions toCluster = options();
-        if (!cluster.certificateAuthority().isEmpty()) {
-            toCluster.setTrustOptions(
-                    new PemTrustOptions()
-                            .addCertValue(Buffer.buffer(cluster.certificateAuthority())));
-        }
         this.quorum =
                 new Server(
                         cluster.server(),
                         cluster.verifiedName(),
-                        vertx.createHttpClient(toCluster),
+                        trusting(vertx, cluster.certificateAuthority()),
                         "SITE_RECOVERY_QUORUM_KUBECONFIG");
+        settings.sites()
+                .forEach(
+                        (id, site) ->
+                                sites.put(
+                                        id,
+                                        new Server(
+                                                site.server(),
+                                                site.server().getHost(),
+                                                trusting(vertx, site.certificateAuthority()),
+                                                SiteAddress.SETTING + " (chart value sites)")));
+    }
+
+    private static HttpClient trusting(Vertx vertx, String authority) {
+        HttpClientOptions options = options();
+        if (!authority.isEmpty()) {
+            options.setTrustOptions(new PemTrustOptions().addCertValue(Buffer.buffer(authority)));
+        }
+        return vertx.createHttpClient(options);
     }
 
     private static HttpClientOptions options() {
@@ -85,7 +128,36 @@ final class UserClient {
      * @param path below {@code /api/v1}
      */
     Response api(SecretText token, HttpMethod method, String path, @Nullable JsonObject body) {
-        return await(call(api, token, method, "/api/v1" + path, body, "application/json"));
+        return await(call(api, token, method, "/api/v1" + path, body, TIMEOUT_MS));
+    }
+
+    /** Like {@link #api}, for a call that may take long. */
+    Response slowApi(SecretText token, HttpMethod method, String path, @Nullable JsonObject body) {
+        return await(call(api, token, method, "/api/v1" + path, body, SLOW_TIMEOUT_MS));
+    }
+
+    /**
+     * Reads a deployment.
+     *
+     * @throws Refusal unless the user may view it
+     */
+    JsonObject deployment(SecretText token, String name) {
+        return api(token, HttpMethod.GET, "/deployments/" + name, null).orRefuse();
+    }
+
+    boolean knowsSite(String clusterId) {
+        return sites.containsKey(clusterId);
+    }
+
+    /** Calls the API server of a known workload cluster, with the user's token for that cluster. */
+    Response site(
+            String clusterId,
+            SecretText token,
+            HttpMethod method,
+            String path,
+            @Nullable JsonObject body) {
+        Server site = Objects.requireNonNull(sites.get(clusterId));
+        return await(call(site, token, method, path, body, TIMEOUT_MS));
     }
 
     /** Calls the API server of the quorum cluster. */
@@ -96,11 +168,7 @@ final class UserClient {
     /** For several calls at once. */
     Future<Response> clusterLater(
             SecretText token, HttpMethod method, String path, @Nullable JsonObject body) {
-        String type =
-                method.equals(HttpMethod.PATCH)
-                        ? "application/merge-patch+json"
-                        : "application/json";
-        return call(quorum, token, method, path, body, type);
+        return call(quorum, token, method, path, body, TIMEOUT_MS);
     }
 
     /** Opens a stream of the onboarding API; the caller reads the response and may reset it. */
@@ -109,15 +177,19 @@ final class UserClient {
                 .request(request(api, token, HttpMethod.GET, "/api/v1" + path).setTimeout(0));
     }
 
-    private static Future<Response> call(
+    private Future<Response> call(
             Server server,
             SecretText token,
             HttpMethod method,
             String path,
             @Nullable JsonObject body,
-            String type) {
+            long timeoutMs) {
+        String type =
+                method.equals(HttpMethod.PATCH) && !server.equals(api)
+                        ? "application/merge-patch+json"
+                        : "application/json";
         return server.client()
-                .request(request(server, token, method, path))
+                .request(request(server, token, method, path).setTimeout(timeoutMs))
                 .compose(
                         request ->
                                 body == null
@@ -156,7 +228,6 @@ final class UserClient {
                 .setPort(port)
                 .setSsl(tls)
                 .setURI(server.address().getRawPath().replaceFirst("/$", "") + path)
-                .setTimeout(TIMEOUT_MS)
                 .putHeader("Authorization", "Bearer " + token.text());
     }
 

@@ -76,7 +76,7 @@ class OidcLoginIT {
         SiteManager manager =
                 new SiteManager(
                         new SiteManagerSettings(
-                                address, null, quorum, "127.0.0.1", 0, null, client));
+                                address, null, quorum, "127.0.0.1", 0, null, client, Map.of()));
         vertx.deployVerticle(
                         manager,
                         new DeploymentOptions().setThreadingModel(ThreadingModel.VIRTUAL_THREAD))

@@ -28,6 +28,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -96,7 +97,8 @@ class SiteManagerIT {
                                         "site-manager",
                                         SecretText.of("client-secret"),
                                         "openid",
-                                        null)));
+                                        null),
+                                Map.of()));
         vertx.deployVerticle(
                         manager,
                         new DeploymentOptions().setThreadingModel(ThreadingModel.VIRTUAL_THREAD))
@@ -307,7 +309,10 @@ class SiteManagerIT {
             if (route.isReading()) {
                 continue;
             }
-            String path = route.path().replaceAll(":[a-z]+", "a-dry-run-000000-000000000");
+            String path =
+                    route.path()
+                            .replace(":kind", "recoveryplans")
+                            .replaceAll(":[a-z]+", "a-dry-run-000000-000000000");
             HttpResponse<String> answer =
                     http.send(
                             HttpRequest.newBuilder(URI.create(url + "/api/deployments/prod" + path))

@@ -4,6 +4,7 @@ import io.siterecovery.model.RecoveryRunSpec;
 import io.siterecovery.model.RecoveryRunStatus;
 import io.siterecovery.model.RecoveryRunStatus.Step;
 import io.siterecovery.model.RecoveryRunStatus.StepState;
+import io.siterecovery.model.ReportPage;
 import io.siterecovery.pgctl.output.Terminal;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -252,16 +252,6 @@ public final class Timeline {
 
     /** Such as 42s, 3m05s or 1h00m10s. */
     public static String duration(long seconds) {
-        if (seconds < 60) {
-            return seconds + "s";
-        }
-        return seconds < 3600
-                ? String.format(Locale.ROOT, "%dm%02ds", seconds / 60, seconds % 60)
-                : String.format(
-                        Locale.ROOT,
-                        "%dh%02dm%02ds",
-                        seconds / 3600,
-                        seconds / 60 % 60,
-                        seconds % 60);
+        return ReportPage.duration(seconds);
     }
 }

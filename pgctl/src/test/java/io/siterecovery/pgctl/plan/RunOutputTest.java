@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.siterecovery.model.RecoveryRunSpec;
 import io.siterecovery.model.RecoveryRunStatus;
+import io.siterecovery.model.ReportPage;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.RunReport;
 import io.siterecovery.pgctl.output.Terminal;

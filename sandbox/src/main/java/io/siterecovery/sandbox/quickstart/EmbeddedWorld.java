@@ -373,7 +373,7 @@ public final class EmbeddedWorld implements AutoCloseable {
 
     /** Starts Site Manager. Available only in onboarded worlds. */
     public Page startWebPage() {
-        WebPage page = world.processes().startWebPage();
+        WebPage page = world.startWebPage();
         return new Page(page.url(), page.process());
     }
 

@@ -107,7 +107,7 @@ public final class LabCommand {
         return new Session("lab", options, tenants)
                 .run(
                         (world, state, cleanup, progress) -> {
-                            WebPage page = world.processes().startWebPage();
+                            WebPage page = world.startWebPage();
                             boolean moved =
                                     new Demonstration(
                                                     world, page, options, state, cleanup, progress)

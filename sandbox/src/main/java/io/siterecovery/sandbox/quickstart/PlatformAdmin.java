@@ -44,6 +44,11 @@ record PlatformAdmin(String url, String token, SiteApi quorum) {
      * @param role name of the account, and of the role without its prefix
      */
     static void createAccount(SiteApi quorum, String role) {
+        createAccount(quorum, role, role);
+    }
+
+    /** Creates an account if necessary, and binds a role to it in all namespaces. */
+    static void createAccount(SiteApi quorum, String account, String role) {
         ResourceKind binding =
                 new ResourceKind(
                         "rbac.authorization.k8s.io",
@@ -53,8 +58,12 @@ record PlatformAdmin(String url, String token, SiteApi quorum) {
                         false);
         quorum.ensure(
                 ResourceKind.SERVICE_ACCOUNT,
-                Definitions.object(ResourceKind.SERVICE_ACCOUNT, NAMESPACE, role));
-        ObjectNode bound = Definitions.object(binding, null, "siterecovery-" + role);
+                Definitions.object(ResourceKind.SERVICE_ACCOUNT, NAMESPACE, account));
+        ObjectNode bound =
+                Definitions.object(
+                        binding,
+                        null,
+                        "siterecovery-" + (account.equals(role) ? role : account + "-" + role));
         bound.putObject("roleRef")
                 .put("apiGroup", binding.group())
                 .put("kind", "ClusterRole")
@@ -63,7 +72,7 @@ record PlatformAdmin(String url, String token, SiteApi quorum) {
                 .addObject()
                 .put("kind", "ServiceAccount")
                 .put("namespace", NAMESPACE)
-                .put("name", role);
+                .put("name", account);
         quorum.ensure(binding, bound);
     }
 

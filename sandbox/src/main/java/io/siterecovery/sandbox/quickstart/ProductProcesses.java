@@ -136,8 +136,9 @@ final class ProductProcesses {
     }
 
     /** Starts Site Manager. Available only in onboarded worlds. */
-    WebPage startWebPage() {
-        WebPage page = WebPage.start(home, onboardingApi(), quorum, freePort(), state, progress);
+    WebPage startWebPage(List<SiteApi> sites) {
+        WebPage page =
+                WebPage.start(home, onboardingApi(), quorum, sites, freePort(), state, progress);
         cleanup.hold(page.process());
         return page;
     }

@@ -129,7 +129,7 @@ public final class QuickstartCommand implements Callable<Integer> {
                 .run(
                         (world, state, cleanup, progress) -> {
                             world.drbd().behave(drbd);
-                            WebPage page = world.processes().startWebPage();
+                            WebPage page = world.startWebPage();
                             return storage.equals(OPERATOR)
                                     ? new ProtectionDemonstration(
                                                     world, page, options, state, cleanup, progress)

@@ -37,10 +37,13 @@ final class SiteApi implements AutoCloseable {
 
     private final Role role;
     private final Path kubeconfig;
+    private final Kubeconfig access;
     private final KubernetesCluster cluster;
     private final String uid;
 
-    private SiteApi(Role role, Path kubeconfig, KubernetesCluster cluster, String uid) {
+    private SiteApi(
+            Role role, Path kubeconfig, Kubeconfig access, KubernetesCluster cluster, String uid) {
+        this.access = access;
         this.role = role;
         this.kubeconfig = kubeconfig;
         this.cluster = cluster;
@@ -53,7 +56,7 @@ final class SiteApi implements AutoCloseable {
             Kubeconfig read = KubeconfigReader.read(Files.readAllBytes(kubeconfig));
             KubernetesCluster cluster =
                     KubernetesCluster.of(vertx, role.cluster(), read, DEADLINE, null);
-            return new SiteApi(role, kubeconfig, cluster, uid(cluster));
+            return new SiteApi(role, kubeconfig, read, cluster, uid(cluster));
         } catch (IOException | Kubeconfig.Refused e) {
             throw new QuickstartFailure(kubeconfig + ": " + e.getMessage(), e);
         } catch (KubernetesFailure e) {
@@ -91,6 +94,11 @@ final class SiteApi implements AutoCloseable {
 
     Path kubeconfig() {
         return kubeconfig;
+    }
+
+    /** The content of the kubeconfig. */
+    Kubeconfig access() {
+        return access;
     }
 
     KubernetesCluster cluster() {

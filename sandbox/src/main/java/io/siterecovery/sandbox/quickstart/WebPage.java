@@ -1,6 +1,10 @@
 package io.siterecovery.sandbox.quickstart;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.siterecovery.model.ResourceJson;
+import io.siterecovery.platform.Kubeconfig;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -13,6 +17,9 @@ record WebPage(String url, Path token, ServiceProcess process) {
 
     static final String OPERATOR = "operator";
 
+    /** An account that can do everything that the console offers. */
+    private static final String ADMIN = "admin";
+
     /**
      * Starts it.
      *
@@ -23,11 +30,15 @@ record WebPage(String url, Path token, ServiceProcess process) {
             Path home,
             String api,
             SiteApi quorum,
+            List<SiteApi> sites,
             int port,
             StateFolder state,
             ProgressPrinter progress) {
         PlatformAdmin.createAccount(quorum, OPERATOR);
         Path token = state.write(OPERATOR + ".token", PlatformAdmin.token(quorum, OPERATOR));
+        PlatformAdmin.createAccount(quorum, ADMIN, PlatformAdmin.ADMINISTRATOR);
+        PlatformAdmin.createAccount(quorum, ADMIN, "tenant-admin");
+        state.write(ADMIN + ".token", PlatformAdmin.token(quorum, ADMIN));
         ServiceProcess process =
                 ServiceProcess.start(
                         home.resolve("bin/site-manager"),
@@ -36,6 +47,8 @@ record WebPage(String url, Path token, ServiceProcess process) {
                                 api,
                                 "SITE_RECOVERY_QUORUM_KUBECONFIG",
                                 quorum.kubeconfig().toString(),
+                                "SITE_RECOVERY_SITES",
+                                addresses(sites),
                                 "SITE_RECOVERY_HTTP_HOST",
                                 "127.0.0.1",
                                 ServiceProcess.PORT,
@@ -50,9 +63,25 @@ record WebPage(String url, Path token, ServiceProcess process) {
         return new WebPage(url, token, process);
     }
 
+    private static String addresses(List<SiteApi> sites) {
+        ArrayNode addresses = ResourceJson.mapper().createArrayNode();
+        for (SiteApi site : sites) {
+            Kubeconfig access = site.access();
+            addresses
+                    .addObject()
+                    .put("clusterId", site.uid())
+                    .put("server", access.server().toString())
+                    .put("certificateAuthority", access.certificateAuthority());
+        }
+        return addresses.toString();
+    }
+
     /** Prints the console's URL and how to log in. */
     void describe(ProgressPrinter progress) {
         progress.line(
                 "  console      %s, log in with the token in %s", url, StateFolder.shown(token));
+        progress.line(
+                "               or, to also edit groups, plans and deployments, in %s.token",
+                ADMIN);
     }
 }

@@ -328,6 +328,10 @@ final class World {
         return operator();
     }
 
+    WebPage startWebPage() {
+        return processes().startWebPage(List.of(api(Role.PRIMARY), api(Role.DR)));
+    }
+
     DrbdOperator operator() {
         return Objects.requireNonNull(operator);
     }

@@ -118,6 +118,7 @@ public final class Api {
             case "replaceSite" -> replaceSite();
             case "followEvents" -> on(Access.VIEW, this::follow);
             case "followResources" -> on(Access.VIEW, this::followResources);
+            case "followReplicas" -> on(Access.VIEW, this::followReplicas);
             default -> throw new IllegalStateException("no implementation of " + operation);
         };
     }
@@ -233,6 +234,10 @@ public final class Api {
                     checkAccess.run();
                     group.set(deployments.instances(request.name()));
                 });
+    }
+
+    private void followReplicas(RoutingContext context, Request request) {
+        streams.followReplicas(request.name(), context.response(), viewer(context, request));
     }
 
     /** A check that the caller may still see the deployment. */

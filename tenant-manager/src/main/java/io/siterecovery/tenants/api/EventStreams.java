@@ -48,6 +48,7 @@ final class EventStreams {
     private static final Duration POLL = Duration.ofSeconds(15);
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(1);
     private static final String PREFIX = "ce_";
+    private static final String LISTED = "event: listed\ndata: {}\n\n";
 
     private final Vertx vertx;
     private final Map<String, Object> settings;
@@ -128,8 +129,27 @@ final class EventStreams {
                         HEARTBEAT_INTERVAL,
                         () -> heartbeat(instances.get()),
                         ResourceEvent::of,
-                        "event: listed\ndata: {}\n\n");
+                        LISTED);
         start(deployment, resources, response, checkAccess);
+    }
+
+    /**
+     * Streams the current state of the deployment's DRBD replicas and node agents, then every
+     * change.
+     *
+     * @param checkAccess as for operations
+     */
+    void followReplicas(String deployment, HttpServerResponse response, Runnable checkAccess) {
+        Source replicas =
+                new Source(
+                        Topics.drbd(deployment),
+                        OptionalLong.empty(),
+                        true,
+                        HEARTBEAT_INTERVAL,
+                        () -> ": nothing new\n\n",
+                        ResourceEvent::ofDrbd,
+                        LISTED);
+        start(deployment, replicas, response, checkAccess);
     }
 
     /**

@@ -51,6 +51,7 @@ record ApiRights(OnboardingApi api, Map<String, String> tokens, String orderOfPr
                 new Row("preflight", "", "", ok, ALL),
                 new Row("followEvents", "?from=beginning", "", ok, ALL),
                 new Row("followResources", "", "", ok, ALL),
+                new Row("followReplicas", "", "", ok, ALL),
                 new Row("changeDeployment", "", "{\"taintPolicy\": \"Remove\"}", ok, ADMINS),
                 new Row("changeDeployment", "", "{\"limits\": {\"groups\": 90}}", ok, PLATFORM),
                 new Row("cordonDeployment", "", "{\"cordoned\": false}", ok, OPERATORS),

@@ -1,9 +1,6 @@
-package io.siterecovery.pgctl.plan;
+package io.siterecovery.model;
 
 import io.siterecovery.model.RecoveryRunStatus.Step;
-import io.siterecovery.model.ResourceJson;
-import io.siterecovery.model.RunReport;
-import io.siterecovery.pgctl.output.OutputFormat;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -14,6 +11,8 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.DumperOptions;
+import org.yaml.snakeyaml.Yaml;
 
 /**
  * A report as one HTML page that can be archived and printed: it loads nothing and runs no script.
@@ -150,13 +149,32 @@ public final class ReportPage {
         list("VMs suspended to make room", report.suspended());
         if (report.plan() != null) {
             add(element("h2", "Plan, as resolved when the run started"));
-            add(
-                    element(
-                            "pre",
-                            OutputFormat.YAML.of(
-                                    List.of(ResourceJson.write(report.plan())), true)));
+            add(element("pre", yaml(report.plan())));
         }
         return page.append("</html>").toString();
+    }
+
+    /** A duration as reports and pgctl print it, such as 45s, 5m00s or 1h02m03s. */
+    public static String duration(long seconds) {
+        if (seconds < 60) {
+            return seconds + "s";
+        }
+        return seconds < 3600
+                ? String.format(Locale.ROOT, "%dm%02ds", seconds / 60, seconds % 60)
+                : String.format(
+                        Locale.ROOT,
+                        "%dh%02dm%02ds",
+                        seconds / 3600,
+                        seconds / 60 % 60,
+                        seconds % 60);
+    }
+
+    private static String yaml(Record plan) {
+        DumperOptions options = new DumperOptions();
+        options.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
+        return new Yaml(options)
+                .dump(ResourceJson.mapper().convertValue(ResourceJson.write(plan), Object.class))
+                .stripTrailing();
     }
 
     private void summary() {
@@ -187,7 +205,7 @@ public final class ReportPage {
         String measured =
                 rto.measuredSeconds() == null
                         ? "not measured"
-                        : Timeline.duration(rto.measuredSeconds())
+                        : duration(rto.measuredSeconds())
                                 + (rto.serviceVerified()
                                         ? " until the service was verified"
                                         : " until the last step ended; the service was not verified");
@@ -197,7 +215,7 @@ public final class ReportPage {
         return "%s. Objective: %s%s."
                 .formatted(
                         measured,
-                        Timeline.duration(rto.objectiveSeconds()),
+                        duration(rto.objectiveSeconds()),
                         rto.met() == null ? "" : rto.met() ? ", met" : ", MISSED");
     }
 
