@@ -5,6 +5,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Reduces an object to the fields that the console displays, so that a page with 1,000 groups loads
@@ -33,7 +34,7 @@ final class ConsoleObject {
     private static final List<String> ANNOTATIONS = List.of("siterecovery.trilio.io/cordoned");
 
     private static final List<String> GROUP =
-            List.of("activeCluster", "replication", "replicationHealth", "dataAtRisk");
+            List.of("activeCluster", "ownershipEpoch", "replication", "replicationHealth", "dataAtRisk");
 
     /** Conditions of a group that report a problem when they are true. Others do when not. */
     private static final Set<String> FAULTS =
@@ -59,7 +60,7 @@ final class ConsoleObject {
                 switch (kind) {
                     case "ProtectionGroup" ->
                             group(String.valueOf(resource.getString("namespace")), object);
-                    case "VirtualMachine" -> some(object, List.of("printableStatus"));
+                    case "VirtualMachine" -> machine(object);
                     default -> other(object);
                 };
         return Optional.of(shown.encode());
@@ -71,6 +72,14 @@ final class ConsoleObject {
                 .flatMap(vm -> list(vm, "volumes").stream())
                 .map(volume -> volume.getString("drbdResource", ""))
                 .toList();
+    }
+
+    private static JsonObject machine(JsonObject object) {
+        JsonObject shown = some(object, List.of("printableStatus"));
+        if (object.getValue("unprotectable") instanceof JsonArray disks && !disks.isEmpty()) {
+            shown.put("unprotectable", disks);
+        }
+        return shown;
     }
 
     private static JsonObject other(JsonObject object) {
@@ -103,11 +112,22 @@ final class ConsoleObject {
         if (object.getValue("labels") instanceof JsonObject labels) {
             shown.put("labels", labels);
         }
+        if (part(spec, "selector").getValue("namespace") instanceof String selected) {
+            shown.put("vmNamespace", selected);
+        }
         JsonArray machines = new JsonArray();
         for (JsonObject vm : list(spec, "virtualMachines")) {
             String of = vm.getString("namespace", namespace);
             String name = vm.getString("name");
             machines.add(of.equals(namespace) ? name : of + "/" + name);
+        }
+        // VMs that are not listed by name appear only in the status.
+        Set<String> listed = list(spec, "virtualMachines").stream().map(vm -> vm.getString("name")).collect(Collectors.toSet());
+        for (JsonObject vm : list(status, "virtualMachines")) {
+            String name = vm.getString("name");
+            if (!listed.contains(name)) {
+                machines.add(name);
+            }
         }
         int running = machines(status, "Running").size();
         List<String> leftBehind = machines(status, "LeftBehind");
@@ -124,6 +144,10 @@ final class ConsoleObject {
         String testedAt = part(status, "lastTest").getString("provenAt");
         if (testedAt != null) {
             shown.put("provenAt", testedAt);
+        }
+        JsonObject lastTest = some(part(status, "lastTest"), List.of("result"));
+        if (!lastTest.isEmpty()) {
+            shown.put("lastTest", lastTest);
         }
         JsonObject conditions = new JsonObject();
         for (JsonObject condition : list(status, "conditions")) {

@@ -42,6 +42,8 @@ record SiteManagerPage(EmbeddedWorld.Page page, Map<String, String> tokens) {
     private static final Set<String> VIEWERS =
             Set.of("viewer", "operator", "tenant-admin", "platform-admin");
     private static final Set<String> MOVERS = Set.of("operator", "tenant-admin");
+    private static final Set<String> ADMINS = Set.of("tenant-admin");
+    private static final String INVALID_PLAN = "{\"apiVersion\": \"siterecovery.trilio.io/v1alpha1\", \"kind\": \"RecoveryPlan\", \"metadata\": {\"name\": \"no-spec\"}}";
     private static final String NO_SUCH_NAME = "none-dry-run-000000-000000000";
     private static final String ORDER =
             "{\"group\": \"group-1\", \"target\": \"dr\", \"dryRun\": true}";
@@ -71,11 +73,15 @@ record SiteManagerPage(EmbeddedWorld.Page page, Map<String, String> tokens) {
 
     private void ask(String role, String cookie, String deployment, List<String> faults) {
         for (DeploymentRoute route : DeploymentRoute.values()) {
+            if (route == DeploymentRoute.REMOVE && role.equals("platform-admin") && !deployment.equals("absent")) {
+                // Other tests need these deployments. ConsoleE2E removes one.
+                continue;
+            }
             Row row = row(route);
             HttpResponse<InputStream> answer =
                     send(
                             route.method(),
-                            "/" + deployment + route.path().replaceAll(":[a-z]+", NO_SUCH_NAME),
+                            "/" + deployment + route.path().replace(":kind", "recoveryplans").replaceAll(":[a-z]+", NO_SUCH_NAME),
                             row.body(),
                             cookie,
                             page.url());
@@ -102,8 +108,13 @@ record SiteManagerPage(EmbeddedWorld.Page page, Map<String, String> tokens) {
      * @param done the answer to permitted users
      * @param roles in the deployment prod
      * @param everywhere whether platform administrators may, in all deployments
+     * @param denied the answer to other users
      */
-    private record Row(String body, int done, Set<String> roles, boolean everywhere) {
+    private record Row(String body, int done, Set<String> roles, boolean everywhere, int denied) {
+
+        Row(String body, int done, Set<String> roles, boolean everywhere) {
+            this(body, done, roles, everywhere, roles.equals(VIEWERS) ? 404 : 403);
+        }
 
         int code(String role, String cookie, String deployment) {
             if (cookie.isEmpty()) {
@@ -113,7 +124,7 @@ record SiteManagerPage(EmbeddedWorld.Page page, Map<String, String> tokens) {
                 return deployment.equals("absent") ? 404 : done;
             }
             boolean may = roles.contains(role) && deployment.equals("prod");
-            return may ? done : roles.equals(VIEWERS) ? 404 : 403;
+            return may ? done : denied;
         }
     }
 
@@ -130,6 +141,16 @@ record SiteManagerPage(EmbeddedWorld.Page page, Map<String, String> tokens) {
                             false);
             case TEST -> new Row("{\"group\": \"no-such-group\"}", 201, MOVERS, false);
             case CANCEL, FORGET, CLEAR -> new Row("{}", 404, MOVERS, false);
+            case GROUP, REPLICAS, DISKS, AGENTS -> new Row("", 200, VIEWERS, true);
+            case READ, REPORT -> new Row("", 404, VIEWERS, true, 403);
+            case CREATE -> new Row(INVALID_PLAN, 422, ADMINS, false);
+            case EDIT -> new Row("{}", 400, ADMINS, false);
+            case PATCH -> new Row("{}", 404, ADMINS, false);
+            case DELETE -> new Row("", 400, ADMINS, false);
+            case SITE_LOGIN -> new Row("{}", 404, VIEWERS, true, 403);
+            case ROTATE, CHANGE -> new Row("{}", 422, ADMINS, true);
+            case REPLACE_SITE -> new Row("{}", 422, Set.of(), true);
+            case REMOVE -> new Row("", 200, Set.of(), true);
             case CORDON -> new Row("{\"cordoned\": false}", 200, MOVERS, true);
         };
     }

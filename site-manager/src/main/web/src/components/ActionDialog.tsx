@@ -1,0 +1,48 @@
+import { Button, Form, Modal, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core';
+import { useMutation } from '@tanstack/react-query';
+import { type ReactNode, useState } from 'react';
+import { useDialog } from './dialogs';
+import { Equivalent, type EquivalentProps } from './Equivalent';
+import { TextField } from './fields';
+import { ErrorNotice } from './Status';
+
+interface Props<T> extends EquivalentProps {
+  title: string;
+  submitLabel: string;
+  submit: () => Promise<T>;
+  /** Closes the dialog by default. */
+  onSuccess?: (result: T) => void;
+  /** Replaces the usual error message, if it returns something. */
+  renderError?: (error: Error, retry: () => void) => ReactNode;
+  isDanger?: boolean;
+  isDisabled?: boolean;
+  /** Text that the user must enter to confirm. */
+  confirmWith?: string;
+  children: ReactNode;
+}
+
+/** Confirms one action, and shows how to do the same from a terminal. After an error, it keeps what was entered. */
+export function ActionDialog<T>({ title, submitLabel, submit, onSuccess, renderError, isDanger, isDisabled, confirmWith, command, manifest, children }: Props<T>) {
+  const { close } = useDialog();
+  const [entered, setEntered] = useState('');
+  const mutation = useMutation({ mutationFn: submit });
+  const canSubmit = !isDisabled && !mutation.isPending && (!confirmWith || entered.trim() === confirmWith);
+  const run = () => { if (canSubmit) mutation.mutate(undefined, { onSuccess: onSuccess ?? close }); };
+  return (
+    <Modal isOpen variant="medium" position="top" onClose={close} aria-labelledby="dialog-title">
+      <ModalHeader labelId="dialog-title" title={title} titleIconVariant={isDanger ? 'warning' : undefined} />
+      <ModalBody tabIndex={0}>
+        <Form onSubmit={(event) => event.preventDefault()}>
+          {children}
+          {confirmWith && <TextField label={`Enter ${confirmWith} to confirm`} value={entered} onChange={setEntered} isRequired />}
+          <Equivalent command={command} manifest={manifest} />
+        </Form>
+      </ModalBody>
+      {mutation.error && <div className="sr-dialog-error">{renderError?.(mutation.error, run) || <ErrorNotice title="The request failed" error={mutation.error} />}</div>}
+      <ModalFooter>
+        <Button variant={isDanger ? 'danger' : 'primary'} isDisabled={!canSubmit} isLoading={mutation.isPending || undefined} onClick={run}>{submitLabel}</Button>
+        <Button variant="link" onClick={close}>Cancel</Button>
+      </ModalFooter>
+    </Modal>
+  );
+}

@@ -1,0 +1,21 @@
+// The package's index has thousands of modules, which would slow down every build.
+export { ArrowRightIcon } from '@patternfly/react-icons/dist/esm/icons/arrow-right-icon';
+export { ArrowDownIcon } from '@patternfly/react-icons/dist/esm/icons/arrow-down-icon';
+export { ArrowUpIcon } from '@patternfly/react-icons/dist/esm/icons/arrow-up-icon';
+export { CheckCircleIcon } from '@patternfly/react-icons/dist/esm/icons/check-circle-icon';
+export { ClusterIcon } from '@patternfly/react-icons/dist/esm/icons/cluster-icon';
+export { CubesIcon } from '@patternfly/react-icons/dist/esm/icons/cubes-icon';
+export { DownloadIcon } from '@patternfly/react-icons/dist/esm/icons/download-icon';
+export { ExclamationCircleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-circle-icon';
+export { ExclamationTriangleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-triangle-icon';
+export { InfoCircleIcon } from '@patternfly/react-icons/dist/esm/icons/info-circle-icon';
+export { InProgressIcon } from '@patternfly/react-icons/dist/esm/icons/in-progress-icon';
+export { LockIcon } from '@patternfly/react-icons/dist/esm/icons/lock-icon';
+export { MinusCircleIcon } from '@patternfly/react-icons/dist/esm/icons/minus-circle-icon';
+export { MoonIcon } from '@patternfly/react-icons/dist/esm/icons/moon-icon';
+export { PlusCircleIcon } from '@patternfly/react-icons/dist/esm/icons/plus-circle-icon';
+export { QuestionCircleIcon } from '@patternfly/react-icons/dist/esm/icons/question-circle-icon';
+export { SearchIcon } from '@patternfly/react-icons/dist/esm/icons/search-icon';
+export { SunIcon } from '@patternfly/react-icons/dist/esm/icons/sun-icon';
+export { TrashIcon } from '@patternfly/react-icons/dist/esm/icons/trash-icon';
+export { UserIcon } from '@patternfly/react-icons/dist/esm/icons/user-icon';

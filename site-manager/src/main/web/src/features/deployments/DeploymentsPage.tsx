@@ -1,0 +1,70 @@
+import { Progress } from '@patternfly/react-core';
+import { Link, useNavigate } from 'react-router';
+import { useDeployments, useSession } from '../../api/queries';
+import type { Deployment } from '../../api/types';
+import { ActionButton } from '../../components/Actions';
+import { DataTable, filterBy } from '../../components/DataTable';
+import { useDialog } from '../../components/dialogs';
+import type { Column } from '../../components/SimpleTable';
+import { Empty, Loaded, NoAccess } from '../../components/States';
+import { Notice, Status } from '../../components/Status';
+import { Secondary, Subtle } from '../../components/Text';
+import { View } from '../../components/View';
+import { number, someOf } from '../../lib/format';
+import { pathsOf } from '../../lib/paths';
+import { SITE_STATUS } from '../../model/site';
+import { LimitsDialog, RemoveDialog, SettingsDialog } from './dialogs';
+import { phaseVerdict } from './phase';
+
+function SiteCell({ deployment: { clusters, sites }, role }: { deployment: Deployment; role: 'primary' | 'dr' }) {
+  const name = clusters?.[role].name;
+  const { tone, label } = SITE_STATUS[sites?.find((site) => site.name === name)?.verdict ?? 'Unknown'] ?? SITE_STATUS.Unknown;
+  return <>{name}<Secondary><Status tone={tone} label={label} /></Secondary></>;
+}
+
+const usage = (title: string, key: 'groups' | 'virtualMachines'): Column<Deployment> => ({
+  title, width: 15, sort: ({ use }) => use?.[key] ?? -1,
+  cell: ({ name, use, limits }) => {
+    const [used, limit] = [use?.[key], limits?.[key]];
+    if (used === undefined) return <Subtle>Unknown</Subtle>;
+    if (!limit) return number(used);
+    return <>{number(used)} <Subtle>of {number(limit)}</Subtle><Progress size="sm" measureLocation="none" aria-label={`${title} of ${name}`} value={used} max={limit} variant={used >= limit ? 'warning' : undefined} /></>;
+  },
+});
+
+const COLUMNS: Column<Deployment>[] = [
+  { title: 'Name', sort: (one) => one.name, cell: (one) => <><Link to={pathsOf(one.name).overview}>{one.name}</Link><Secondary>{one.namespaces ? someOf(one.namespaces, 3) : 'All namespaces'}</Secondary></> },
+  { title: 'Status', sort: (one) => one.phase, cell: (one) => <Status {...phaseVerdict(one)} /> },
+  { title: 'Primary site', cell: (one) => <SiteCell deployment={one} role="primary" /> },
+  { title: 'DR site', cell: (one) => <SiteCell deployment={one} role="dr" /> },
+  usage('Groups', 'groups'),
+  usage('Protected VMs', 'virtualMachines'),
+];
+
+export function DeploymentsPage() {
+  const query = useDeployments();
+  const { mayOnboard } = useSession();
+  const { open } = useDialog();
+  const navigate = useNavigate();
+  const unavailable = mayOnboard ? undefined : 'This requires the platform administrator role.';
+  const onboard = <ActionButton variant="primary" action={{ label: 'Onboard deployment', unavailable, run: () => void navigate('/onboard') }} />;
+  return (
+    <View title="Deployments" description="A deployment is a pair of sites, and the namespaces that it protects." actions={!!query.data?.items.length && onboard}>
+      <Loaded query={query} what="the deployments">
+        {({ items, continue: more }) => (
+          <>
+            {more && <Notice tone="info" title={`Only the first ${number(items.length)} deployments are listed`}>To list all, run <code>pgctl deployment list</code>.</Notice>}
+            <DataTable label="deployments" rows={items} columns={COLUMNS} rowKey={(one) => one.name} filters={[filterBy('Status', items, (one) => phaseVerdict(one).label)]}
+              rowActions={(one) => [
+                { label: 'Edit settings', run: () => open(<SettingsDialog deployment={one} />) },
+                { label: 'Edit limits', unavailable, run: () => open(<LimitsDialog deployment={one} />) },
+                { label: 'Remove', unavailable, isDanger: true, run: () => open(<RemoveDialog deployment={one} />) },
+              ]}
+              empty={mayOnboard ? <Empty title="No deployments" action={onboard}>Onboard a pair of sites to start protecting VMs.</Empty>
+                : <NoAccess>You do not have access to any deployment. Ask a platform administrator for the viewer role.</NoAccess>} />
+          </>
+        )}
+      </Loaded>
+    </View>
+  );
+}

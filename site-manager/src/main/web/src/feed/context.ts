@@ -1,0 +1,41 @@
+import { createContext, useContext, useEffect, useState } from 'react';
+import { useDeploymentSettings } from '../api/queries';
+import type { Permission } from '../api/types';
+import { pathsOf } from '../lib/paths';
+import type { Connection, Snapshot } from './connection';
+
+export const FeedContext = createContext<(Snapshot & { connection: Connection }) | undefined>(undefined);
+
+/** The deployment in the URL. Its views are rendered only once the state has arrived. */
+export function useDeployment() {
+  const feed = useContext(FeedContext);
+  if (!feed?.state) throw new Error('useDeployment requires the state of a deployment');
+  const { connection, state, history } = feed;
+  return { name: connection.deployment, paths: pathsOf(connection.deployment), connection, state, history };
+}
+
+const DENIED: Record<Permission, string> = {
+  order: 'start failovers', cancel: 'cancel failovers', test: 'run test failovers', clear: 'clean up test failovers', cordon: 'change maintenance mode', change: 'change this deployment',
+  rotate: 'rotate credentials', replaceSite: 'replace a site', editGroups: 'edit groups on the quorum cluster', protect: 'replicate VMs', editPlans: 'edit recovery plans', runPlans: 'run recovery plans', decide: 'answer recovery runs',
+};
+
+/** Returns why the user cannot do something, or undefined if they can. The server checks again. */
+export function useDenial() {
+  const { data, error } = useDeploymentSettings(useDeployment().name);
+  return (permission: Permission): string | undefined => {
+    if (!data) return error ? `Your permissions could not be checked: ${error.message}` : 'Checking your permissions…';
+    return data.may[permission] ? undefined : `You do not have permission to ${DENIED[permission]}.`;
+  };
+}
+
+/** The server's time. Only the calling component is rendered again when it advances. */
+export function useNow(intervalMs: number | false): number {
+  const now = useContext(FeedContext)?.connection.now ?? Date.now;
+  const [, setTicks] = useState(0);
+  useEffect(() => {
+    if (!intervalMs) return;
+    const timer = setInterval(() => setTicks((ticks) => ticks + 1), intervalMs);
+    return () => clearInterval(timer);
+  }, [intervalMs]);
+  return now();
+}

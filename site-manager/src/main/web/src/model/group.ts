@@ -1,0 +1,134 @@
+import { byName, count, parseTime, words } from '../lib/format';
+import { type Failover, isOpen } from './failover';
+import type { Risk } from './loss';
+import { type GroupSummary, QUORUM, type Resource } from './resources';
+import { isDown, type Site, siteNamed } from './site';
+import { SEVERITY, type Verdict } from './status';
+
+export interface Group {
+  /** `<namespace of its VMs>/<name>`. */
+  id: string;
+  namespace: string;
+  name: string;
+  vms: string[];
+  /** Absent while no site owns the group. */
+  activeSite?: string;
+  /** Absent while the active site is unreachable. */
+  running?: number;
+  /** VMs that the last failover did not recover. They are stopped at both sites. */
+  notRecovered: string[];
+  priority: number;
+  labels: Record<string, string>;
+  replication?: string;
+  replicationHealth?: string;
+  dataAtRisk?: Risk;
+  pastRisk: NonNullable<GroupSummary['pastRisk']>;
+  conditions: NonNullable<GroupSummary['conditions']>;
+  /** Whether a planned failover would be accepted. */
+  readiness: Verdict;
+  /** What the loss of the active site would mean. */
+  siteLoss: Verdict;
+  lastFailover?: Failover;
+  lastTest?: GroupSummary['lastTest'];
+  testedAt?: number;
+}
+
+type Copy = Resource<'ProtectionGroup'>;
+
+const SITE_LOSS: Record<string, Verdict> = {
+  Unattended: { tone: 'success', label: 'Recoverable' },
+  ReadyForEmergency: { tone: 'success', label: 'Recoverable' },
+  ConfirmationNeeded: { tone: 'info', label: 'Recoverable with confirmation' },
+  DataAtRisk: { tone: 'warning', label: 'Data at risk' },
+  StandbyUnreachable: { tone: 'warning', label: 'Standby site unreachable' },
+  NotRecoverable: { tone: 'danger', label: 'Not recoverable' },
+};
+
+function siteLossOf({ conditions = {} }: GroupSummary, active?: Site): Verdict {
+  if (isDown(active)) return { tone: 'danger', label: 'Active site is down' };
+  if (conditions.ValidationFailed) return { tone: 'danger', label: 'Validation failed', detail: conditions.ValidationFailed.message };
+  const condition = conditions.ReadyForEmergency;
+  return { ...(SITE_LOSS[condition?.reason ?? ''] ?? { tone: 'unknown', label: 'Unknown' }), detail: condition?.message };
+}
+
+function readinessOf(summary: GroupSummary, last?: Failover): Verdict {
+  const { conditions = {}, notRecovered = [] } = summary;
+  const detail = summary.why || summary.owned;
+  if (last?.state === 'running') return { tone: 'progress', label: last.type === 'Repair' ? 'Repairing' : 'Failing over', detail: last.message };
+  if (notRecovered.length) return { tone: 'danger', label: `${count(notRecovered.length, 'VM')} not recovered`, detail: conditions.LeftBehind?.message };
+  if (hasSplitBrain({ conditions })) return { tone: 'danger', label: 'Split brain', detail: conditions.SplitBrainSuspected?.message };
+  if (summary.ready === undefined) return { tone: 'unknown', label: 'Pending', detail: detail ?? 'Waiting for the control plane to reconcile this group.' };
+  if (summary.ready) return { tone: 'success', label: 'Ready', detail };
+  return { tone: 'warning', label: conditions.Reprotecting?.reason === 'Syncing' ? 'Resyncing' : 'Not ready', detail };
+}
+
+export const hasSplitBrain = ({ conditions }: Pick<Group, 'conditions'>) => conditions.SplitBrainSuspected?.reason === 'Diverged';
+
+/** Whether replicas have stopped connecting, so that a repair is required. */
+export const needsRepair = (group: Group) => group.conditions.Reprotecting?.reason === 'StandAlone';
+
+export const isRecoverable = ({ tone }: Verdict) => tone === 'success' || tone === 'info';
+
+export const isBusy = (group: Group) => isOpen(group.lastFailover);
+
+export const replicationVerdict = ({ replicationHealth: health = 'Unknown' }: Group): Verdict => ({
+  tone: health === 'Healthy' ? 'success' : health === 'Degraded' ? 'warning' : 'unknown', label: words(health),
+});
+
+/** A group that is defined on the quorum cluster belongs to the namespace of its VMs. */
+function namespaceOf({ cluster, namespace, object }: Copy): string {
+  if (cluster !== QUORUM) return namespace;
+  return object.vms[0]?.includes('/') ? object.vms[0].split('/')[0] : (object.vmNamespace ?? namespace);
+}
+
+/** Orders the objects of one group, the most current first. An unreachable or returning site has an old status. */
+export function byCurrency(unreachable: Set<string>) {
+  const rank = (cluster: string, { ownershipEpoch = 0, activeCluster }: { ownershipEpoch?: number; activeCluster?: string }) =>
+    [Number(cluster !== QUORUM), Number(!unreachable.has(cluster)), ownershipEpoch, Number(activeCluster === cluster)];
+  return (a: Parameters<typeof rank>, b: Parameters<typeof rank>) => {
+    const [first, second] = [rank(...a), rank(...b)];
+    return second.map((value, index) => value - first[index]).find((difference) => difference !== 0) ?? 0;
+  };
+}
+
+/** The groups, the most urgent first. `failovers` are sorted newest first. */
+export function groupsOf(copies: Copy[], sites: Site[], unreachable: Set<string>, failovers: Failover[]): Group[] {
+  const compare = byCurrency(unreachable);
+  const current = new Map<string, Copy>();
+  for (const copy of copies) {
+    const id = `${namespaceOf(copy)}/${copy.name}`;
+    const known = current.get(id);
+    if (!known || compare([copy.cluster, copy.object], [known.cluster, known.object]) < 0) current.set(id, copy);
+  }
+  const last = new Map<string, Failover>();
+  for (const failover of failovers) {
+    const known = last.get(failover.group);
+    const counts = failover.state !== 'failed' || failover.startedAt;
+    if (counts && (!known || (failover.state === 'running' && known.state !== 'running'))) last.set(failover.group, failover);
+  }
+  const groups = [...current].map(([id, copy]): Group => {
+    const { object } = copy;
+    return {
+      id,
+      namespace: namespaceOf(copy),
+      name: copy.name,
+      vms: object.vms.map((vm) => vm.slice(vm.indexOf('/') + 1)),
+      activeSite: object.activeCluster,
+      running: unreachable.has(object.activeCluster ?? '') ? undefined : object.running,
+      notRecovered: object.notRecovered ?? [],
+      priority: object.priority ?? 3,
+      labels: object.labels ?? {},
+      replication: object.replication,
+      replicationHealth: object.replicationHealth,
+      dataAtRisk: object.dataAtRisk,
+      pastRisk: object.pastRisk ?? [],
+      conditions: object.conditions ?? {},
+      readiness: readinessOf(object, last.get(id)),
+      siteLoss: siteLossOf(object, siteNamed(sites, object.activeCluster)),
+      lastFailover: last.get(id),
+      lastTest: object.lastTest,
+      testedAt: parseTime(object.provenAt),
+    };
+  });
+  return groups.sort((a, b) => SEVERITY[a.readiness.tone] - SEVERITY[b.readiness.tone] || byName(a.id, b.id));
+}

@@ -1,0 +1,38 @@
+import type { Status } from '../api/types';
+import { parseTime } from '../lib/format';
+import { QUORUM, type Resource } from './resources';
+import type { Verdict } from './status';
+
+export interface TestFailover {
+  key: string;
+  name: string;
+  group: string;
+  verdict: Verdict;
+  isOpen: boolean;
+  requestedAt: number;
+  /** Whether test VMs or disks still exist. */
+  hasCopies: boolean;
+  /** Only a test that was requested on the quorum cluster can be deleted from the console. */
+  onQuorum: boolean;
+  status: Status<'TestFailover'>;
+}
+
+const PHASES: Record<string, string> = { CreatingSnapshots: 'Taking snapshots', CreatingVolumes: 'Copying disks', CreatingVMs: 'Starting test VMs', VerifyingData: 'Verifying test VMs', CleaningUp: 'Cleaning up' };
+
+function verdictOf({ result, phase, report }: Status<'TestFailover'>): Verdict {
+  if (result === 'Succeeded') return { tone: 'success', label: 'Passed' };
+  if (result === 'Failed') return report?.inconclusive ? { tone: 'warning', label: 'Inconclusive' } : { tone: 'danger', label: 'Failed' };
+  return { tone: 'progress', label: PHASES[phase ?? ''] ?? 'Pending' };
+}
+
+export const testOf = ({ cluster, namespace, name, object: { meta, spec, status = {} } }: Resource<'TestFailover'>): TestFailover => ({
+  key: `${cluster}/${namespace}/${name}`,
+  name,
+  group: status.group ?? `${spec.protectionGroupRef.namespace ?? namespace}/${spec.protectionGroupRef.name}`,
+  verdict: verdictOf(status),
+  isOpen: !status.result,
+  requestedAt: parseTime(meta?.createdAt) ?? 0,
+  hasCopies: !!status.startedAt && !status.removedAt,
+  onQuorum: cluster === QUORUM,
+  status,
+});

@@ -1,0 +1,72 @@
+import { byName, words } from '../lib/format';
+import { type Group, isRecoverable } from './group';
+import { memoized, type Resource } from './resources';
+import { findCondition, type Verdict } from './status';
+
+export const PROTECTIONS = ['Protected', 'At risk', 'Unknown', 'Unprotected'] as const;
+
+export interface Vm {
+  id: string;
+  namespace: string;
+  name: string;
+  group?: Group;
+  /** Where it runs, or would run. */
+  site?: string;
+  /** KubeVirt's status; absent if the site is unreachable. */
+  power?: string;
+  protection: (typeof PROTECTIONS)[number];
+  siteLoss: Verdict;
+  /** Disks that cannot be replicated. */
+  unprotectable: string[];
+  request?: ProtectionRequest;
+}
+
+/** The progress of putting DRBD underneath a VM's disks, under the DRBD Operator model. */
+export interface ProtectionRequest { name: string; uid: string; done: boolean; verdict: Verdict; percent?: number }
+
+const NOT_IN_A_GROUP: Verdict = { tone: 'neutral', label: 'Not protected' };
+const NOT_RECOVERED: Verdict = { tone: 'danger', label: 'Not recovered', detail: 'The last failover did not recover this VM. It is stopped at both sites.' };
+const PHASES: Record<string, string> = { CreatingDRBD: 'Preparing disks', Protected: 'Replicated' };
+
+function requestOf({ name, object: { meta, status = {} } }: Resource<'ProtectionRequest'>): ProtectionRequest {
+  const phase = status.phase ?? 'Pending';
+  const detail = (phase === 'Syncing' && findCondition(status.conditions, 'Syncing')?.message) || status.message;
+  const percent = phase === 'Syncing' ? /(\d+(?:\.\d+)?) ?%/.exec(detail ?? '')?.[1] : undefined;
+  const done = phase === 'Protected' && !meta?.deletedAt;
+  return {
+    name, uid: meta?.uid ?? '', done, percent: percent ? Number(percent) : undefined,
+    verdict: { tone: phase === 'Failed' ? 'danger' : done ? 'success' : 'progress', label: meta?.deletedAt ? 'Removing' : (PHASES[phase] ?? words(phase)), detail },
+  };
+}
+
+/** The objects of each VM at both sites, sorted by its ID. */
+const inventory = memoized((resources: Resource<'VirtualMachine'>[]) => {
+  const byId = new Map<string, Resource<'VirtualMachine'>[]>();
+  for (const vm of resources) {
+    const id = `${vm.namespace}/${vm.name}`;
+    byId.set(id, [...(byId.get(id) ?? []), vm]);
+  }
+  return new Map([...byId].sort(([a], [b]) => byName(a, b)));
+});
+
+export function vmsOf(resources: Resource<'VirtualMachine'>[], groups: Group[], requests: Resource<'ProtectionRequest'>[], unreachable: Set<string>, primary?: string): Vm[] {
+  const groupOf = new Map<string, Group>();
+  for (const group of groups) for (const vm of group.vms) groupOf.set(`${group.namespace}/${vm}`, group);
+  const requested = new Map(requests.map((one) => [`${one.object.spec.vmNamespace}/${one.object.spec.vmName}`, requestOf(one)]));
+  return Array.from(inventory(resources), ([id, copies]): Vm => {
+    const group = groupOf.get(id);
+    const home = group
+      ? copies.find((copy) => copy.cluster === group.activeSite)
+      : (copies.find((copy) => copy.object.printableStatus === 'Running') ?? copies.find((copy) => copy.cluster === primary) ?? copies[0]);
+    const { namespace, name, object } = home ?? copies[0];
+    const siteLoss = !group ? NOT_IN_A_GROUP : group.notRecovered.includes(name) ? NOT_RECOVERED : group.siteLoss;
+    return {
+      id, namespace, name, group, siteLoss,
+      site: siteLoss === NOT_RECOVERED ? undefined : home?.cluster,
+      power: home && !unreachable.has(home.cluster) ? object.printableStatus : undefined,
+      protection: !group ? 'Unprotected' : isRecoverable(siteLoss) ? 'Protected' : siteLoss.tone === 'unknown' ? 'Unknown' : 'At risk',
+      unprotectable: object.unprotectable ?? [],
+      request: requested.get(id),
+    };
+  });
+}
