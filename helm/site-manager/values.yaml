@@ -15,6 +15,8 @@ oidc:
   caSecret: ""
   proxy: ""
 
+sites: []
+
 certificateSecret: ""
 image:
   repository: site-recovery/site-manager

@@ -55,6 +55,10 @@ spec:
             - name: SITE_RECOVERY_API_CA_FILE
               value: /etc/site-recovery/api/ca.crt
             {{- end }}
+            {{- with .Values.sites }}
+            - name: SITE_RECOVERY_SITES
+              value: {{ toJson . | quote }}
+            {{- end }}
             {{- with .Values.oidc }}
             {{- if .issuer }}
             - name: SITE_RECOVERY_OIDC_ISSUER
@@ -154,7 +158,7 @@ spec:
   egress:
     # DNS. On OpenShift the DNS pods listen on 5353.
     - ports: [{protocol: UDP, port: 53}, {protocol: TCP, port: 53}, {protocol: UDP, port: 5353}]
-    # The two APIs can have any address and port, except the cloud metadata addresses.
+    # The APIs can have any address and port, except the cloud metadata addresses.
     - to:
         - namespaceSelector: {}
         - ipBlock: {cidr: 0.0.0.0/0, except: [169.254.0.0/16]}

@@ -1,208 +1,206 @@
-// Tries the page against a stand-in for everything behind it: node browser/alone.mjs SCENARIO…
-// SITE_MANAGER is bin/site-manager; CHROMIUM and SHOTS come from the environment, too.
-import assert from 'node:assert/strict'
-import {readFileSync} from 'node:fs'
-import {createServer, request} from 'node:http'
-import {enter, launch, operation, visit, visitAll} from './person.mjs'
-import {certificate, serve} from './server.mjs'
-import {standIn} from './standin.mjs'
+// Tests the console against a stand-in, which can cause rare states: node browser/alone.mjs SCENARIO…
+// SITE_MANAGER (bin/site-manager) comes from the environment.
+import assert from 'node:assert/strict';
+import { createServer, request } from 'node:http';
+import { certificate, serve } from './server.mjs';
+import { standIn } from './standin.mjs';
+import { button, click, download, heading, inspect, live, logIn, open, row, rowAction, run, see, submit, visit } from './support.mjs';
 
-const {SITE_MANAGER, SHOTS} = process.env
-const HOSTILE = '=HYPERLINK("http://elsewhere.example","x") <img src=x onerror=alert(1)> \u202Efdp.exe'
+const { SITE_MANAGER, SHOTS } = process.env;
+const HOSTILE = '=HYPERLINK("http://elsewhere.example","x") <img src=x onerror=alert(1)> \u202Efdp.exe';
 
-const picture = async (page, name) => { if (SHOTS) await page.screenshot({path: `${SHOTS}/${name}.png`}) }
-const after = begun => `${((performance.now() - begun) / 1000).toFixed(1)} s`
+const isGray = (page) => page.locator('.sr-view').first().evaluate((view) => getComputedStyle(view).filter.includes('grayscale'));
 
 const scenarios = {
-  pages: ({site, browser}) => visitAll(browser, site.url, 'operator-1'),
-
-  async deeds({api, site, browser}) {
-    const page = await enter(await browser.newContext(), site.url, 'operator-1')
-    await page.getByRole('button', {name: 'Test production/web-shop'}).click()
-    await picture(page, 'test-dialog')
-    await page.getByLabel('Keep the test VMs').check()
-    await page.getByRole('button', {name: 'Test web-shop', exact: true}).click()
-    await page.getByText('3 of 3 VMs work').waitFor()
-    await picture(page, 'tested')
-    await page.getByRole('button', {name: 'Clean up the test of production/web-shop'}).click()
-    await page.getByText('3 of 3 VMs work').waitFor({state: 'detached'})
-    await visit(page, 'Sites')
-    await page.getByRole('button', {name: 'Cordon…'}).click()
-    await page.getByLabel('Reason for the cordon').fill(HOSTILE)
-    await page.getByRole('button', {name: 'Cordon prod'}).click()
-    await page.getByText(HOSTILE).waitFor()
-    await picture(page, 'cordoned')
-    await page.getByRole('button', {name: 'Uncordon'}).click()
-    await page.getByRole('button', {name: 'Cordon…'}).waitFor()
-    const viewer = await enter(await browser.newContext(), site.url, 'viewer-1')
-    for (const label of ['Protection', 'Sites', 'Operations']) {
-      await visit(viewer, label)
-      assert.equal(await viewer.getByRole('button', {name: /Test|Dry run|Fail|Cordon|Uncordon|Retry|Recover|Clean up/}).count(), 0, label)
+  async urls({ site, enter }) {
+    const page = await enter();
+    for (const [fragment, view] of [['protected', 'Protection groups'], ['moving', 'Operations'], ['record', 'Operations'], ['sites', 'Sites']]) {
+      await page.goto(`${site.url}/#${fragment}`);
+      await heading(page, view);
     }
-    assert.deepEqual([...page.faults, ...viewer.faults], [])
-    void api
+    await page.goto(`${site.url}/deployments/prod/groups/production/absent`);
+    await see(page, 'Not found');
+    await page.goto(`${site.url}/deployments/other`);
+    await see(page, 'Restricted access');
+    await inspect(page, 'no-access', ['desktop']);
+    await page.goto(`${site.url}/deployments/prod/vms?protection=Unprotected`);
+    await row(page, 'forgotten').waitFor();
+    assert.equal(await page.locator('tbody tr').count(), 1);
+    await page.setViewportSize({ width: 390, height: 844 });
+    await click(page, 'Navigation');
+    await visit(page, 'Overview');
+    await page.getByRole('navigation', { name: 'Main' }).waitFor({ state: 'detached' });
   },
 
-  async loss({api, site, browser}) {
-    api.lose('frankfurt')
-    const page = await enter(await browser.newContext(), site.url, 'operator-1')
-    // The page that answers the most urgent question is the first one.
-    await page.getByRole('heading', {name: 'Sites', level: 1}).waitFor()
-    await picture(page, 'lost')
-    await page.getByRole('button', {name: /^Fail over \d+ groups to dublin…/}).click()
-    await page.getByLabel('Type frankfurt to confirm').fill('frankfurt')
-    await page.getByRole('dialog').getByLabel('Reason').fill('fire')
-    await page.getByRole('button', {name: /^Fail over \d+ VMs to dublin$/}).click()
-    await page.getByText(/^(\d+) of \1 VMs on dublin$/).waitFor()
-    await page.getByRole('button', {name: 'Close', exact: true}).last().click()
-    await page.getByText(/0 failed, \d+ completed/).waitFor()
-    await picture(page, 'recovered')
-    await visit(page, 'Sites')
-    await page.getByText('0 active groups').waitFor()
-    assert.deepEqual(page.faults, [])
-    api.lose()
+  async viewer({ enter }) {
+    const page = await enter('viewer-1');
+    await visit(page, 'Protection groups');
+    await row(page, 'web-shop').getByRole('button', { name: 'Kebab toggle' }).click();
+    await see(page, 'You do not have permission to start failovers.');
+    for (const name of ['Fail over', 'Test failover']) assert.ok(await page.getByRole('menuitem', { name }).isDisabled(), name);
+    await inspect(page, 'viewer-menu', ['desktop']);
   },
 
-  async silence({api, site, browser}) {
-    const page = await enter(await browser.newContext(), site.url, 'operator-1')
-    let begun = performance.now()
-    api.silence(true)
-    await page.getByText('No updates for').waitFor()
-    console.log(`a silent onboarding API was noticed after ${after(begun)}`)
-    api.silence(false)
-    await page.getByText('live', {exact: true}).waitFor()
-
-    api.lead(false)
-    await page.getByText('No control plane is running this deployment').waitFor()
-    await picture(page, 'unled')
-    api.lead(true)
-    await page.getByText('live', {exact: true}).waitFor()
-
-    begun = performance.now()
-    await site.stop()
-    await page.getByText('No connection to Site Manager').waitFor()
-    console.log(`a server that ended was noticed after ${after(begun)}`)
-    await picture(page, 'silent')
-    await site.start()
-    // The sessions went with the server.
-    await page.getByLabel('Token').waitFor()
-    assert.ok(await page.getByText('Your session has ended').isVisible())
-    assert.deepEqual(page.faults, [])
+  async cancel({ api, enter }) {
+    const page = await enter();
+    api.hold(true);
+    await visit(page, 'Protection groups');
+    await rowAction(page, 'web-shop', 'Fail over to dublin');
+    await submit(page, 'Fail over 3 VMs');
+    await see(page, 'Stopping on frankfurt');
+    await inspect(page, 'operations-held');
+    await click(page, 'Cancel failover');
+    await inspect(page, 'cancel-dialog', ['desktop']);
+    await submit(page, 'Cancel and roll back');
+    await row(page, 'web-shop', 'Cancelled').waitFor();
+    api.hold(false);
   },
 
-  async expiry({api, site, browser}) {
-    const page = await enter(await browser.newContext(), site.url, 'operator-expires')
-    await enter(await browser.newContext(), site.url, 'operator-stays')
-    api.expire('operator-expires')
-    await page.getByText('your token has expired').waitFor({timeout: 45_000})
-    await picture(page, 'expired')
+  /** The stand-in has no RecoveryRuns, so each group gets its own Failover. */
+  async partial({ api, enter }) {
+    const page = await enter();
+    api.block('web-shop-vm-1');
+    api.lose('frankfurt');
+    await click(page, 'Recover VMs');
+    await see(page, '1 of 36 VMs cannot fail over');
+    assert.equal(await page.locator('.pf-v6-c-alert.pf-m-success').count(), 0);
+    await page.getByLabel('Reason').fill('fire');
+    assert.ok(await button(page, 'Recover 35 VMs on dublin').isDisabled());
+    await page.getByLabel('Enter frankfurt to confirm').fill('frankfurt');
+    await click(page, 'Recover 35 VMs on dublin');
+    await see(page, '35 of 36 protected VMs recovered on dublin.');
+    await page.reload();
+    await page.locator('.pf-v6-c-alert.pf-m-warning', { hasText: '1 VM not recovered' }).waitFor();
+    await see(page, 'dublin has no complete replica');
+    assert.equal(await page.locator('.pf-v6-c-alert.pf-m-success').count(), 0);
+    await inspect(page, 'recovery-partial');
+    api.block();
+    api.lose();
   },
 
-  async clock({site, browser}) {
-    const context = await browser.newContext()
-    // Five hours ahead.
+  async silence({ api, site, enter }) {
+    const page = await enter();
+    await heading(page, 'Overview');
+    assert.ok(!(await isGray(page)));
+    api.silence(true);
+    await see(page, 'No updates for');
+    assert.ok(await isGray(page));
+    await inspect(page, 'stale', ['desktop']);
+    api.silence(false);
+    await live(page);
+
+    api.lead(false);
+    await see(page, 'No control plane is running this deployment');
+    api.lead(true);
+    await live(page);
+
+    await site.stop();
+    await see(page, 'No connection to Site Manager');
+    assert.ok(await isGray(page));
+    await site.start();
+    // Sessions do not survive a restart.
+    await see(page, 'Your session has ended');
+    await inspect(page, 'login');
+  },
+
+  async expiry({ api, enter }) {
+    const page = await enter('operator-expires');
+    await enter('operator-stays');
+    api.expire('operator-expires');
+    await see(page, 'Your token has expired');
+    assert.equal(await page.getByText('frankfurt').count(), 0);
+  },
+
+  async clock({ browser, site }) {
+    const context = await browser.newContext();
     await context.addInitScript(() => {
-      const Right = Date
-      const ahead = 5 * 3_600_000
-      globalThis.Date = class extends Right { constructor(...given) { if (given.length) super(...given); else super(Right.now() + ahead) } static now() { return Right.now() + ahead } }
-    })
-    const page = await enter(context, site.url, 'operator-1')
-    await page.getByRole('button', {name: 'Fail over production/group-1', exact: true}).click()
-    await page.getByRole('button', {name: 'Fail over group-1 to dublin'}).click()
-    const seconds = await operation(page, 'production/group-1').getByRole('timer').innerText()
-    assert.match(seconds, /^\d\.\d s$/)
-    await operation(page, 'production/group-1').getByText('completed', {exact: true}).waitFor()
-    await visit(page, 'Protection')
-    await page.getByRole('row', {name: /group-1 /}).getByText('just now').waitFor()
+      const now = Date.now;
+      Date.now = () => now() + 5 * 3_600_000;
+    });
+    const page = await logIn(context, site.url, 'operator-1');
+    await visit(page, 'Protection groups');
+    await rowAction(page, 'group-2', 'Fail over to dublin');
+    await click(page, 'Fail over 3 VMs');
+    assert.match(await page.getByRole('timer').first().innerText(), /^\d+ s$/);
   },
 
-  async tabs({api, site, browser}) {
-    // With HTTP/2 no tab has to give way to another one: as many streams as seven tabs have.
-    const secure = await serve(SITE_MANAGER, api.url, tls, true)
-    const page = await enter(await browser.newContext({ignoreHTTPSErrors: true}), secure.url, 'operator-1')
-    await page.evaluate(() => Promise.all(Array.from({length: 6}, () => new Promise(heard => new EventSource('api/deployments/prod/feed').addEventListener('beat', heard)))))
-    await visit(page, 'Sites')
-    await secure.close()
+  async tabs({ api, site, browser }) {
+    // With HTTP/2, no tab has to give up its stream.
+    const secure = await serve(SITE_MANAGER, api.url, tls, true);
+    const page = await logIn(await browser.newContext({ ignoreHTTPSErrors: true }), secure.url, 'operator-1');
+    await page.evaluate(() => Promise.all(Array.from({ length: 6 }, () => new Promise((done) => new EventSource('/api/deployments/prod/feed').addEventListener('beat', done)))));
+    await visit(page, 'Sites');
+    await secure.close();
 
-    const context = await browser.newContext()
-    const hide = page => page.evaluate(() => {
-      Object.defineProperty(document, 'hidden', {configurable: true, get: () => true})
-      document.dispatchEvent(new Event('visibilitychange'))
-    })
-    const first = await enter(context, site.url, 'operator-1')
-    const tabs = [first]
-    for (let tab = 2; tab <= 7; tab++) {
-      await hide(tabs.at(-1))
-      const page = await context.newPage()
-      tabs.push(page)
-      await page.goto(site.url, {timeout: 30_000})
+    const context = await browser.newContext();
+    const setHidden = (tab, value) => tab.evaluate((isHidden) => {
+      Object.defineProperty(document, 'hidden', { configurable: true, get: () => isHidden });
+      document.dispatchEvent(new Event('visibilitychange'));
+    }, value);
+    const tabs = [await logIn(context, site.url, 'operator-1')];
+    while (tabs.length < 7) {
+      await setHidden(tabs.at(-1), true);
+      tabs.push(await open(context, site.url));
     }
-    await tabs.at(-1).getByText('live', {exact: true}).waitFor({timeout: 30_000})
-    await first.evaluate(() => { delete document.hidden; document.dispatchEvent(new Event('visibilitychange')) })
-    await first.getByText('live', {exact: true}).waitFor({timeout: 30_000})
+    await live(tabs.at(-1));
+    await setHidden(tabs[0], false);
+    await live(tabs[0]);
+    await context.close();
   },
 
-  async proxy({api, site, browser}) {
-    // Gives an answer to the browser when it has ended, or when it has 64 KiB of it.
-    const proxy = createServer((asked, response) => {
-      const there = request(site.url + asked.url, {method: asked.method, headers: asked.headers}, answer => {
-        let held = []
-        let size = 0
-        const pass = () => { if (!response.headersSent) response.writeHead(answer.statusCode, answer.headers); for (const part of held) response.write(part); held = []; size = 0 }
-        answer.on('data', part => { held.push(part); size += part.length; if (size > 65_536) pass() })
-        answer.on('end', () => { pass(); response.end() })
-      })
-      there.on('error', () => response.destroy())
-      response.on('close', () => there.destroy())
-      asked.pipe(there)
-    })
-    await new Promise(done => proxy.listen(0, '127.0.0.1', done))
-    const begun = performance.now()
-    const page = await enter(await browser.newContext(), `http://127.0.0.1:${proxy.address().port}`, 'operator-1')
-    console.log(`behind a proxy that holds streams back, the page was live after ${after(begun)}`)
-    api.change(1)
-    await page.getByText(/data loss if the active site/).waitFor()
-    api.change(0)
-    await page.waitForTimeout(6_000)
-    assert.ok(await page.getByText('live', {exact: true}).isVisible())
-    assert.deepEqual(page.faults, [])
-    proxy.closeAllConnections()
-    proxy.close()
+  async proxy({ api, site, browser }) {
+    // Passes a response on only when it has ended, or has 64 KiB.
+    const proxy = createServer((incoming, response) => {
+      const upstream = request(site.url + incoming.url, { method: incoming.method, headers: incoming.headers }, (answer) => {
+        let held = Buffer.alloc(0);
+        const flush = () => { if (!response.headersSent) response.writeHead(answer.statusCode, answer.headers); response.write(held); held = Buffer.alloc(0); };
+        answer.on('data', (part) => { held = Buffer.concat([held, part]); if (held.length > 65_536) flush(); });
+        answer.on('end', () => { flush(); response.end(); });
+      });
+      upstream.on('error', () => response.destroy());
+      response.on('close', () => upstream.destroy());
+      incoming.pipe(upstream);
+    });
+    await new Promise((done) => proxy.listen(0, '127.0.0.1', done));
+    const page = await logIn(await browser.newContext(), `http://127.0.0.1:${proxy.address().port}`, 'operator-1');
+    api.lose('frankfurt');
+    await see(page, 'frankfurt is down');
+    await live(page);
+    api.lose();
+    await page.close();
+    proxy.closeAllConnections();
+    proxy.close();
   },
 
-  async text({api, site, browser}) {
-    api.name(HOSTILE)
-    const page = await enter(await browser.newContext(), site.url, 'operator-1')
-    await visit(page, 'History')
-    await page.getByText(HOSTILE).first().waitFor()
-    const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', {name: 'Export CSV'}).click()])
-    const rows = readFileSync(await download.path(), 'utf8').split('\r\n')
-    assert.ok(rows.some(row => row.split(`"'${HOSTILE.replaceAll('"', '""')}"`).length === 4), 'person, reason and message are text')
-    assert.ok(!/(^|,)"?[=+@]/m.test(rows.join('\n')))
-    await page.getByLabel('Dark').check({force: true})
-    await page.emulateMedia({media: 'print'})
-    await page.evaluate(() => dispatchEvent(new Event('beforeprint')))
-    const [sheet, table, paper] = await page.evaluate(() => [document.documentElement.scrollHeight, document.querySelector('table').getBoundingClientRect().height, document.documentElement.className])
-    assert.ok(sheet > table, `a report of ${table} pixels is cut off after ${sheet}`)
-    assert.ok(!paper.includes('dark'))
-    if (SHOTS) await page.pdf({path: `${SHOTS}/record.pdf`})
-    assert.equal(await page.locator('main img').count(), 0)
-    assert.deepEqual(page.faults, [])
-  }
-}
+  async text({ api, enter }) {
+    api.name(HOSTILE);
+    const page = await enter();
+    await visit(page, 'Operations');
+    await see(page, HOSTILE);
+    const rows = (await download(page, button(page, 'Export CSV'))).split('\r\n');
+    assert.ok(rows.some((line) => line.split(`"'${HOSTILE.replaceAll('"', '""')}"`).length === 4), 'requester, reason and message are text');
+    assert.ok(!/(^|,)"?[=+@]/m.test(rows.join('\n')));
+    assert.equal(await page.locator('main img').count(), 0);
 
-const tls = certificate()
-const api = await standIn({tls})
-const site = await serve(SITE_MANAGER, api.url, tls)
-const browser = await launch()
+    await click(page, 'Use the dark theme');
+    await page.emulateMedia({ media: 'print' });
+    await page.evaluate(() => dispatchEvent(new Event('beforeprint')));
+    const printed = await page.evaluate(() => ({
+      isComplete: document.documentElement.scrollHeight > document.querySelector('table').getBoundingClientRect().height,
+      isDark: document.documentElement.className.includes('dark'), rows: document.querySelectorAll('tbody tr').length,
+    }));
+    assert.deepEqual(printed, { isComplete: true, isDark: false, rows: rows.length - 2 });
+    if (SHOTS) await page.screenshot({ path: `${SHOTS}/print.png`, fullPage: true });
+  },
+};
+
+const tls = certificate();
+const api = await standIn({ tls });
+const site = await serve(SITE_MANAGER, api.url, tls);
 try {
-  for (const scenario of process.argv.slice(2)) {
-    console.log(scenario)
-    await scenarios[scenario]({api, site, browser})
-  }
+  await run(scenarios, (browser) => ({ api, site, browser, enter: async (token = 'operator-1') => logIn(await browser.newContext(), site.url, token) }));
 } finally {
-  await browser.close()
-  await site.close()
-  api.stop()
-  tls.remove()
+  await site.close();
+  api.stop();
+  tls.remove();
 }

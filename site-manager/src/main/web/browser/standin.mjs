@@ -6,7 +6,7 @@ const STEPS = ['Closing', 'StoppingVMs', 'Proving', 'Granting', 'StartingVMs']
 const RIGHTS = {operator: () => true, viewer: () => false}
 
 /** `tls`: key and certificate in PEM. */
-export async function standIn({tls, groups = 12, stepMs = 400, storage = 'linstor', platform = 'KubeVirt'} = {}) {
+export async function standIn({tls, groups = 12, vmsPerGroup = 3, stepMs = 400, storage = 'linstor', platform = 'KubeVirt'} = {}) {
   const resources = new Map()
   const streams = new Set()
   const expired = new Set()
@@ -32,22 +32,24 @@ export async function standIn({tls, groups = 12, stepMs = 400, storage = 'linsto
     spec: {storageModel: storage, primary: {name: 'frankfurt'}, dr: {name: 'dublin'}},
     status: {
       dataAtRisk: [[-23.5, 0], [-19, 512], [-18.6, 128], [-18.2, 0], [-7, 256], [-6.8, 0]].map(([hour, mebibytes]) => ({at: stamp(begun + hour * 36e5), bytes: mebibytes << 20})),
-      sites: ['frankfurt', 'dublin'].map(name => ({name, verdict: name === down ? 'SiteDown' : 'Healthy', since: stamp(Date.now() - 60_000),
+      sites: ['frankfurt', 'dublin'].map(name => ({name, verdict: name === down ? 'SiteDown' : 'Healthy', since: stamp(),
         witnesses: name === down ? ['API server: unreachable', 'node agents: not reporting', 'DRBD at the other site: not connected'] : ['API server: reachable', 'node agents: 3 of 3 reporting', 'DRBD at the other site: connected']})),
-      limits: [{name: 'groups', used: groups, limit: 2000}, {name: 'virtualMachines', used: groups * 3, limit: 10000}, {name: 'failoversAtOnce', used: 0, limit: 20}]
+      limits: [{name: 'groups', used: groups, limit: 2000}, {name: 'virtualMachines', used: groups * vmsPerGroup, limit: 10000}, {name: 'failoversAtOnce', used: 0, limit: 20}]
     }
   })
-  const group = (name, on, risk = 0, provenDaysAgo) => {
-    const vms = [1, 2, 3].map(number => ({name: `${name}-vm-${number}`, namespace: 'production'}))
+  const vmsOf = name => Array.from({length: vmsPerGroup}, (_, index) => `${name}-vm-${index + 1}`)
+  const group = (name, on, risk = 0, provenDaysAgo, leftBehind) => {
+    const vms = vmsOf(name).map(vm => ({name: vm, namespace: 'production'}))
     for (const cluster of ['frankfurt', 'dublin']) put(cluster, 'ProtectionGroup', 'production', name, {
       meta: meta(0), spec: {virtualMachines: vms, priority: 1 + name.length % 5},
       status: {
-        activeCluster: on, replication: 'synchronous', replicationHealth: risk ? 'Degraded' : 'Healthy', dataAtRisk: {bytes: risk, since: stamp()},
+        activeCluster: on, replication: 'synchronous', replicationHealth: risk ? 'Degraded' : 'Healthy', dataAtRisk: {bytes: risk, since: stamp()}, ownershipEpoch: 1,
         pastDataAtRisk: name === 'group-3' ? [{at: stamp(begun - 20 * 36e5), bytes: 0}, {at: stamp(begun - 9 * 36e5), bytes: 16 << 20}, {at: stamp(begun - 8 * 36e5), bytes: 0}, {at: stamp(begun - 36e5), bytes: 64 << 20}] : undefined,
-        virtualMachines: vms.map(vm => ({name: vm.name, state: cluster === on ? 'Running' : 'Stopped'})),
+        virtualMachines: vms.map(vm => ({name: vm.name, state: vm.name === leftBehind ? 'LeftBehind' : cluster === on ? 'Running' : 'Stopped'})),
         lastTest: provenDaysAgo === undefined ? undefined : {name: `quorum/dr-prod/${name}-test`, result: 'Succeeded', finishedAt: stamp(Date.now() - provenDaysAgo * 864e5), provenAt: stamp(Date.now() - provenDaysAgo * 864e5)},
         conditions: [{type: 'ReadyForFailover', status: risk ? 'False' : 'True', reason: risk ? 'ReplicationNotHealthy' : 'Ready',
-          message: risk ? `${name}-vm-1: dublin lacks data of its disk` : 'a failover would take about 6 s'}]
+          message: risk ? `${name}-vm-1: dublin lacks data of its disk` : 'ready for a planned failover; estimate: 6 s'},
+          {type: 'ReadyForEmergency', status: risk ? 'False' : 'True', reason: risk ? 'DataAtRisk' : 'Unattended'}]
       }
     })
   }
@@ -57,6 +59,7 @@ export async function standIn({tls, groups = 12, stepMs = 400, storage = 'linsto
   const resetGroups = () => names.forEach((name, index) => group(name, 'frankfurt', index === 3 ? 64 << 20 : 0, index % 3 ? index * 4 % 60 : undefined))
   resetGroups()
   zone()
+  for (const vm of names.flatMap(vmsOf)) for (const [cluster, printableStatus] of [['frankfurt', 'Running'], ['dublin', 'Stopped']]) put(cluster, 'VirtualMachine', 'production', vm, {printableStatus})
   put('frankfurt', 'VirtualMachine', 'production', 'forgotten', {})
   for (let day = 60; day > 0; day -= 4) {
     const back = day % 8 === 0
@@ -78,8 +81,11 @@ export async function standIn({tls, groups = 12, stepMs = 400, storage = 'linsto
       failover(name, spec, by, {state: 'Failed', status: 'Failed', result: 'UnknownCluster', message: `there is no cluster ${spec.targetCluster}`}, createdAt)
       return
     }
+    const blocked = vmsOf(spec.protectionGroup).filter(vm => vm === state.blockedVm).map(vm => ({name: vm, state: 'LeftBehind', reason: 'dublin has no complete replica of its disk', forecast: {outcome: 'Blocked'}}))
+    const members = rest => [...blocked, ...vmsOf(spec.protectionGroup).filter(vm => vm !== state.blockedVm).map(vm => ({name: vm, cluster: spec.targetCluster, ...rest}))]
     if (spec.dryRun) {
-      failover(name, spec, by, {...base, state: 'Completed', status: 'Completed', result: 'DryRun, would go', finishedAt: stamp(), message: `dry run, nothing was changed: ${spec.protectionGroup} would move`, operation}, createdAt)
+      failover(name, spec, by, {...base, state: 'Completed', status: 'Completed', result: 'DryRun, would go', finishedAt: stamp(), message: `dry run, nothing was changed: ${spec.protectionGroup} is ready; estimate: 6 s`, operation,
+        virtualMachines: members({state: 'Stopped', forecast: {outcome: 'Ready'}})}, createdAt)
       return
     }
     const durations = {}
@@ -88,9 +94,10 @@ export async function standIn({tls, groups = 12, stepMs = 400, storage = 'linsto
         failover(name, {...spec, cancel: true}, by, {...base, durations, state: 'Failed', status: 'Failed', result: 'Cancelled, given back', finishedAt: stamp(), message: `given back to ${source}`, operation}, createdAt)
         return
       }
+      if (state.held && number === 2) { later(stepMs, () => step(number)); return }
       if (number === STEPS.length) {
-        group(spec.protectionGroup, spec.targetCluster)
-        failover(name, spec, by, {...base, durations, state: 'Completed', status: 'Completed', result: 'Moved', finishedAt: stamp(), message: `all VMs run on ${spec.targetCluster}; no data is lost`, operation}, createdAt)
+        group(spec.protectionGroup, spec.targetCluster, 0, undefined, state.blockedVm)
+        failover(name, spec, by, {...base, durations, state: 'Completed', status: 'Completed', result: 'Moved', finishedAt: stamp(), message: `all VMs run on ${spec.targetCluster}; no data is lost`, operation, virtualMachines: members({state: 'Running'})}, createdAt)
         return
       }
       failover(name, spec, by, {...base, durations: {...durations}, status: 'InProgress', step: STEPS[number], message: `step ${STEPS[number]}`, operation: {...operation, stepSince: stamp()},
@@ -125,6 +132,7 @@ export async function standIn({tls, groups = 12, stepMs = 400, storage = 'linsto
       {check: 'credential', ...index ? {outcome: 'ok', message: `issued on ${day(-40)}, expires on ${day(325)}`}
         : {outcome: 'warning', message: `issued on ${day(-356)}, expires on ${day(9)}, in 9 days; rotate the credential primary-kubeconfig with a new kubeconfig`}},
       {check: 'virtualization', outcome: 'ok', message: platform}, {check: 'storage', outcome: 'ok', message: storage}, {check: 'clock', outcome: 'ok', message: ''}]}))})
+    if (path.endsWith('/replicas')) return answer(response, 404, {detail: 'not simulated'})
     if (path.endsWith('/resources')) {
       response.writeHead(200, {'Content-Type': 'text/event-stream'})
       for (const resource of resources.values()) tell(response, resource)
@@ -171,7 +179,11 @@ export async function standIn({tls, groups = 12, stepMs = 400, storage = 'linsto
     },
     changes: () => change,
     /** No site: all are healthy again, and hold their groups as in the beginning. */
-    lose: site => { zone(undefined, site); if (!site) resetGroups() },
+    lose: site => { zone(undefined, site); put('frankfurt', 'Cluster', '', 'frankfurt', {reachable: !site}); if (!site) resetGroups() },
+    /** Makes one VM unrecoverable. */
+    block: vm => { state.blockedVm = vm },
+    /** Keeps failovers from getting past stopping their VMs. */
+    hold: held => { state.held = held },
     name: text => failover('odd', {protectionGroup: 'web-shop', targetCluster: 'dublin', reason: text}, text, {state: 'Failed', status: 'Failed', message: text, operation: {group: 'production/web-shop'}}, Date.now()),
     silence: silent => { state.silent = silent },
     lead: led => { state.led = led },

@@ -10,7 +10,7 @@ export interface Action {
 }
 
 export function ActionButton({ action, variant = 'secondary', size, icon }: { action: Action } & Pick<ButtonProps, 'variant' | 'size' | 'icon'>) {
-  const button = <Button variant={variant} size={size} icon={icon} isAriaDisabled={!!action.unavailable} onClick={action.run}>{action.label}</Button>;
+  const button = <Button variant={variant} isInline={variant === 'link'} size={size} icon={icon} isAriaDisabled={!!action.unavailable} onClick={action.run}>{action.label}</Button>;
   return action.unavailable ? <Tooltip content={action.unavailable} trigger="mouseenter focus click">{button}</Tooltip> : button;
 }
 

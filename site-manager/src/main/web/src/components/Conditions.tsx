@@ -1,26 +1,46 @@
 import type { Condition } from '../api/types';
 import { parseTime, words } from '../lib/format';
-import { conditionTone } from '../model/status';
+import { conditionTone, SEVERITY, type Verdict } from '../model/status';
 import { SimpleTable } from './SimpleTable';
 import { Status } from './Status';
-import { Message, Secondary, Subtle, Time } from './Text';
+import { Message, NONE, Secondary, Subtle, Time } from './Text';
 
-/** Conditions that are not listed here are shown by their type. */
-const TITLES: Record<string, string> = {
-  Owned: 'Has an active site', Fenced: 'Standby site fenced', Synced: 'Resources synced', ReadyForFailover: 'Ready for a planned failover', ReadyForEmergency: 'Ready for a site loss',
-  ToleratesStandbyLoss: 'Survives losing the standby site', Reprotecting: 'Resync or repair needed', LeftBehind: 'VMs not recovered', Contested: 'Conflicting edits',
-  PowerContested: 'Power state conflict', Granted: 'Ownership transferred', LockHeld: 'Lock acquired', MeetsObjective: 'Meets the RTO',
+/** What a condition means when it is true, and when it is false. Conditions that are not listed are shown by their type. */
+const MEANINGS: Record<string, [string, string]> = {
+  Contested: ['Conflicting edits', 'No conflicting edits'],
+  Fenced: ['Standby site fenced', 'Standby site not fenced'],
+  Granted: ['Ownership transferred', 'Ownership not transferred'],
+  LeftBehind: ['VMs not recovered', 'All VMs recovered'],
+  LockHeld: ['Lock held', 'Lock not held'],
+  MeetsObjective: ['Meets the RTO', 'Misses the RTO'],
+  Owned: ['Has an active site', 'Has no active site'],
+  PowerContested: ['Power state conflict', 'No power state conflict'],
+  ReadyForEmergency: ['Ready for a site loss', 'Not ready for a site loss'],
+  ReadyForFailover: ['Ready for a planned failover', 'Not ready for a planned failover'],
+  ReplicationHealthy: ['Replication healthy', 'Replication degraded'],
+  Reprotecting: ['Resync or repair pending', 'No resync needed'],
+  SitesHealthy: ['Sites healthy', 'A site is unhealthy'],
+  SplitBrainSuspected: ['Split brain suspected', 'No split brain'],
+  Synced: ['Resources synced', 'Resources not synced'],
+  Tested: ['Tested recently', 'No recent successful test'],
+  ToleratesStandbyLoss: ['Runs without the standby site', 'Depends on the standby site'],
+  ValidationFailed: ['Validation failed', 'Valid'],
 };
 
-export const conditionTitle = (type: string) => TITLES[type] ?? words(type);
+export function conditionLabel({ type, status }: Condition): string {
+  const [whenTrue, whenFalse] = MEANINGS[type] ?? [words(type), `${words(type)}: no`];
+  return status === 'True' ? whenTrue : status === 'False' ? whenFalse : `${whenTrue}: unknown`;
+}
 
-export function Conditions({ conditions = [] }: { conditions?: Condition[] }) {
+/** Problems come first. The conditions of an operation stay in order, and are false until it gets that far. */
+export function Conditions({ conditions = [], ofOperation }: { conditions?: Condition[]; ofOperation?: boolean }) {
   if (!conditions.length) return <Subtle>The control plane has not reported any conditions yet.</Subtle>;
+  const verdict = (one: Condition): Verdict => ({ label: conditionLabel(one), tone: ofOperation && one.status === 'False' ? 'neutral' : conditionTone(one) });
+  const rows = ofOperation ? conditions : conditions.toSorted((a, b) => SEVERITY[conditionTone(a)] - SEVERITY[conditionTone(b)]);
   return (
-    <SimpleTable label="Conditions" rows={conditions} rowKey={({ type }) => type} columns={[
-      { title: 'Condition', width: 25, cell: ({ type }) => <span title={type}>{conditionTitle(type)}</span> },
-      { title: 'Status', width: 10, cell: (one) => <Status tone={conditionTone(one)} label={{ True: 'Yes', False: 'No' }[one.status] ?? 'Unknown'} /> },
-      { title: 'Details', cell: ({ message, reason }) => <>{message && <Message text={message} />}{reason && <Secondary>Reason: {reason}</Secondary>}</> },
+    <SimpleTable label="Conditions" rows={rows} rowKey={({ type }) => type} columns={[
+      { title: 'Condition', width: 30, cell: (one) => <span title={`${one.type}=${one.status} (${one.reason})`}><Status {...verdict(one)} /></span> },
+      { title: 'Details', cell: (one) => <>{one.message ? <Message text={one.message} /> : NONE}{verdict(one).tone === 'warning' && one.reason && <Secondary>Reason: {one.reason}</Secondary>}</> },
       { title: 'Since', width: 15, cell: ({ lastTransitionTime }) => <Time at={parseTime(lastTransitionTime)} /> },
     ]} />
   );

@@ -86,6 +86,11 @@ export function DataTable<T>({ label, rows, columns, rowKey, searchText = rowKey
     selection?.onChange(next);
   };
 
+  const pagination = (variant: 'top' | 'bottom') => (
+    <Pagination variant={variant} isCompact={variant === 'top'} isStatic className="sr-no-print" itemCount={matching.length} page={page} perPage={paging.perPage} titles={{ paginationAriaLabel: `Pages of ${label}, ${variant}` }}
+      onSetPage={(_, next) => setPaging({ ...paging, page: next })} onPerPageSelect={(_, perPage) => setPaging({ page: 1, perPage })} />
+  );
+
   if (!rows.length) return empty;
   return (
     <div>
@@ -96,16 +101,15 @@ export function DataTable<T>({ label, rows, columns, rowKey, searchText = rowKey
           </ToolbarItem>
           {chosen.map(({ name, options, param, value }) => <ToolbarItem key={name}><FilterSelect name={name} options={options} value={value} onChange={(next) => setFilters([[param, next]])} /></ToolbarItem>)}
           {toolbar && <ToolbarItem>{toolbar(matching)}</ToolbarItem>}
-          <ToolbarItem variant="pagination" align={{ md: 'alignEnd' }}>
-            <Pagination isCompact itemCount={matching.length} page={page} perPage={paging.perPage} titles={{ paginationAriaLabel: `Pages of ${label}` }}
-              onSetPage={(_, next) => setPaging({ ...paging, page: next })} onPerPageSelect={(_, perPage) => setPaging({ page: 1, perPage })} />
+          <ToolbarItem variant="pagination" className="sr-wide-only" align={{ md: 'alignEnd' }}>
+            {pagination('top')}
           </ToolbarItem>
         </ToolbarContent>
       </Toolbar>
       {matching.length === 0 ? (
         <Empty title="No results found" icon={SearchIcon} action={<Button variant="link" onClick={() => { setSearch(''); setFilters(chosen.map(({ param }) => [param, ''])); }}>Clear all filters</Button>} />
       ) : (
-        <Table aria-label={label} variant="compact" className="sr-table" gridBreakPoint={isPrinting ? '' : 'grid-md'}>
+        <Table aria-label={label} variant="compact" className="sr-table" gridBreakPoint={isPrinting ? '' : 'grid-lg'}>
           <Thead>
             <Tr>
               {selection && <Th aria-label="Select all" select={{ onSelect: (_, isSelected) => select(selectable, isSelected), isSelected: selectable.length > 0 && selectable.every((key) => selection.keys.has(key)) }} />}
@@ -133,6 +137,7 @@ export function DataTable<T>({ label, rows, columns, rowKey, searchText = rowKey
           </Tbody>
         </Table>
       )}
+      {matching.length > paging.perPage && pagination('bottom')}
     </div>
   );
 }

@@ -15,8 +15,8 @@ const REDRAW_MS = 5_000;
 
 /** `stored` is the coarse history that the control plane keeps, and `history` the finer one of the last hour. */
 export function RiskPanel({ current, stored, history }: { current?: Risk; stored: Curve; history: History }) {
-  const [span, setSpan] = useState(HOUR_MS);
   const now = useNow(REDRAW_MS);
+  const [span, setSpan] = useState(() => Object.values(RANGES).find((range) => now - range <= Math.min(stored[0]?.[0] ?? now, history.since || now)) ?? RANGES['24 h']);
   // The feed may change many times a second, but a chart is expensive to draw.
   const period = Math.floor(now / REDRAW_MS);
   const [drawn, setDrawn] = useState<{ period: number; curve: Curve; to: number }>();

@@ -28,14 +28,13 @@ export function View({ title, parents, status, description, actions, isWizard, c
         </PageBreadcrumb>
       )}
       <PageSection hasBodyWrapper={false} className="sr-view sr-view-header">
-        <Flex justifyContent={{ default: 'justifyContentSpaceBetween' }} alignItems={{ default: 'alignItemsCenter' }} gap={{ default: 'gapSm' }}>
-          <Flex alignItems={{ default: 'alignItemsBaseline' }} columnGap={{ default: 'columnGapMd' }}>
+        <Flex justifyContent={{ default: 'justifyContentSpaceBetween' }} alignItems={{ default: 'alignItemsFlexStart' }} gap={{ default: 'gapSm' }}>
+          <div><Flex alignItems={{ default: 'alignItemsBaseline' }} columnGap={{ default: 'columnGapMd' }}>
             <Title headingLevel="h1" className="sr-wrap">{title}</Title>
             {status && <FlexItem>{status}</FlexItem>}
-          </Flex>
+          </Flex>{description && <Content component="p" className="sr-subtle">{description}</Content>}</div>
           {actions && <Flex gap={{ default: 'gapSm' }} className="sr-no-print">{actions}</Flex>}
         </Flex>
-        {description && <Content component="p" className="sr-subtle">{description}</Content>}
       </PageSection>
       {isWizard
         ? <PageSection hasBodyWrapper={false} type="wizard" className="sr-view" isFilled>{children}</PageSection>

@@ -39,6 +39,7 @@ export class Connection {
   private resources = new Resources();
   private current: Snapshot = { status: 'connecting', updatedAt: Date.now(), history: { since: 0, gaps: [], groups: {} } };
   private readonly listeners = new Set<() => void>();
+  private readonly waiters = new Set<() => void>();
   private readonly timers = { check: 0, retry: 0, hidden: 0, publish: 0 };
   private source?: EventSource;
   private clockOffset = Date.now() - performance.now();
@@ -74,13 +75,13 @@ export class Connection {
   /** Resolves with the first result of `find`, or with undefined after the timeout. */
   waitFor<T>(find: (state: State) => T | undefined, timeoutMs: number): Promise<T | undefined> {
     return new Promise((resolve) => {
-      const finish = (found?: T) => { clearTimeout(timer); this.listeners.delete(check); resolve(found); };
+      const finish = (found?: T) => { clearTimeout(timer); this.waiters.delete(check); resolve(found); };
       const check = () => {
         const found = this.current.state && find(this.current.state);
         if (found) finish(found);
       };
-      const timer = setTimeout(() => { finish(); if (!this.listeners.size) this.stop(); }, timeoutMs);
-      this.listeners.add(check);
+      const timer = setTimeout(() => finish(), timeoutMs);
+      this.waiters.add(check);
       check();
     });
   }
@@ -201,6 +202,6 @@ export class Connection {
 
   private update(changes: Partial<Snapshot>) {
     this.current = { ...this.current, ...changes };
-    [...this.listeners].forEach((listener) => listener());
+    [...this.listeners, ...this.waiters].forEach((listener) => listener());
   }
 }

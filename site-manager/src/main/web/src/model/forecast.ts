@@ -25,6 +25,12 @@ export const blockedForecast = (group: Group, refusal: string): Forecast => ({
   group, refusal, lossless: false, loss: 'unknown', vms: group.vms.map((name) => ({ name, outcome: 'Blocked' })),
 });
 
+/** An estimate from a test failover covers only the start of the VMs. */
+function estimateIn(message: string): string | undefined {
+  const time = /estimate: ([^\n,;(]+)/.exec(message)?.[1].trim();
+  return time && message.includes('VM start only') ? `${time}, plus the shutdown` : time;
+}
+
 export function forecastOf(group: Group, dryRun: Failover): Forecast {
   const passed = dryRun.state === 'completed';
   const needsConfirmation = /ConfirmationNeeded|HostLost/.test(dryRun.result) && dryRun.type === 'Emergency';
@@ -42,7 +48,7 @@ export function forecastOf(group: Group, dryRun: Failover): Forecast {
     return { name, outcome: passed ? 'Ready' : needsConfirmation ? 'NeedsConfirmation' : 'Blocked' };
   });
   const refusal = dryRun.message.replace(/^dry run[^:]*: ((it |the failover )?would be (refused|rejected): )?/i, '');
-  return { group, vms, refusal: passed || needsConfirmation ? undefined : refusal, lossless: dryRun.loss?.verdict === 'NoLoss', loss: lossText(dryRun), estimate: /estimate: ([^\n,;(]+)/.exec(dryRun.message)?.[1].trim() };
+  return { group, vms, refusal: passed || needsConfirmation ? undefined : refusal, lossless: dryRun.loss?.verdict === 'NoLoss', loss: lossText(dryRun), estimate: estimateIn(dryRun.message) };
 }
 
 export const countOf = (forecasts: Forecast[], outcome: Outcome) => sum(forecasts, ({ vms }) => vms.filter((vm) => vm.outcome === outcome).length);

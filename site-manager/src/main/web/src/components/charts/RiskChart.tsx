@@ -30,7 +30,7 @@ export default memo(function RiskChart({ curve, from, to }: { curve: Curve; from
       <CartesianGrid {...GRID} vertical={false} />
       <XAxis {...AXIS} dataKey="at" type="number" domain={[from, to]} ticks={timeTicks(from / 1000, to / 1000).map((seconds) => seconds * 1000)} height={44}
         tickFormatter={(at: number) => timestamp(at).slice(11, 16)} label={{ value: 'Time (UTC)', position: 'insideBottom', ...AXIS.tick }} />
-      <YAxis {...AXIS} domain={[0, top]} ticks={[0, 1, 2, 3, 4].map((quarter) => (top * quarter) / 4)} tickFormatter={bytes} width={64} />
+      <YAxis {...AXIS} domain={[0, top]} ticks={[0, 1, 2, 3, 4].map((quarter) => (top * quarter) / 4)} tickFormatter={bytes} width={64} padding={{ bottom: 6 }} />
       <Tooltip {...TOOLTIP} filterNull={false} labelFormatter={(at) => timestamp(Number(at))} formatter={(value) => [typeof value !== 'number' ? 'unknown' : value ? bytes(value) : 'none', 'Data at risk']} />
       <Area dataKey="bytes" type="stepAfter" stroke={BRAND} strokeWidth={2} fill={BRAND} fillOpacity={0.15} isAnimationActive={false} />
     </AreaChart>

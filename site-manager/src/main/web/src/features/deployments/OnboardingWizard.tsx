@@ -1,4 +1,4 @@
-import { Button, Form, Title, Wizard, WizardStep } from '@patternfly/react-core';
+import { Button, Form, Title, WizardStep } from '@patternfly/react-core';
 import { useMutation, useQuery } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
 import { useNavigate, useSearchParams } from 'react-router';
@@ -11,6 +11,7 @@ import { KubeconfigField, ListField, RadioField, TextField } from '../../compone
 import { Loaded, NoAccess } from '../../components/States';
 import { ErrorNotice, Notice } from '../../components/Status';
 import { Facts, Message } from '../../components/Text';
+import { StepWizard } from '../../components/StepWizard';
 import { View } from '../../components/View';
 import { pathsOf } from '../../lib/paths';
 import { command } from '../../lib/shell';
@@ -48,10 +49,11 @@ function Steps({ onCreated }: { onCreated: (name: string) => void }) {
       </>
     );
   };
-  // The kubeconfigs are left out, so that the file can be kept in Git.
-  const file = { ...order, clusters: undefined };
+  // Credentials are never displayed.
+  const masked = (cluster: typeof primary) => ({ ...cluster, kubeconfig: `<the kubeconfig of ${cluster.name}>` });
+  const file = { ...order, clusters: { primary: masked(primary), dr: masked(dr) } };
   return (
-    <Wizard navAriaLabel="Steps" onClose={() => void navigate('/deployments')} onSave={() => create.mutate(undefined, { onSuccess: () => onCreated(order.name) })}>
+    <StepWizard onClose={() => void navigate('/deployments')} onSave={() => create.mutate(undefined, { onSuccess: () => onCreated(order.name) })}>
       <WizardStep id="details" name="Details" footer={{ isNextDisabled: firstInvalid <= 1 }}>
         <Fields>
           <TextField label="Name" isRequired value={order.name} onChange={(name) => change({ name })} error={order.name ? nameError(order.name, MAX_NAME) : undefined} />
@@ -89,10 +91,10 @@ function Steps({ onCreated }: { onCreated: (name: string) => void }) {
             'Site loss': order.failureResponse === 'Automatic' ? 'Fail over automatically' : 'Wait for a user',
             'DRBD commands': order.drbdActions === 'Agent' ? 'Run by node agents' : 'Run by an administrator',
           }} />
-          <Equivalent manifest={file} command={command('pgctl deployment create', ['-f', `${order.name}.yaml`], { primary: `${primary.name}=primary.kubeconfig`, dr: `${dr.name}=dr.kubeconfig` })} />
+          <Equivalent manifest={file} command={command('pgctl deployment create', ['-f', `${order.name}.yaml`])} />
         </div>
       </WizardStep>
-    </Wizard>
+    </StepWizard>
   );
 }
 

@@ -1,4 +1,4 @@
-import { Form, Wizard, WizardStep } from '@patternfly/react-core';
+import { Form, WizardStep } from '@patternfly/react-core';
 import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
 import { useLocation, useNavigate, useParams } from 'react-router';
@@ -9,6 +9,7 @@ import { RadioField, SelectField, TextField } from '../../components/fields';
 import { Empty, Loaded, Loading } from '../../components/States';
 import { Notice } from '../../components/Status';
 import { Facts, Subtle } from '../../components/Text';
+import { StepWizard } from '../../components/StepWizard';
 import { NotFound, View } from '../../components/View';
 import { Yaml } from '../../components/Yaml';
 import { useDenial, useDeployment } from '../../feed/context';
@@ -63,7 +64,7 @@ function GroupWizard({ group, stored, preselection }: { group?: Group; stored?: 
   const setMembers = (virtualMachines: typeof members) => change({ virtualMachines });
 
   return (
-    <Wizard navAriaLabel="Steps" onClose={() => void navigate(group ? paths.group(group.id) : paths.groups)} onSave={submit}>
+    <StepWizard onClose={() => void navigate(group ? paths.group(group.id) : paths.groups)} onSave={submit}>
       <WizardStep id="vms" name="Virtual machines" footer={{ isNextDisabled: firstInvalid <= 1 }}>
         <div className="sr-stack">
           <Form onSubmit={(event) => event.preventDefault()}>
@@ -99,7 +100,7 @@ function GroupWizard({ group, stored, preselection }: { group?: Group; stored?: 
           <Code label="command" text={`kubectl apply -f ${name}.yaml`} />
         </div>
       </WizardStep>
-    </Wizard>
+    </StepWizard>
   );
 }
 

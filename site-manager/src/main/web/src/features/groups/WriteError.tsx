@@ -1,4 +1,4 @@
-import { Button } from '@patternfly/react-core';
+import { Button, Form } from '@patternfly/react-core';
 import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
 import { hasStatus, pathOf, request, SITE_LOGIN_REQUIRED } from '../../api/client';
@@ -13,11 +13,11 @@ function SiteLogin({ site, onSuccess }: { site: string; onSuccess: () => void })
   const login = useMutation({ mutationFn: () => request('POST', pathOf(name, 'sites', site, 'session'), { token }), onSuccess });
   return (
     <Notice tone="info" title={`Log in to ${site}`}>
-      <div className="sr-stack">
+      <Form onSubmit={(event) => { event.preventDefault(); login.mutate(); }}>
         <TextField label={`Token for ${site}`} type="password" value={token} onChange={setToken} error={login.error?.message}
           help={`The group is stored on ${site}, which checks your own permissions. The token is kept until you log out, and is sent only to that cluster.`} />
-        <div><Button variant="secondary" isDisabled={!token.trim() || login.isPending} onClick={() => login.mutate()}>Log in and continue</Button></div>
-      </div>
+        <div><Button variant="secondary" isDisabled={!token.trim() || login.isPending} type="submit">Log in and continue</Button></div>
+      </Form>
     </Notice>
   );
 }

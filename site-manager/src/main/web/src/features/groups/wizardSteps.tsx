@@ -75,7 +75,7 @@ export function OrderVms({ members, onChange }: MembersProps) {
         ) },
         { title: 'Ready when', cell: (member) => (
           <FormSelect aria-label={`Readiness of ${member.name}`} value={member.readiness ?? 'Ready'} onChange={(_, value) => change(member, { readiness: value === 'GuestAgent' ? value : undefined })}>
-            <FormSelectOption value="Ready" label="Readiness probe succeeds" /><FormSelectOption value="GuestAgent" label="Guest agent connects" />
+            <FormSelectOption value="Ready" label="Probe succeeds" /><FormSelectOption value="GuestAgent" label="Agent connects" />
           </FormSelect>
         ) },
       ]} />

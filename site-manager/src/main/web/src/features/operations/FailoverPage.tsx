@@ -39,7 +39,7 @@ export function FailoverPage() {
           ]} />
         </Panel>
       )}
-      <Panel title="Safety checks"><Conditions conditions={failover.conditions} /></Panel>
+      <Panel title="Safety checks"><Conditions ofOperation conditions={failover.conditions} /></Panel>
     </View>
   );
 }

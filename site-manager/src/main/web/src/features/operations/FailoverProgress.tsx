@@ -1,9 +1,10 @@
-import { Content, ProgressStep, ProgressStepper, Spinner } from '@patternfly/react-core';
+import { Content, ProgressStep, ProgressStepper } from '@patternfly/react-core';
 import { useId } from 'react';
 import { objects } from '../../api/client';
 import { ActionDialog } from '../../components/ActionDialog';
 import { ActionButton } from '../../components/Actions';
 import { useDialog } from '../../components/dialogs';
+import { InProgressIcon } from '../../components/icons';
 import { useDenial, useDeployment, useNow } from '../../feed/context';
 import { duration } from '../../lib/format';
 import { command } from '../../lib/shell';
@@ -24,7 +25,7 @@ export function FailoverSteps({ failover }: { failover: Failover }) {
         const isCurrent = isOpen(failover) && failover.step === step;
         const variant = isCurrent ? 'info' : step === stoppedAt ? 'danger' : seconds === undefined ? 'pending' : step === 'RollingBack' ? 'warning' : 'success';
         return (
-          <ProgressStep key={step} id={id + step} titleId={`${id}${step}-title`} variant={variant} isCurrent={isCurrent} icon={isCurrent ? <Spinner size="sm" aria-label="Running" /> : undefined}
+          <ProgressStep key={step} id={id + step} titleId={`${id}${step}-title`} variant={variant} isCurrent={isCurrent} icon={isCurrent ? <InProgressIcon /> : undefined}
             aria-label={{ info: 'Current step', danger: 'Stopped', pending: 'Pending', warning: 'Done', success: 'Done' }[variant]} description={seconds === undefined ? undefined : duration(seconds)}>
             {STEP_NAMES[step]}
           </ProgressStep>

@@ -34,7 +34,7 @@ function RunningFailover({ failover }: { failover: Failover }) {
         {failover.vms.slice(0, MAX_VMS).map((vm) => { const { tone, label } = vmVerdict(vm, failover); return <Status key={vm.name} tone={tone} label={`${vm.name}: ${label}`} detail={vm.reason} />; })}
         {failover.vms.length > MAX_VMS && <Link to={paths.failover(failover.name)}>All {count(failover.vms.length, 'VM')}</Link>}
       </div>
-      <ExpandableSection toggleText="Safety checks"><Conditions conditions={failover.conditions} /></ExpandableSection>
+      <ExpandableSection toggleText="Safety checks"><Conditions ofOperation conditions={failover.conditions} /></ExpandableSection>
     </Panel>
   );
 }

@@ -7,7 +7,7 @@ import { Status, StatusIcon } from '../../components/Status';
 import { Ago, Elapsed, Message, Secondary, Subtle } from '../../components/Text';
 import { Panel, View } from '../../components/View';
 import { useDeployment } from '../../feed/context';
-import { number, parseTime } from '../../lib/format';
+import { number } from '../../lib/format';
 import { failoverVerdict, isOpen } from '../../model/failover';
 import { isRecoverable } from '../../model/group';
 import { plotted, riskOfAll } from '../../model/loss';
@@ -18,6 +18,8 @@ import './overview.css';
 import { Topology } from './Topology';
 
 const MAX_ITEMS = 4;
+const PASSED: Verdict = { tone: 'success', label: 'Passed' };
+const FAILED: Verdict = { tone: 'danger', label: 'Failed' };
 const PROTECTION_TONES: Record<(typeof PROTECTIONS)[number], Tone> = { Protected: 'success', 'At risk': 'warning', Unknown: 'unknown', Unprotected: 'neutral' };
 
 function VmsPanel() {
@@ -97,17 +99,23 @@ export function OverviewPage() {
     ...state.runs.filter((run) => run.isOpen).map((run) => ({ key: run.uid, label: run.name, to: paths.run(run.name), verdict: run.verdict, time: <Elapsed from={run.requestedAt} /> })),
     ...state.failovers.filter(isOpen).map((one) => ({ key: one.name, label: one.group, to: paths.failover(one.name), verdict: failoverVerdict(one), time: <Elapsed from={one.requestedAt} /> })),
   ];
-  const tests = state.tests.map((test) => ({ key: test.key, label: test.group, to: `${paths.operations}/tests`, verdict: test.verdict, time: <Ago at={parseTime(test.status.finishedAt) ?? test.requestedAt} /> }));
+  // A group remembers its last test even after the TestFailover is deleted.
+  const tests = [
+    ...state.tests.filter((test) => test.isOpen).map((test) => ({ key: test.key, label: test.group, to: `${paths.operations}/tests`, verdict: test.verdict, time: <Elapsed from={test.requestedAt} /> })),
+    ...state.groups.filter((group) => group.lastTest || group.testedAt).map((group) => ({ group, hasFailed: group.lastTest?.result === 'Failed' }))
+      .sort((a, b) => Number(b.hasFailed) - Number(a.hasFailed) || (b.group.testedAt ?? 0) - (a.group.testedAt ?? 0))
+      .map(({ group, hasFailed }) => ({ key: group.id, label: group.id, to: paths.group(group.id), verdict: hasFailed ? FAILED : PASSED, time: !hasFailed && group.testedAt && <Ago at={group.testedAt} /> })),
+  ];
   return (
     <View title="Overview">
       <div className="sr-overview">
         <div className="sr-stack">
-          <Panel title="Sites" actions={<Link to={paths.sites}>View sites</Link>}><Topology /></Panel>
+          <div className="sr-lead"><Panel title="Sites" actions={<Link to={paths.sites}>View sites</Link>}><Topology /></Panel></div>
           <div className="sr-columns sr-narrow"><VmsPanel /><ReadinessPanel /></div>
           <RiskPanel current={riskOfAll(state.groups.map((group) => group.dataAtRisk))} history={history} stored={(state.zone.status?.dataAtRisk ?? []).map((one) => [Date.parse(one.at), plotted(one)])} />
         </div>
         <div className="sr-stack">
-          <AttentionPanel />
+          <div className="sr-attention"><AttentionPanel /></div>
           <ActivityPanel title="Running operations" to={paths.operations} none="No failovers or recovery runs are in progress." items={running} />
           <ActivityPanel title="Last tests" to={`${paths.operations}/tests`} none="No test failovers have run yet." items={tests} />
         </div>

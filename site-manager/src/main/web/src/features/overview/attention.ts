@@ -1,4 +1,4 @@
-import { conditionTitle } from '../../components/Conditions';
+import { conditionLabel } from '../../components/Conditions';
 import { count, someOf, words } from '../../lib/format';
 import type { Paths } from '../../lib/paths';
 import { manualCommands } from '../../model/failover';
@@ -17,7 +17,7 @@ function groupFindings({ groups, sites }: State, paths: Paths): Finding[] {
   const about = (tone: Tone, title: string, link: string, matches: (group: Group) => unknown): Finding[] => {
     const ids = idle.filter(matches).map((group) => group.id);
     if (!ids.length) return [];
-    return [{ tone, title: `${title}: ${count(ids.length, 'group')}`, detail: someOf(ids, 3), link, to: ids.length === 1 ? paths.group(ids[0]) : paths.groups }];
+    return [{ tone, title: `${title} (${count(ids.length, 'group')})`, detail: someOf(ids, 3), link, to: ids.length === 1 ? paths.group(ids[0]) : paths.groups }];
   };
   const urgent = [
     ...about('danger', 'VMs not recovered', 'Recover', (group) => group.notRecovered.length),
@@ -27,13 +27,14 @@ function groupFindings({ groups, sites }: State, paths: Paths): Finding[] {
   // During an outage, all other findings are its symptoms.
   if (sites.some(hasOutage)) return urgent;
   const valid = (group: Group) => !group.conditions.ValidationFailed && !hasSplitBrain(group);
-  const others = new Set(idle.flatMap((group) => Object.keys(group.conditions)).filter((type) => !COVERED.has(type)));
+  const problems = (group: Group) => Object.entries(group.conditions).map(([type, one]) => ({ type, ...one })).filter((one) => !COVERED.has(one.type) && conditionTone(one) === 'warning').map(conditionLabel);
+  const others = new Set(idle.flatMap(problems));
   return [
     ...urgent,
     ...about('warning', 'Not ready for a planned failover', 'Review', (group) => valid(group) && group.readiness.tone === 'warning'),
     ...about('warning', 'Not ready for a site loss', 'Review', (group) => valid(group) && !isRecoverable(group.siteLoss)),
     ...about('warning', 'Would freeze without the standby site', 'Review', (group) => group.conditions.ToleratesStandbyLoss?.reason === 'ProductionFreezes'),
-    ...[...others].flatMap((type) => about('warning', `Check “${conditionTitle(type)}”`, 'Review', (group) => valid(group) && group.conditions[type] && conditionTone({ type, ...group.conditions[type] }) === 'warning')),
+    ...[...others].flatMap((problem) => about('warning', problem, 'Review', (group) => valid(group) && problems(group).includes(problem))),
     ...about('warning', 'Last test failed or is overdue', 'Test', (group) => group.testedAt ? group.conditions.Tested?.status === 'False' : group.lastTest?.result === 'Failed'),
     ...about('info', 'Running at the DR site', 'Fail back', (group) => siteNamed(sites, group.activeSite)?.role === 'dr'),
     ...about('info', 'Never tested', 'Test', (group) => !group.testedAt && group.lastTest?.result !== 'Failed'),
@@ -56,7 +57,7 @@ export function findingsOf(state: State, paths: Paths): Finding[] {
     else if (forecast.tone === 'warning') add('warning', `Plan ${name} would miss its RTO`, forecast.detail, 'Review', paths.plan(name));
   }
   for (const condition of state.zone?.status?.conditions ?? []) {
-    if (condition.type !== 'SitesHealthy' && conditionTone(condition) === 'warning') add('warning', `Check “${words(condition.type)}”`, condition.message, 'Diagnose', paths.sites);
+    if (condition.type !== 'SitesHealthy' && conditionTone(condition) === 'warning') add('warning', conditionLabel(condition), condition.message, 'Diagnose', paths.sites);
   }
   for (const { name, used, limit } of state.zone?.status?.limits ?? []) {
     if ((name === 'groups' || name === 'virtualMachines') && limit !== undefined && used >= limit) add('warning', `Limit reached: ${words(name).toLowerCase()}`, 'Additional ones are not protected.', 'View limits', '/deployments');
@@ -64,6 +65,6 @@ export function findingsOf(state: State, paths: Paths): Finding[] {
   const cordoned = state.zone?.meta?.cordoned;
   if (cordoned !== undefined) add('warning', 'Maintenance mode is on', cordoned, 'Review', paths.sites);
   const unprotected = state.vms.filter((vm) => !vm.group).map((vm) => vm.id);
-  if (unprotected.length) add('warning', `Not protected: ${count(unprotected.length, 'VM')}`, someOf(unprotected, 3), 'Protect', `${paths.vms}?protection=Unprotected`);
+  if (unprotected.length) add('warning', `Not protected (${count(unprotected.length, 'VM')})`, someOf(unprotected, 3), 'Protect', `${paths.vms}?protection=Unprotected`);
   return findings.sort((a, b) => SEVERITY[a.tone] - SEVERITY[b.tone]);
 }

@@ -28,7 +28,7 @@ export default function ReplaceSiteDialog({ site }: { site: Site }) {
       onSuccess={() => { close(); void queryClient.resetQueries({ queryKey: ['preflight', name] }); void navigate(paths.sites); }}>
       <Notice tone="warning" title="The old cluster can never rejoin this deployment">VMs at the other site keep running.</Notice>
       <Content component="p">
-        The new cluster needs KubeVirt, the storage classes, the CRDs and the namespaces of the VMs, and must pass the preflight checks. Afterwards, the Sites page lists what remains to be done, such as installing node agents and adding replicas.
+        The new cluster needs KubeVirt, the storage classes, the CRDs and the namespaces of the VMs, and must pass the preflight checks. Afterwards, install its node agents, and run the commands that <code>pgctl status</code> lists to add its replicas.
       </Content>
       <KubeconfigField label="Kubeconfig of the new cluster" site={site.name} value={kubeconfig} onChange={setKubeconfig} />
       {stranded.length > 0 && (

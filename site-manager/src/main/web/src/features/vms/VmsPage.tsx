@@ -4,6 +4,7 @@ import { Link, useNavigate } from 'react-router';
 import { type Action, ActionButton } from '../../components/Actions';
 import { DataTable, filterBy } from '../../components/DataTable';
 import { useDialog } from '../../components/dialogs';
+import { PlusCircleIcon } from '../../components/icons';
 import type { Column } from '../../components/SimpleTable';
 import { Empty } from '../../components/States';
 import { Status } from '../../components/Status';
@@ -65,7 +66,7 @@ export function VmsPage() {
     { title: 'Status', sort: SORT.power, cell: (vm) => (vm.power ? words(vm.power) : <Subtle>Unknown</Subtle>) },
     ...(usesDrbdOperator(state) ? [{ title: 'Replication', cell: (vm: Vm) => <Replication vm={vm} /> }] : []),
     { title: 'Site loss', sort: SORT.siteLoss, cell: (vm) => <Status {...vm.siteLoss} /> },
-    { title: 'Protection group', sort: SORT.group, cell: (vm) => (vm.group ? <Link to={paths.group(vm.group.id)}>{vm.group.name}</Link> : <ActionButton size="sm" action={protect([vm])} />) },
+    { title: 'Protection group', sort: SORT.group, cell: (vm) => (vm.group ? <Link to={paths.group(vm.group.id)}>{vm.group.name}</Link> : <ActionButton variant="link" icon={<PlusCircleIcon />} action={protect([vm])} />) },
   ];
   const stopReplicating = (vm: Vm): Action[] => [{
     label: 'Stop replicating', isDanger: true, run: () => open(<StopReplicatingDialog vm={vm} />),

@@ -6,11 +6,11 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Measures the console with 1,000 groups, and its server with 200 viewers. */
+/** Measures the console with 10,000 VMs, and its server with 200 viewers. */
 @Command(
         name = "page",
         description = {
-            "Measure Site Manager: the console in Chromium with 1,000 groups and 100 changes per second, and the server with 200 viewers.",
+            "Measure Site Manager: the console in Chromium with 10,000 VMs and 100 changes per second, and the server with 200 viewers.",
             "The onboarding API is simulated. Requires Node.js, chromium and openssl."
         },
         mixinStandardHelpOptions = true)

@@ -22,7 +22,6 @@ class OnboardedPageE2E {
 
     private static final String GROUP = "production/group-1";
 
-    /** Two more than are recovered. */
     private static final int GROUPS = 12;
 
     @Test
@@ -34,7 +33,7 @@ class OnboardedPageE2E {
         assertThat(page.faults()).isEmpty();
 
         assumeThat(SiteManagerPage.missing()).isEmpty();
-        page.inBrowser(GROUP, "login", "move", "pages", "text", "viewer", "silence");
+        page.inBrowser(GROUP, "login", "move", "viewer", "silence");
         FailoverWorld.whileHanging(in.dr, "production", "group-1-vm-1", () -> cancelled(page));
         healthy(in.dr, "production", "group-1");
         page.inBrowser(GROUP, "move");
@@ -43,7 +42,7 @@ class OnboardedPageE2E {
 
     @Test
     @Tag("full")
-    void ten_groups_of_a_lost_site_are_recovered_on_the_web_page() throws Exception {
+    void a_lost_site_is_recovered_with_the_commands_that_the_console_shows() throws Exception {
         assumeThat(SiteManagerPage.missing()).isEmpty();
         try (OnboardedWorld onboarded = new OnboardedWorld(GROUPS)) {
             onboarded.api.untilPhase("prod", "Active");
@@ -58,7 +57,7 @@ class OnboardedPageE2E {
             }
             groups.forEach(group -> healthy(in.primary, "production", group));
             SiteManagerPage page = start(onboarded);
-            page.recover(in.world.kubeconfig("cluster1").resolveSibling("."), 10);
+            page.recover(in.world.kubeconfig("cluster1").resolveSibling("."));
             assertThat(in.world.drbd().doubleUses()).isEmpty();
             page.page().process().close();
         }

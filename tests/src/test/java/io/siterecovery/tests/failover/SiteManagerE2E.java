@@ -15,7 +15,7 @@ class SiteManagerE2E {
     @Test
     @Tag("full")
     void the_page_says_what_is_so_and_takes_orders() throws Exception {
-        run("deeds", "silence", "clock", "text");
+        run("urls", "viewer", "cancel", "silence", "clock", "text");
     }
 
     @Test
@@ -25,12 +25,8 @@ class SiteManagerE2E {
     }
 
     @Test
-    @Tag("full")
-    void all_pages_are_accessible_and_a_lost_site_is_left_with_them() throws Exception {
-        run("pages", "loss");
-        for (String page : List.of("protected", "record", "sites")) {
-            SiteManagerPage.keepPicture(page + "-light-1280", "site-manager-" + page);
-        }
+    void a_partial_recovery_is_never_green() throws Exception {
+        run("partial");
     }
 
     private static void run(String... scenarios) throws Exception {

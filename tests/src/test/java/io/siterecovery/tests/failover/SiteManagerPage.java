@@ -38,7 +38,7 @@ record SiteManagerPage(EmbeddedWorld.Page page, Map<String, String> tokens) {
     /** The pictures of the docs are screenshots that tests make. */
     private static final boolean WRITE_PICTURE = Boolean.getBoolean("picture.write");
 
-    private static final Duration MAX = Duration.ofMinutes(5);
+    private static final Duration MAX = Duration.ofMinutes(15);
     private static final Set<String> VIEWERS =
             Set.of("viewer", "operator", "tenant-admin", "platform-admin");
     private static final Set<String> MOVERS = Set.of("operator", "tenant-admin");
@@ -148,8 +148,8 @@ record SiteManagerPage(EmbeddedWorld.Page page, Map<String, String> tokens) {
             case PATCH -> new Row("{}", 404, ADMINS, false);
             case DELETE -> new Row("", 400, ADMINS, false);
             case SITE_LOGIN -> new Row("{}", 404, VIEWERS, true, 403);
-            case ROTATE, CHANGE -> new Row("{}", 422, ADMINS, true);
-            case REPLACE_SITE -> new Row("{}", 422, Set.of(), true);
+            case ROTATE, CHANGE -> new Row("{}", 400, ADMINS, true);
+            case REPLACE_SITE -> new Row("{}", 400, Set.of(), true);
             case REMOVE -> new Row("", 200, Set.of(), true);
             case CORDON -> new Row("{\"cordoned\": false}", 200, MOVERS, true);
         };
@@ -254,23 +254,18 @@ record SiteManagerPage(EmbeddedWorld.Page page, Map<String, String> tokens) {
      */
     void inBrowser(String group, String... scenarios) throws Exception {
         run("browser/run.mjs", settings(group), scenarios);
-        if (List.of(scenarios).contains("move")) {
-            keepPicture("moving", "site-manager");
-        }
     }
 
     /**
      * Switches cluster1 off while somebody looks at the page, who moves its groups to cluster2.
      *
      * @param state the world's folder, which {@code bin/sandbox} and the nodes' commands need
-     * @param groups how many are moved, the most important first
      */
-    void recover(Path state, int groups) throws Exception {
+    void recover(Path state) throws Exception {
         Map<String, String> settings = new HashMap<>(settings("none/none"));
         Path sandbox = Path.of("..", "bin", "sandbox").toAbsolutePath().normalize();
         settings.put("LOSE", sandbox + " power off cluster1 --state " + state.normalize());
         settings.put("NODES", state.resolve("nodes").toString());
-        settings.put("RECOVERED", String.valueOf(groups));
         run("browser/run.mjs", settings, "recover");
     }
 
@@ -304,7 +299,7 @@ record SiteManagerPage(EmbeddedWorld.Page page, Map<String, String> tokens) {
         run("browser/alone.mjs", Map.of("SITE_MANAGER", program.toString()), scenarios);
     }
 
-    private static void run(String script, Map<String, String> settings, String... scenarios)
+    static void run(String script, Map<String, String> settings, String... scenarios)
             throws Exception {
         List<String> command = new ArrayList<>(List.of("node", script));
         command.addAll(List.of(scenarios));

@@ -1,0 +1,399 @@
+// Walks the life cycle of a deployment against a running quickstart: node browser/life-cycle.mjs STEP…
+// Each step builds on the earlier ones. SITE_MANAGER_URL, STATE (the quickstart's folder) and SANDBOX (bin/sandbox) come from the environment.
+// Commands only cause faults, and check at the API servers what the console did.
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { promisify } from 'node:util';
+import { parse } from 'yaml';
+import { button, click, download, heading, inspect, logIn, row, rowAction, run, see, submit, visit } from './support.mjs';
+
+const { SITE_MANAGER_URL: url, STATE, SANDBOX } = process.env;
+const exec = async (program, words) => (await promisify(execFile)(program, words)).stdout.trim();
+const sandbox = (...words) => exec(SANDBOX, [...words, '--state', STATE]);
+const kubectl = (cluster, line, ...more) => exec('kubectl', ['--kubeconfig', `${STATE}/${cluster}.kubeconfig`, ...line.split(' '), ...more]);
+const stored = async (cluster, what) => JSON.parse(await kubectl(cluster, `get ${what} -o json`));
+const runningVms = async (cluster, namespace) => (await stored(cluster, `vmi -n ${namespace}`)).items.filter((vmi) => vmi.status.phase === 'Running').map((vmi) => vmi.metadata.name).sort();
+
+const tab = (page, name) => page.getByRole('tab', { name }).click();
+const link = (page, name) => page.getByRole('main').getByRole('link', { name, exact: true }).first().click();
+
+async function upload(scope, index, text) {
+  await scope.locator('input[type=file]').nth(index).setInputFiles({ name: 'site.kubeconfig', mimeType: 'text/plain', buffer: Buffer.from(text) });
+}
+
+async function openGroup(page, name) {
+  await visit(page, 'Protection groups');
+  await link(page, name);
+  await heading(page, name);
+}
+
+async function allGroupsReady(page, site, groups) {
+  await visit(page, 'Protection groups');
+  await page.getByRole('row').filter({ hasText: site }).filter({ has: button(page, 'Ready') }).nth(groups - 1).waitFor();
+}
+
+async function choose(page, toggle, option) {
+  await toggle.click();
+  await page.getByRole('menuitem', { name: option }).click();
+  await toggle.click();
+}
+
+const steps = {
+  async onboard(page) {
+    const { clusters } = JSON.parse(readFileSync(`${STATE}/manifests/demo.json`, 'utf8'));
+    await visit(page, 'Deployments');
+    await click(page, 'Onboard deployment');
+    await page.getByRole('textbox', { name: 'Name', exact: true }).fill('demo');
+    await page.getByLabel('Namespaces').fill('demo');
+    await inspect(page, 'onboard-details');
+    await click(page, 'Next');
+    await page.getByLabel('Primary site name').fill('cluster1');
+    await page.getByLabel('DR site name').fill('cluster2');
+    await upload(page, 0, clusters.primary.kubeconfig);
+    await upload(page, 1, clusters.dr.kubeconfig);
+    await page.getByLabel('Allowed address ranges').fill('127.0.0.0/8');
+    await inspect(page, 'onboard-sites');
+    await click(page, 'Next');
+    await page.getByLabel('Run by node agents').check();
+    await inspect(page, 'onboard-policies');
+    await click(page, 'Next');
+    await click(page, 'Command and YAML');
+    await see(page, 'storageModel: linstor');
+    await inspect(page, 'onboard-review');
+    await click(page, 'Create and run checks');
+    await see(page, 'demo is active');
+    await see(page, /checks passed on cluster2/);
+    await inspect(page, 'onboard-preflight');
+
+    await visit(page, 'Deployments');
+    await rowAction(page, 'demo', 'Edit limits');
+    await page.getByRole('dialog').getByLabel('Protection groups').fill('5');
+    await inspect(page, 'limits-dialog');
+    await submit(page, 'Save');
+    await row(page, 'demo', '0 of 5').waitFor();
+    await inspect(page, 'deployments');
+    await rowAction(page, 'demo', 'Edit settings');
+    await page.getByLabel('Run by an administrator').check();
+    await inspect(page, 'settings-dialog');
+    await submit(page, 'Save');
+    assert.equal((await stored('cluster3', 'protectionzone demo -n dr-demo')).spec.drbdActions, 'Manual');
+    await rowAction(page, 'demo', 'Remove');
+    await page.getByLabel('Enter demo to confirm').fill('demo');
+    await inspect(page, 'remove-dialog');
+    await submit(page, 'Remove');
+    await row(page, 'demo').waitFor({ state: 'detached' });
+  },
+
+  async protect(page) {
+    await visit(page, 'Virtual machines');
+    for (const vm of ['vm-database', 'vm-web-server']) await row(page, vm).getByRole('checkbox').check();
+    await inspect(page, 'vms');
+    await click(page, 'Protect 2 VMs');
+    await page.getByRole('textbox', { name: 'Name', exact: true }).fill('crm');
+    await row(page, 'vm-database', 'Can be protected').waitFor();
+    await inspect(page, 'group-wizard-vms');
+    await click(page, 'Next');
+    await choose(page, button(page, /^vm-web-server starts after/), 'vm-database');
+    await see(page, 'Stage 2');
+    await inspect(page, 'group-wizard-order');
+    await click(page, 'Next');
+    await inspect(page, 'group-wizard-options');
+    await click(page, 'Next');
+    await inspect(page, 'group-wizard-review');
+    const shown = parse(await page.locator('[data-code=YAML] code').innerText());
+    await click(page, 'Create');
+    await heading(page, 'crm');
+    const { spec } = await stored('cluster3', 'protectiongroups.siterecovery.trilio.io crm -n dr-prod');
+    assert.deepEqual(spec.virtualMachines, shown.spec.virtualMachines.map((vm) => ({ ...vm, bootGroup: 3 })));
+    assert.deepEqual(spec.virtualMachines.find((vm) => vm.name === 'vm-web-server').dependsOn, ['vm-database']);
+  },
+
+  /** A workload cluster checks the user's own token. The one for the quorum cluster is of no use there. */
+  async protectAtSite(page) {
+    await kubectl('cluster1', 'create serviceaccount owner -n production');
+    const token = await kubectl('cluster1', 'create token owner -n production');
+    await visit(page, 'Protection groups');
+    await click(page, 'Create protection group');
+    await page.getByRole('textbox', { name: 'Name', exact: true }).fill('front');
+    await page.getByRole('combobox', { name: 'Namespace' }).selectOption('production');
+    assert.ok(await row(page, 'app-server-1', 'Already in group production-app').getByRole('checkbox').isDisabled());
+    await row(page, 'web-vm-1').getByRole('checkbox').check();
+    await click(page, 'Review');
+    await page.getByLabel('On cluster1, with its VMs').check();
+    await click(page, 'Create');
+    await page.getByLabel('Token for cluster1').fill(token);
+    await inspect(page, 'group-wizard-site-login');
+    await click(page, 'Log in and continue');
+    await see(page, 'Apply the YAML below instead');
+    await inspect(page, 'group-wizard-forbidden', ['desktop']);
+    await kubectl('cluster1', 'create role groups -n production --verb=get,create,update,delete --resource=protectiongroups.siterecovery.trilio.io');
+    await kubectl('cluster1', 'create rolebinding owner -n production --role=groups --serviceaccount=production:owner');
+    await click(page, 'Create');
+    await heading(page, 'front');
+  },
+
+  async editGroup(page) {
+    const front = 'protectiongroups.siterecovery.trilio.io front -n production';
+    await kubectl('cluster1', `patch ${front} --type=merge -p`, '{"spec":{"replicationPolicy":{"remoteCluster":"not-in-the-wizard"}}}');
+    await openGroup(page, 'front');
+    await tab(page, 'YAML');
+    await see(page, 'not-in-the-wizard');
+    await click(page, 'Actions');
+    await page.getByRole('menuitem', { name: 'Edit' }).click();
+    await row(page, 'web-vm-2').getByRole('checkbox').check();
+    await click(page, 'Review');
+    await click(page, 'Save');
+    await see(page, '2 of 2 VMs running');
+    const { spec } = await stored('cluster1', front);
+    assert.deepEqual([spec.virtualMachines.length, spec.replicationPolicy.remoteCluster], [2, 'not-in-the-wizard']);
+  },
+
+  async test(page) {
+    await allGroupsReady(page, 'cluster1', 2);
+    await rowAction(page, 'crm', 'Test failover');
+    await page.getByLabel('Keep the test VMs').check();
+    await inspect(page, 'test-dialog');
+    await submit(page, 'Start test');
+    await row(page, 'default/crm', 'Passed').waitFor();
+    await inspect(page, 'tests');
+    await click(page, 'Clean up');
+    await inspect(page, 'clean-up-dialog', ['desktop']);
+    await submit(page, 'Clean up');
+    await see(page, 'No test failovers yet');
+  },
+
+  async failBack(page) {
+    await visit(page, 'Protection groups');
+    await rowAction(page, 'production-app', 'Fail back to cluster1');
+    await see(page, '3 VMs can fail over without data loss');
+    await click(page, 'Command and YAML');
+    await see(page, 'pgctl failover production/production-app --to=cluster1');
+    const shown = parse(await page.locator('[data-code=YAML] code').innerText());
+    await inspect(page, 'failover-dialog');
+    await submit(page, 'Fail back 3 VMs');
+    await see(page, /Stopping on cluster2|Starting on cluster1/);
+    await inspect(page, 'operations-running', ['desktop']);
+    await row(page, 'to cluster1', 'Completed').getByRole('link').first().click();
+    await heading(page, shown.metadata.name);
+    await inspect(page, 'failover');
+    const { spec, status } = await stored('cluster3', `failovers.siterecovery.trilio.io ${shown.metadata.name} -n dr-prod`);
+    assert.deepEqual({ ...spec, ...shown.spec }, spec);
+    assert.equal(status.orderedBy, 'system:serviceaccount:site-recovery:admin');
+    assert.ok((await runningVms('cluster1', 'production')).includes('database-primary'));
+  },
+
+  async views(page) {
+    await allGroupsReady(page, 'cluster1', 3);
+    await inspect(page, 'groups', ['desktop', 'phone', 'tablet']);
+    await link(page, 'crm');
+    for (const [name, text] of [['Overview', 'Resources synced'], ['Virtual machines', 'after vm-database'], ['Disks', 'Up to date'], ['Resources', 'resources are synced'], ['History', 'No failovers yet'], ['YAML', 'dependsOn']]) {
+      await tab(page, name);
+      await see(page, text);
+      await inspect(page, `group-${name.split(' ').at(-1).toLowerCase()}`);
+    }
+    await visit(page, 'Overview');
+    await see(page, 'Time (UTC)');
+    await inspect(page, 'overview', ['desktop', 'phone', 'wall']);
+  },
+
+  async sites(page) {
+    await visit(page, 'Sites');
+    await row(page, 'cluster2-node1', 'Reporting').waitFor();
+    await see(page, /expires on/);
+    await inspect(page, 'sites');
+    await click(page, 'Start maintenance');
+    await page.getByLabel('Reason').fill('switch upgrade');
+    await inspect(page, 'maintenance-dialog', ['desktop']);
+    await submit(page, 'Start maintenance');
+    await see(page, 'switch upgrade');
+    await click(page, 'End maintenance');
+    await submit(page, 'End maintenance');
+    await button(page, 'Start maintenance').waitFor();
+    const reader = async () => (await stored('cluster3', 'secret kafka-reader -n dr-prod')).data;
+    const before = await reader();
+    await click(page, 'Rotate a credential');
+    await inspect(page, 'rotate-dialog');
+    await submit(page, 'Rotate');
+    assert.notDeepEqual(await reader(), before);
+  },
+
+  async plan(page) {
+    await visit(page, 'Recovery plans');
+    await inspect(page, 'plans-empty', ['desktop']);
+    await click(page, 'Create recovery plan');
+    await page.getByRole('textbox', { name: 'Name', exact: true }).fill('shop');
+    await page.getByLabel('Stage name').fill('data');
+    await choose(page, button(page, /^Protection groups:/), 'default/crm');
+    await click(page, 'Add a step after the groups start');
+    await page.getByLabel('Step name').fill('check-database');
+    await click(page, 'Add stage');
+    await page.getByLabel('Stage name').last().fill('web');
+    await choose(page, button(page, /^Protection groups:/).last(), 'production/front');
+    await inspect(page, 'plan-editor');
+    await click(page, 'Create');
+    await heading(page, 'shop');
+    await click(page, 'Actions');
+    await page.getByRole('menuitem', { name: 'Edit' }).click();
+    await click(page, 'YAML');
+    const text = await page.getByLabel('Spec').inputValue();
+    await page.getByLabel('Spec').fill(`${text}rtoSecond: 300\n`);
+    await click(page, 'Save');
+    await see(page, /unknown field.*rtoSecond/);
+    await inspect(page, 'plan-editor-yaml', ['desktop']);
+    await page.getByLabel('Spec').fill(`${text}rtoSeconds: 300\n`);
+    await click(page, 'Save');
+    await see(page, '5 min');
+    await inspect(page, 'plan');
+  },
+
+  async runPlan(page) {
+    await visit(page, 'Recovery plans');
+    await rowAction(page, 'shop', 'Run');
+    await see(page, '4 VMs can fail over without data loss');
+    await inspect(page, 'run-dialog');
+    await submit(page, 'Run plan');
+    await see(page, 'check-database is waiting for approval');
+    await see(page, 'Time since the run started');
+    await inspect(page, 'run-waiting');
+    await visit(page, 'Overview');
+    await inspect(page, 'overview-running', ['dark']);
+    await page.getByRole('link', { name: 'Decide' }).click();
+    await click(page, 'Approve');
+    await page.getByLabel('Reason').fill('database is consistent');
+    await inspect(page, 'approve-dialog');
+    await submit(page, 'Approve');
+    const report = await download(page, page.getByRole('link', { name: 'Download report' }));
+    assert.match(report, /database is consistent/);
+    await inspect(page, 'run-completed');
+    assert.deepEqual(await runningVms('cluster2', 'default'), ['vm-database', 'vm-web-server']);
+    await visit(page, 'Recovery plans');
+    await inspect(page, 'plans');
+  },
+
+  async failBackSelected(page) {
+    await allGroupsReady(page, 'cluster2', 2);
+    await page.getByRole('checkbox', { name: 'Select all' }).check();
+    await click(page, 'Actions (3)');
+    await page.getByRole('menuitem', { name: 'Fail back to cluster1' }).click();
+    await submit(page, 'Fail back 4 VMs');
+    await allGroupsReady(page, 'cluster1', 3);
+  },
+
+  /** The link fails before the site, so that the site has writes that the other never gets. */
+  async loseSite(page) {
+    await sandbox('link', 'cut');
+    await see(page, 'The replication link is down');
+    await sandbox('power', 'off', 'cluster1');
+    await button(page, 'Recover VMs').waitFor();
+    await visit(page, 'Overview');
+    await inspect(page, 'overview-site-down');
+    for (const view of ['Protection groups', 'Virtual machines', 'Sites']) {
+      await visit(page, view);
+      await page.locator('.sr-table').first().waitFor();
+      await inspect(page, `${view.split(' ').at(-1).toLowerCase()}-site-down`);
+    }
+  },
+
+  async recover(page) {
+    await click(page, 'Recover VMs');
+    await see(page, '5 unprotected VMs cannot be recovered');
+    await see(page, /of 7 VMs needs? your confirmation/);
+    await page.getByLabel('I confirm that cluster1 is powered off').check();
+    await page.getByLabel('Reason').fill('power failure');
+    await page.getByLabel('Enter cluster1 to confirm').fill('cluster1');
+    await inspect(page, 'recovery-review');
+    await click(page, 'Recover 7 VMs on cluster2');
+    await see(page, /recovered on cluster2 so far/);
+    await inspect(page, 'recovery-running', ['desktop']);
+    await see(page, '7 of 7 protected VMs recovered on cluster2, but data may be lost');
+    assert.match(await download(page, page.getByRole('link', { name: 'Download report' })), /power failure/);
+    assert.equal(await button(page, 'Fail back').getAttribute('aria-disabled'), 'true');
+    await inspect(page, 'recovery-result');
+    assert.equal((await runningVms('cluster2', 'production')).length, 5);
+  },
+
+  async splitBrain(page) {
+    await sandbox('power', 'on', 'cluster1');
+    await sandbox('link', 'heal');
+    await visit(page, 'Protection groups');
+    const [split, ready] = ['Split brain', 'Ready'].map((status) => page.getByRole('row').filter({ has: button(page, status) }));
+    await split.first().waitFor();
+    await inspect(page, 'groups-split-brain', ['desktop']);
+    for (let isFirst = true; (await ready.count()) < 3; isFirst = false) {
+      await split.or(ready.nth(2)).first().waitFor();
+      if (!(await split.count())) continue;
+      const name = await split.first().getByRole('link').innerText();
+      await link(page, name);
+      await button(page, 'Resolve split brain').waitFor();
+      if (isFirst) await inspect(page, 'group-split-brain');
+      await click(page, 'Resolve split brain');
+      await page.getByLabel('Discard the diverged data').check();
+      await page.getByLabel('Reason').fill('cluster2 has the newer data');
+      if (isFirst) await inspect(page, 'split-brain-dialog');
+      await submit(page, 'Discard and resync');
+      await visit(page, 'Protection groups');
+      await ready.filter({ has: page.getByRole('link', { name, exact: true }) }).waitFor();
+    }
+  },
+
+  async failBackSite(page) {
+    await allGroupsReady(page, 'cluster2', 3);
+    await visit(page, 'Sites');
+    await button(page, 'Actions').last().click();
+    await page.getByRole('menuitem', { name: 'Fail back all groups to cluster1' }).click();
+    await see(page, '7 VMs can fail over without data loss');
+    await inspect(page, 'failback-dialog');
+    await submit(page, 'Fail back 7 VMs');
+    await allGroupsReady(page, 'cluster1', 3);
+    assert.deepEqual(await runningVms('cluster2', 'production'), []);
+    await visit(page, 'Operations');
+    assert.match(await download(page, button(page, 'Export CSV')), /default\/crm,Emergency,cluster1,cluster2,.*power failure/);
+    await inspect(page, 'operations');
+    await tab(page, 'Recovery runs');
+    await inspect(page, 'runs');
+  },
+
+  async deleteGroup(page) {
+    await visit(page, 'Protection groups');
+    await rowAction(page, 'front', 'Delete');
+    await page.getByLabel('Enter front to confirm').fill('front');
+    await inspect(page, 'delete-group-dialog', ['desktop']);
+    await submit(page, 'Delete');
+    await row(page, 'front').waitFor({ state: 'detached' });
+  },
+
+  async replaceSite(page) {
+    const clusterId = async () => (await stored('cluster3', 'protectionzone prod -n dr-prod')).spec.dr.clusterId;
+    const before = await clusterId();
+    await sandbox('site', 'rebuild', 'cluster2');
+    await click(page, 'View next steps');
+    await click(page, 'Replace site');
+    await page.getByLabel('Enter cluster2 to confirm').fill('cluster2');
+    await upload(page, 0, readFileSync(`${STATE}/new-cluster2-prod.kubeconfig`, 'utf8'));
+    await inspect(page, 'replace-site-dialog');
+    await submit(page, 'Replace site');
+    assert.notEqual(await clusterId(), before);
+    await row(page, 'cluster2-node1', /Ready\s*Reporting/).waitFor();
+    await inspect(page, 'sites-replaced', ['desktop']);
+  },
+
+  /** Requires a quickstart with `--storage drbd-operator`. */
+  async replicate(page) {
+    await visit(page, 'Virtual machines');
+    const name = await row(page, 'Not replicated').getByRole('cell').nth(1).innerText();
+    await click(row(page, name), 'Protect');
+    await inspect(page, 'replicate-dialog');
+    await submit(page, 'Restart and replicate');
+    await row(page, name, /Preparing disks|Syncing/).waitFor();
+    await inspect(page, 'vms-replicating', ['desktop']);
+    await click(row(page, name), 'Create group');
+    await page.getByRole('textbox', { name: 'Name', exact: true }).fill('replicated');
+    await click(page, 'Review');
+    await click(page, 'Create');
+    await heading(page, 'replicated');
+    await button(page, 'Ready').waitFor();
+  },
+};
+
+await run(steps, async (browser) => logIn(await browser.newContext(), url, readFileSync(`${STATE}/admin.token`, 'utf8')));

@@ -1,0 +1,72 @@
+package io.siterecovery.tests.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.awaitility.Awaitility.await;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the life cycle of a deployment in Chromium against the quickstart, with axe on each view. */
+class ConsoleE2E {
+
+    private static final Path HOME = Path.of("..").toAbsolutePath().normalize();
+    private static final String READY = "Ctrl-C stops everything";
+
+    /** The screenshot for each picture of the docs. */
+    private static final Map<String, String> PICTURES =
+            Map.of(
+                    "site-manager", "overview-desktop",
+                    "site-manager-group", "group-wizard-order-desktop",
+                    "site-manager-failover", "failover-dialog-desktop",
+                    "site-manager-run", "run-waiting-desktop",
+                    "site-manager-recovery", "recovery-review-desktop");
+
+    @TempDir Path dir;
+
+    @Test
+    void the_whole_life_cycle_works_without_a_terminal() throws Exception {
+        walk("linstor", "onboard protect protectAtSite editGroup test failBack views sites plan runPlan failBackSelected loseSite recover splitBrain failBackSite deleteGroup replaceSite");
+        for (Map.Entry<String, String> picture : PICTURES.entrySet()) {
+            SiteManagerPage.keepPicture(picture.getValue(), picture.getKey());
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void a_vm_on_ordinary_disks_is_replicated_and_protected() throws Exception {
+        walk("drbd-operator", "replicate");
+    }
+
+    private void walk(String storage, String steps) throws Exception {
+        assumeThat(SiteManagerPage.missing()).isEmpty();
+        Path log = dir.resolve("quickstart.log");
+        Path state = dir.resolve("state");
+        Process quickstart =
+                new ProcessBuilder(HOME.resolve("quickstart").toString(), "--storage=" + storage, "--drbd-timeout-seconds=2", "--state=" + state)
+                        .redirectErrorStream(true)
+                        .redirectOutput(log.toFile())
+                        .start();
+        try {
+            await().atMost(Duration.ofMinutes(5)).until(() -> !quickstart.isAlive() || Files.readString(log).contains(READY));
+            String output = Files.readString(log);
+            assertThat(output).contains(READY);
+            SiteManagerPage.run(
+                    "browser/life-cycle.mjs",
+                    Map.of(
+                            "SITE_MANAGER_URL", output.replaceFirst("(?s).*console on (http://[0-9.:]+).*", "$1"),
+                            "STATE", state.toString(),
+                            "SANDBOX", HOME.resolve("bin/sandbox").toString()),
+                    steps.split(" "));
+        } finally {
+            quickstart.destroy();
+            quickstart.waitFor(1, TimeUnit.MINUTES);
+        }
+    }
+}
