@@ -4,17 +4,41 @@ import assert from 'node:assert/strict';
 import { createServer, request } from 'node:http';
 import { certificate, serve } from './server.mjs';
 import { standIn } from './standin.mjs';
-import { button, click, download, heading, inspect, live, logIn, open, row, rowAction, run, see, submit, visit } from './support.mjs';
+import {
+  button,
+  click,
+  download,
+  heading,
+  inspect,
+  live,
+  logIn,
+  open,
+  row,
+  rowAction,
+  run,
+  see,
+  submit,
+  visit,
+} from './support.mjs';
 
 const { SITE_MANAGER, SHOTS } = process.env;
 const HOSTILE = '=HYPERLINK("http://elsewhere.example","x") <img src=x onerror=alert(1)> \u202Efdp.exe';
 
-const isGray = (page) => page.locator('.sr-view').first().evaluate((view) => getComputedStyle(view).filter.includes('grayscale'));
+const isGray = (page) =>
+  page
+    .locator('.sr-view')
+    .first()
+    .evaluate((view) => getComputedStyle(view).filter.includes('grayscale'));
 
 const scenarios = {
   async urls({ site, enter }) {
     const page = await enter();
-    for (const [fragment, view] of [['protected', 'Protection groups'], ['moving', 'Operations'], ['record', 'Operations'], ['sites', 'Sites']]) {
+    for (const [fragment, view] of [
+      ['protected', 'Protection groups'],
+      ['moving', 'Operations'],
+      ['record', 'Operations'],
+      ['sites', 'Sites'],
+    ]) {
       await page.goto(`${site.url}/#${fragment}`);
       await heading(page, view);
     }
@@ -37,7 +61,8 @@ const scenarios = {
     await visit(page, 'Protection groups');
     await row(page, 'web-shop').getByRole('button', { name: 'Kebab toggle' }).click();
     await see(page, 'You do not have permission to start failovers.');
-    for (const name of ['Fail over', 'Test failover']) assert.ok(await page.getByRole('menuitem', { name }).isDisabled(), name);
+    for (const name of ['Fail over', 'Test failover'])
+      assert.ok(await page.getByRole('menuitem', { name }).isDisabled(), name);
     await inspect(page, 'viewer-menu', ['desktop']);
   },
 
@@ -128,15 +153,23 @@ const scenarios = {
     // With HTTP/2, no tab has to give up its stream.
     const secure = await serve(SITE_MANAGER, api.url, tls, true);
     const page = await logIn(await browser.newContext({ ignoreHTTPSErrors: true }), secure.url, 'operator-1');
-    await page.evaluate(() => Promise.all(Array.from({ length: 6 }, () => new Promise((done) => new EventSource('/api/deployments/prod/feed').addEventListener('beat', done)))));
+    await page.evaluate(() =>
+      Promise.all(
+        Array.from(
+          { length: 6 },
+          () => new Promise((done) => new EventSource('/api/deployments/prod/feed').addEventListener('beat', done)),
+        ),
+      ),
+    );
     await visit(page, 'Sites');
     await secure.close();
 
     const context = await browser.newContext();
-    const setHidden = (tab, value) => tab.evaluate((isHidden) => {
-      Object.defineProperty(document, 'hidden', { configurable: true, get: () => isHidden });
-      document.dispatchEvent(new Event('visibilitychange'));
-    }, value);
+    const setHidden = (tab, value) =>
+      tab.evaluate((isHidden) => {
+        Object.defineProperty(document, 'hidden', { configurable: true, get: () => isHidden });
+        document.dispatchEvent(new Event('visibilitychange'));
+      }, value);
     const tabs = [await logIn(context, site.url, 'operator-1')];
     while (tabs.length < 7) {
       await setHidden(tabs.at(-1), true);
@@ -151,12 +184,26 @@ const scenarios = {
   async proxy({ api, site, browser }) {
     // Passes a response on only when it has ended, or has 64 KiB.
     const proxy = createServer((incoming, response) => {
-      const upstream = request(site.url + incoming.url, { method: incoming.method, headers: incoming.headers }, (answer) => {
-        let held = Buffer.alloc(0);
-        const flush = () => { if (!response.headersSent) response.writeHead(answer.statusCode, answer.headers); response.write(held); held = Buffer.alloc(0); };
-        answer.on('data', (part) => { held = Buffer.concat([held, part]); if (held.length > 65_536) flush(); });
-        answer.on('end', () => { flush(); response.end(); });
-      });
+      const upstream = request(
+        site.url + incoming.url,
+        { method: incoming.method, headers: incoming.headers },
+        (answer) => {
+          let held = Buffer.alloc(0);
+          const flush = () => {
+            if (!response.headersSent) response.writeHead(answer.statusCode, answer.headers);
+            response.write(held);
+            held = Buffer.alloc(0);
+          };
+          answer.on('data', (part) => {
+            held = Buffer.concat([held, part]);
+            if (held.length > 65_536) flush();
+          });
+          answer.on('end', () => {
+            flush();
+            response.end();
+          });
+        },
+      );
       upstream.on('error', () => response.destroy());
       response.on('close', () => upstream.destroy());
       incoming.pipe(upstream);
@@ -178,7 +225,10 @@ const scenarios = {
     await visit(page, 'Operations');
     await see(page, HOSTILE);
     const rows = (await download(page, button(page, 'Export CSV'))).split('\r\n');
-    assert.ok(rows.some((line) => line.split(`"'${HOSTILE.replaceAll('"', '""')}"`).length === 4), 'requester, reason and message are text');
+    assert.ok(
+      rows.some((line) => line.split(`"'${HOSTILE.replaceAll('"', '""')}"`).length === 4),
+      'requester, reason and message are text',
+    );
     assert.ok(!/(^|,)"?[=+@]/m.test(rows.join('\n')));
     assert.equal(await page.locator('main img').count(), 0);
 
@@ -186,8 +236,10 @@ const scenarios = {
     await page.emulateMedia({ media: 'print' });
     await page.evaluate(() => dispatchEvent(new Event('beforeprint')));
     const printed = await page.evaluate(() => ({
-      isComplete: document.documentElement.scrollHeight > document.querySelector('table').getBoundingClientRect().height,
-      isDark: document.documentElement.className.includes('dark'), rows: document.querySelectorAll('tbody tr').length,
+      isComplete:
+        document.documentElement.scrollHeight > document.querySelector('table').getBoundingClientRect().height,
+      isDark: document.documentElement.className.includes('dark'),
+      rows: document.querySelectorAll('tbody tr').length,
     }));
     assert.deepEqual(printed, { isComplete: true, isDark: false, rows: rows.length - 2 });
     if (SHOTS) await page.screenshot({ path: `${SHOTS}/print.png`, fullPage: true });
@@ -198,7 +250,12 @@ const tls = certificate();
 const api = await standIn({ tls });
 const site = await serve(SITE_MANAGER, api.url, tls);
 try {
-  await run(scenarios, (browser) => ({ api, site, browser, enter: async (token = 'operator-1') => logIn(await browser.newContext(), site.url, token) }));
+  await run(scenarios, (browser) => ({
+    api,
+    site,
+    browser,
+    enter: async (token = 'operator-1') => logIn(await browser.newContext(), site.url, token),
+  }));
 } finally {
   await site.close();
   api.stop();

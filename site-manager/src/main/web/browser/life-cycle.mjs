@@ -6,20 +6,41 @@ import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { parse } from 'yaml';
-import { button, click, download, heading, inspect, logIn, row, rowAction, run, see, submit, visit } from './support.mjs';
+import {
+  button,
+  click,
+  download,
+  heading,
+  inspect,
+  logIn,
+  row,
+  rowAction,
+  run,
+  see,
+  submit,
+  visit,
+} from './support.mjs';
 
 const { SITE_MANAGER_URL: url, STATE, SANDBOX } = process.env;
 const exec = async (program, words) => (await promisify(execFile)(program, words)).stdout.trim();
 const sandbox = (...words) => exec(SANDBOX, [...words, '--state', STATE]);
-const kubectl = (cluster, line, ...more) => exec('kubectl', ['--kubeconfig', `${STATE}/${cluster}.kubeconfig`, ...line.split(' '), ...more]);
+const kubectl = (cluster, line, ...more) =>
+  exec('kubectl', ['--kubeconfig', `${STATE}/${cluster}.kubeconfig`, ...line.split(' '), ...more]);
 const stored = async (cluster, what) => JSON.parse(await kubectl(cluster, `get ${what} -o json`));
-const runningVms = async (cluster, namespace) => (await stored(cluster, `vmi -n ${namespace}`)).items.filter((vmi) => vmi.status.phase === 'Running').map((vmi) => vmi.metadata.name).sort();
+const runningVms = async (cluster, namespace) =>
+  (await stored(cluster, `vmi -n ${namespace}`)).items
+    .filter((vmi) => vmi.status.phase === 'Running')
+    .map((vmi) => vmi.metadata.name)
+    .sort();
 
 const tab = (page, name) => page.getByRole('tab', { name }).click();
 const link = (page, name) => page.getByRole('main').getByRole('link', { name, exact: true }).first().click();
 
 async function upload(scope, index, text) {
-  await scope.locator('input[type=file]').nth(index).setInputFiles({ name: 'site.kubeconfig', mimeType: 'text/plain', buffer: Buffer.from(text) });
+  await scope
+    .locator('input[type=file]')
+    .nth(index)
+    .setInputFiles({ name: 'site.kubeconfig', mimeType: 'text/plain', buffer: Buffer.from(text) });
 }
 
 async function openGroup(page, name) {
@@ -30,7 +51,12 @@ async function openGroup(page, name) {
 
 async function allGroupsReady(page, site, groups) {
   await visit(page, 'Protection groups');
-  await page.getByRole('row').filter({ hasText: site }).filter({ has: button(page, 'Ready') }).nth(groups - 1).waitFor();
+  await page
+    .getByRole('row')
+    .filter({ hasText: site })
+    .filter({ has: button(page, 'Ready') })
+    .nth(groups - 1)
+    .waitFor();
 }
 
 async function choose(page, toggle, option) {
@@ -61,7 +87,7 @@ const steps = {
     await click(page, 'Command and YAML');
     await see(page, 'storageModel: linstor');
     await inspect(page, 'onboard-review');
-    await click(page, 'Create and run checks');
+    await click(page, 'Create');
     await see(page, 'demo is active');
     await see(page, /checks passed on cluster2/);
     await inspect(page, 'onboard-preflight');
@@ -105,7 +131,10 @@ const steps = {
     await click(page, 'Create');
     await heading(page, 'crm');
     const { spec } = await stored('cluster3', 'protectiongroups.siterecovery.trilio.io crm -n dr-prod');
-    assert.deepEqual(spec.virtualMachines, shown.spec.virtualMachines.map((vm) => ({ ...vm, bootGroup: 3 })));
+    assert.deepEqual(
+      spec.virtualMachines,
+      shown.spec.virtualMachines.map((vm) => ({ ...vm, bootGroup: 3 })),
+    );
     assert.deepEqual(spec.virtualMachines.find((vm) => vm.name === 'vm-web-server').dependsOn, ['vm-database']);
   },
 
@@ -127,7 +156,10 @@ const steps = {
     await click(page, 'Log in and continue');
     await see(page, 'Apply the YAML below instead');
     await inspect(page, 'group-wizard-forbidden', ['desktop']);
-    await kubectl('cluster1', 'create role groups -n production --verb=get,create,update,delete --resource=protectiongroups.siterecovery.trilio.io');
+    await kubectl(
+      'cluster1',
+      'create role groups -n production --verb=get,create,update,delete --resource=protectiongroups.siterecovery.trilio.io',
+    );
     await kubectl('cluster1', 'create rolebinding owner -n production --role=groups --serviceaccount=production:owner');
     await click(page, 'Create');
     await heading(page, 'front');
@@ -135,7 +167,11 @@ const steps = {
 
   async editGroup(page) {
     const front = 'protectiongroups.siterecovery.trilio.io front -n production';
-    await kubectl('cluster1', `patch ${front} --type=merge -p`, '{"spec":{"replicationPolicy":{"remoteCluster":"not-in-the-wizard"}}}');
+    await kubectl(
+      'cluster1',
+      `patch ${front} --type=merge -p`,
+      '{"spec":{"replicationPolicy":{"remoteCluster":"not-in-the-wizard"}}}',
+    );
     await openGroup(page, 'front');
     await tab(page, 'YAML');
     await see(page, 'not-in-the-wizard');
@@ -160,7 +196,7 @@ const steps = {
     await click(page, 'Clean up');
     await inspect(page, 'clean-up-dialog', ['desktop']);
     await submit(page, 'Clean up');
-    await see(page, 'No test failovers yet');
+    await see(page, 'No test failovers');
   },
 
   async failBack(page) {
@@ -177,7 +213,10 @@ const steps = {
     await row(page, 'to cluster1', 'Completed').getByRole('link').first().click();
     await heading(page, shown.metadata.name);
     await inspect(page, 'failover');
-    const { spec, status } = await stored('cluster3', `failovers.siterecovery.trilio.io ${shown.metadata.name} -n dr-prod`);
+    const { spec, status } = await stored(
+      'cluster3',
+      `failovers.siterecovery.trilio.io ${shown.metadata.name} -n dr-prod`,
+    );
     assert.deepEqual({ ...spec, ...shown.spec }, spec);
     assert.equal(status.orderedBy, 'system:serviceaccount:site-recovery:admin');
     assert.ok((await runningVms('cluster1', 'production')).includes('database-primary'));
@@ -187,7 +226,14 @@ const steps = {
     await allGroupsReady(page, 'cluster1', 3);
     await inspect(page, 'groups', ['desktop', 'phone', 'tablet']);
     await link(page, 'crm');
-    for (const [name, text] of [['Overview', 'Resources synced'], ['Virtual machines', 'after vm-database'], ['Disks', 'Up to date'], ['Resources', 'resources are synced'], ['History', 'No failovers yet'], ['YAML', 'dependsOn']]) {
+    for (const [name, text] of [
+      ['Overview', 'Resources synced'],
+      ['Virtual machines', 'after vm-database'],
+      ['Disks', 'Up to date'],
+      ['Resources', 'resources are synced'],
+      ['History', 'No failovers yet'],
+      ['YAML', 'dependsOn'],
+    ]) {
       await tab(page, name);
       await see(page, text);
       await inspect(page, `group-${name.split(' ').at(-1).toLowerCase()}`);
@@ -293,6 +339,12 @@ const steps = {
       await page.locator('.sr-table').first().waitFor();
       await inspect(page, `${view.split(' ').at(-1).toLowerCase()}-site-down`);
     }
+    await row(page, 'cluster2-node1', 'Reporting').waitFor();
+    assert.match(await row(page, 'cluster1-node1').innerText(), /Unknown\s+Not reporting/);
+    await visit(page, 'Deployments');
+    await see(page, 'Recover prod from cluster1');
+    await inspect(page, 'deployments-site-down', ['desktop']);
+    await visit(page, 'Overview');
   },
 
   async recover(page) {
@@ -317,23 +369,19 @@ const steps = {
     await sandbox('power', 'on', 'cluster1');
     await sandbox('link', 'heal');
     await visit(page, 'Protection groups');
-    const [split, ready] = ['Split brain', 'Ready'].map((status) => page.getByRole('row').filter({ has: button(page, status) }));
-    await split.first().waitFor();
+    // Each group has a disk that kept its quorum on cluster1, and was written to there.
+    await page.getByRole('button', { name: 'Split brain' }).nth(2).waitFor();
     await inspect(page, 'groups-split-brain', ['desktop']);
-    for (let isFirst = true; (await ready.count()) < 3; isFirst = false) {
-      await split.or(ready.nth(2)).first().waitFor();
-      if (!(await split.count())) continue;
-      const name = await split.first().getByRole('link').innerText();
-      await link(page, name);
-      await button(page, 'Resolve split brain').waitFor();
-      if (isFirst) await inspect(page, 'group-split-brain');
+    for (const name of ['crm', 'front', 'production-app']) {
+      await openGroup(page, name);
+      await see(page, 'Replicas need a repair');
+      if (name === 'crm') await inspect(page, 'group-split-brain');
       await click(page, 'Resolve split brain');
       await page.getByLabel('Discard the diverged data').check();
       await page.getByLabel('Reason').fill('cluster2 has the newer data');
-      if (isFirst) await inspect(page, 'split-brain-dialog');
+      if (name === 'crm') await inspect(page, 'split-brain-dialog');
       await submit(page, 'Discard and resync');
-      await visit(page, 'Protection groups');
-      await ready.filter({ has: page.getByRole('link', { name, exact: true }) }).waitFor();
+      await see(page, 'the replicas are connected');
     }
   },
 
@@ -348,7 +396,10 @@ const steps = {
     await allGroupsReady(page, 'cluster1', 3);
     assert.deepEqual(await runningVms('cluster2', 'production'), []);
     await visit(page, 'Operations');
-    assert.match(await download(page, button(page, 'Export CSV')), /default\/crm,Emergency,cluster1,cluster2,.*power failure/);
+    assert.match(
+      await download(page, button(page, 'Export CSV')),
+      /default\/crm,Emergency,cluster1,cluster2,.*power failure/,
+    );
     await inspect(page, 'operations');
     await tab(page, 'Recovery runs');
     await inspect(page, 'runs');
@@ -396,4 +447,6 @@ const steps = {
   },
 };
 
-await run(steps, async (browser) => logIn(await browser.newContext(), url, readFileSync(`${STATE}/admin.token`, 'utf8')));
+await run(steps, async (browser) =>
+  logIn(await browser.newContext(), url, readFileSync(`${STATE}/admin.token`, 'utf8')),
+);

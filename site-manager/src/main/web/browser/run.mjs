@@ -4,7 +4,21 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { button, click, download, inspect, live, logIn, open, row, rowAction, run, see, submit, visit } from './support.mjs';
+import {
+  button,
+  click,
+  download,
+  inspect,
+  live,
+  logIn,
+  open,
+  row,
+  rowAction,
+  run,
+  see,
+  submit,
+  visit,
+} from './support.mjs';
 
 const { SITE_MANAGER_URL: url, OPERATOR_TOKEN, VIEWER_TOKEN, GROUP, SERVER_PID, LOSE, NODES } = process.env;
 const name = GROUP.split('/')[1];
@@ -39,7 +53,9 @@ const scenarios = {
     await failOver(page, HOSTILE);
     await row(page, GROUP, 'Completed', 'default/prod-operator', HOSTILE).waitFor();
     assert.equal(await page.locator('main img').count(), 0);
-    assert.ok((await download(page, button(page, 'Export CSV'))).includes('"<img src=x onerror=alert(1)> ""quoted"" =1+1'));
+    assert.ok(
+      (await download(page, button(page, 'Export CSV'))).includes('"<img src=x onerror=alert(1)> ""quoted"" =1+1'),
+    );
   },
 
   async cancel({ enter }) {
@@ -85,9 +101,16 @@ const scenarios = {
     });
     await inspect(page, 'recovery-commands');
     // Each command disappears once it has worked, so all are read first.
-    const commands = await page.locator('[data-code^="command for"]').evaluateAll((all) => all.map((one) => [one.dataset.code.split(' ').at(-1), one.querySelector('code').innerText]));
+    const commands = await page
+      .locator('[data-code^="command for"]')
+      .evaluateAll((all) =>
+        all.map((one) => [one.dataset.code.split(' ').at(-1), one.querySelector('code').innerText]),
+      );
     assert.ok(commands.length > 0);
-    for (const [node, line] of commands) await promisify(execFile)('bash', ['-c', line], { env: { ...process.env, PATH: `${NODES}/${node}:${process.env.PATH}` } });
+    for (const [node, line] of commands)
+      await promisify(execFile)('bash', ['-c', line], {
+        env: { ...process.env, PATH: `${NODES}/${node}:${process.env.PATH}` },
+      });
     await see(page, /(\d+) of \1 protected VMs recovered on cluster2(?! so far)/);
   },
 };

@@ -22,7 +22,11 @@ const faults = [];
 
 if (SHOTS) mkdirSync(SHOTS, { recursive: true });
 
-export const launch = () => chromium.launch({ executablePath: CHROMIUM, args: ['--disable-background-networking', '--disable-component-update', '--disable-sync', '--disable-gpu'] });
+export const launch = () =>
+  chromium.launch({
+    executablePath: CHROMIUM,
+    args: ['--disable-background-networking', '--disable-component-update', '--disable-sync', '--disable-gpu'],
+  });
 
 export async function open(context, url) {
   const page = await context.newPage();
@@ -31,7 +35,10 @@ export async function open(context, url) {
   await page.emulateMedia({ reducedMotion: 'reduce' });
   page.on('pageerror', (error) => faults.push(error.message));
   page.on('console', (message) => message.text().includes('Content Security Policy') && faults.push(message.text()));
-  page.on('dialog', (dialog) => { faults.push(`a script ran: ${dialog.message()}`); void dialog.dismiss(); });
+  page.on('dialog', (dialog) => {
+    faults.push(`a script ran: ${dialog.message()}`);
+    void dialog.dismiss();
+  });
   await page.goto(url);
   return page;
 }
@@ -54,7 +61,8 @@ export const heading = (page, name) => page.getByRole('heading', { name, level: 
 
 export const see = (scope, text) => scope.getByText(text).first().waitFor();
 
-export const row = (scope, ...texts) => texts.reduce((rows, hasText) => rows.filter({ hasText }), scope.getByRole('row')).first();
+export const row = (scope, ...texts) =>
+  texts.reduce((rows, hasText) => rows.filter({ hasText }), scope.getByRole('row')).first();
 
 export async function visit(page, view) {
   await page.getByRole('navigation', { name: 'Main' }).getByRole('link', { name: view }).click();
@@ -80,7 +88,10 @@ export async function download(page, trigger) {
 /** Runs in the page. Waits until transitions have ended, because axe would measure half-faded colors. */
 async function settled() {
   await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));
-  document.getAnimations().filter((one) => one.effect.getTiming().iterations !== Infinity).forEach((one) => one.finish());
+  document
+    .getAnimations()
+    .filter((one) => one.effect.getTiming().iterations !== Infinity)
+    .forEach((one) => one.finish());
   await document.fonts.ready;
 }
 
@@ -88,7 +99,10 @@ async function settled() {
 function hidden() {
   const dialog = document.querySelector('.pf-v6-c-modal-box__body');
   const areas = dialog ? [dialog] : [...document.querySelectorAll('html, main, .pf-v6-c-wizard__main')];
-  return { down: Math.max(...areas.map((one) => one.scrollHeight - one.clientHeight)), sideways: Math.max(...areas.map((one) => one.scrollWidth - one.clientWidth)) };
+  return {
+    down: Math.max(...areas.map((one) => one.scrollHeight - one.clientHeight)),
+    sideways: Math.max(...areas.map((one) => one.scrollWidth - one.clientWidth)),
+  };
 }
 
 /** Checks the current view with axe, checks that it fits the screen, and takes a screenshot of all of it. */
@@ -108,7 +122,11 @@ export async function inspect(page, name, screens = ['desktop', 'phone']) {
     if (SHOTS) await page.screenshot({ path: `${SHOTS}/${name}-${screen}.png` });
     const { sideways } = await page.evaluate(hidden);
     if (sideways > 1) faults.push(`${name} on ${screen} is ${sideways} pixels too wide`);
-    const violations = await page.evaluate(async () => (await globalThis.axe.run({ resultTypes: ['violations'] })).violations.map(({ id, nodes }) => `${id}: ${nodes[0].html.slice(0, 200)} ${nodes[0].any[0]?.message ?? ''}`));
+    const violations = await page.evaluate(async () =>
+      (await globalThis.axe.run({ resultTypes: ['violations'] })).violations.map(
+        ({ id, nodes }) => `${id}: ${nodes[0].html.slice(0, 200)} ${nodes[0].any[0]?.message ?? ''}`,
+      ),
+    );
     faults.push(...violations.map((violation) => `${name} on ${screen}: ${violation}`));
   }
   await show(SCREENS.desktop);
@@ -126,7 +144,12 @@ export async function run(scenarios, setUp) {
     }
   } catch (error) {
     console.log(faults.join('\n'));
-    if (SHOTS) await browser.contexts().flatMap((context) => context.pages()).at(-1)?.screenshot({ path: `${SHOTS}/failure.png` });
+    if (SHOTS)
+      await browser
+        .contexts()
+        .flatMap((context) => context.pages())
+        .at(-1)
+        ?.screenshot({ path: `${SHOTS}/failure.png` });
     throw error;
   } finally {
     await browser.close();

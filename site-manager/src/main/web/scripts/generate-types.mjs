@@ -29,4 +29,8 @@ const schemas = readdirSync(join(root, CRDS))
 
 mkdirSync(OUT, { recursive: true });
 await write('onboarding.ts', read('tenant-manager/src/main/resources/openapi.yaml')[0]);
-await write('crds.ts', { openapi: '3.1.0', info: { title: 'Custom resources', version: 'v1alpha1' }, components: { schemas: Object.fromEntries(schemas) } });
+await write('crds.ts', {
+  openapi: '3.1.0',
+  info: { title: 'Custom resources', version: 'v1alpha1' },
+  components: { schemas: Object.fromEntries(schemas) },
+});

@@ -7,5 +7,7 @@ import { routes } from './app/routes';
 import './app/site.css';
 
 createRoot(document.getElementById('root')!).render(
-  <QueryClientProvider client={queryClient}><RouterProvider router={createBrowserRouter(routes)} /></QueryClientProvider>,
+  <QueryClientProvider client={queryClient}>
+    <RouterProvider router={createBrowserRouter(routes)} />
+  </QueryClientProvider>,
 );

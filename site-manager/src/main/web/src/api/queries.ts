@@ -5,7 +5,10 @@ import type { Deployment, Located, Onboarding, Permission, Session } from './typ
 /** How often a view repeats a request for data that the feed does not carry. */
 export const REFRESH_MS = 3_000;
 
-export interface Login { session?: Session; notice?: string }
+export interface Login {
+  session?: Session;
+  notice?: string;
+}
 
 const SESSION = ['session'];
 
@@ -14,7 +17,11 @@ export const queryClient = new QueryClient({
   mutationCache: new MutationCache({ onError: endSessionIfRejected }),
   defaultOptions: {
     // A browser may report that it is offline although the management network works.
-    queries: { networkMode: 'always', retry: (failures, error) => hasStatus(error, 0, 503) && failures < 2, refetchOnWindowFocus: false },
+    queries: {
+      networkMode: 'always',
+      retry: (failures, error) => hasStatus(error, 0, 503) && failures < 2,
+      refetchOnWindowFocus: false,
+    },
     mutations: { networkMode: 'always', gcTime: 0 },
   },
 });
@@ -36,9 +43,14 @@ export const reloadSession = () => queryClient.invalidateQueries({ queryKey: SES
 export const useLogin = () =>
   useQuery({
     queryKey: SESSION,
-    queryFn: () => request<Session>('GET', 'session').then(
-      (session): Login => ({ session }),
-      (error: unknown): Login => { if (hasStatus(error, 401)) return {}; throw error; }),
+    queryFn: () =>
+      request<Session>('GET', 'session').then(
+        (session): Login => ({ session }),
+        (error: unknown): Login => {
+          if (hasStatus(error, 401)) return {};
+          throw error;
+        },
+      ),
     staleTime: Infinity,
     retry: false,
     refetchInterval: (query) => (query.state.error ? REFRESH_MS : false),

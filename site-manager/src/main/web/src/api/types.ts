@@ -11,22 +11,48 @@ export type Spec<K extends Kind> = NonNullable<Crds[K]['spec']>;
 export type Status<K extends Kind> = Crds[K] extends { status?: infer S } ? NonNullable<S> : never;
 export type Item<List> = NonNullable<List> extends readonly (infer T)[] ? T : never;
 
-export interface Condition { type: string; status: string; reason?: string; message?: string; lastTransitionTime?: string }
+export interface Condition {
+  type: string;
+  status: string;
+  reason?: string;
+  message?: string;
+  lastTransitionTime?: string;
+}
 
 /** A custom resource as the control plane observed it. */
 export interface Fact<K extends Kind> {
-  meta?: { uid?: string; generation?: number; createdAt?: string; deletedAt?: string; annotations?: Record<string, string>; cordoned?: string };
+  meta?: {
+    uid?: string;
+    generation?: number;
+    createdAt?: string;
+    deletedAt?: string;
+    annotations?: Record<string, string>;
+    cordoned?: string;
+  };
   labels?: Record<string, string>;
   spec: Spec<K>;
   status?: Status<K>;
 }
 
-export interface Located<T> { cluster: string; kind: string; namespace: string; name: string; object: T }
+export interface Located<T> {
+  cluster: string;
+  kind: string;
+  namespace: string;
+  name: string;
+  object: T;
+}
 
 export interface Manifest<K extends Kind = Kind> {
   apiVersion: string;
   kind: K;
-  metadata: { name: string; namespace: string; annotations?: Record<string, string>; labels?: Record<string, string>; uid?: string; generation?: number };
+  metadata: {
+    name: string;
+    namespace: string;
+    annotations?: Record<string, string>;
+    labels?: Record<string, string>;
+    uid?: string;
+    generation?: number;
+  };
   spec: Spec<K>;
 }
 
@@ -38,7 +64,20 @@ export interface Session {
   mayOnboard: boolean;
 }
 
-export type Permission = 'order' | 'cancel' | 'test' | 'clear' | 'cordon' | 'change' | 'rotate' | 'replaceSite' | 'editGroups' | 'protect' | 'editPlans' | 'runPlans' | 'decide';
+export type Permission =
+  | 'order'
+  | 'cancel'
+  | 'test'
+  | 'clear'
+  | 'cordon'
+  | 'change'
+  | 'rotate'
+  | 'replaceSite'
+  | 'editGroups'
+  | 'protect'
+  | 'editPlans'
+  | 'runPlans'
+  | 'decide';
 
 /** The OpenAPI document leaves the parts that come from the ProtectionZone open. */
 export type Deployment = Omit<Onboarding['Deployment'], 'sites' | 'conditions' | 'clusters'> & {

@@ -12,12 +12,25 @@ export function App() {
   const { data, error } = useLogin();
   const [isDark, setDark] = useState(preferredTheme);
   const isPrinting = usePrinting();
-  useLayoutEffect(() => { document.documentElement.classList.toggle('pf-v6-theme-dark', isDark && !isPrinting); }, [isDark, isPrinting]);
+  useLayoutEffect(() => {
+    document.documentElement.classList.toggle('pf-v6-theme-dark', isDark && !isPrinting);
+  }, [isDark, isPrinting]);
 
   if (!data && !error) return <Loading />;
   if (!data?.session) {
-    return <Suspense><LoginPage notice={error ? `${error.message.replace(/\.$/, '')}. Retrying automatically.` : data?.notice} /></Suspense>;
+    return (
+      <Suspense>
+        <LoginPage notice={error ? `${error.message.replace(/\.$/, '')}. Retrying automatically.` : data?.notice} />
+      </Suspense>
+    );
   }
-  const toggle = () => { rememberTheme(!isDark); setDark(!isDark); };
-  return <ThemeContext value={{ isDark, toggle }}><Outlet /></ThemeContext>;
+  const toggle = () => {
+    rememberTheme(!isDark);
+    setDark(!isDark);
+  };
+  return (
+    <ThemeContext value={{ isDark, toggle }}>
+      <Outlet />
+    </ThemeContext>
+  );
 }

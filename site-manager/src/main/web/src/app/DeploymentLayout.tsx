@@ -24,23 +24,40 @@ function LiveDeployment({ name }: { name: string }) {
   const { state, status, ended } = snapshot;
 
   useEffect(() => rememberDeployment(name), [name]);
-  useEffect(() => { if (ended?.status === 401) endSession(ended.message); }, [ended]);
+  useEffect(() => {
+    if (ended?.status === 401) endSession(ended.message);
+  }, [ended]);
   // The class is on the body, so that it also turns dialogs gray.
   useLayoutEffect(() => {
     document.body.classList.toggle('sr-stale', status !== 'live');
     return () => document.body.classList.remove('sr-stale');
   }, [status]);
 
-  const running = state ? state.failovers.filter(isOpen).length + [...state.runs, ...state.tests].filter((one) => one.isOpen).length : 0;
+  const running = state
+    ? state.failovers.filter(isOpen).length + [...state.runs, ...state.tests].filter((one) => one.isOpen).length
+    : 0;
   return (
     <FeedContext value={feed}>
       <Shell deployment={name} status={status} running={running}>
         {ended ? (
-          <PageSection><NoAccess level="h1" action={<Link to="/deployments">View your deployments</Link>}>{ended.message}</NoAccess></PageSection>
+          <PageSection>
+            <NoAccess level="h1" action={<Link to="/deployments">View your deployments</Link>}>
+              {ended.message}
+            </NoAccess>
+          </PageSection>
         ) : (
           <>
             <ConnectionBanner {...snapshot} />
-            {state ? <DialogHost><OutageBanners /><Outlet /></DialogHost> : <PageSection><Loading label={`Loading ${name}`} /></PageSection>}
+            {state ? (
+              <DialogHost>
+                <OutageBanners />
+                <Outlet />
+              </DialogHost>
+            ) : (
+              <PageSection>
+                <Loading label={`Loading ${name}`} />
+              </PageSection>
+            )}
           </>
         )}
       </Shell>

@@ -6,7 +6,12 @@ import { pathsOf } from '../lib/paths';
 import { preferredDeployment } from './preferences';
 
 /** The pages of earlier releases were fragments of this URL. */
-const EARLIER_PAGES: Record<string, string> = { '#protected': '/groups', '#moving': '/operations', '#record': '/operations', '#sites': '/sites' };
+const EARLIER_PAGES: Record<string, string> = {
+  '#protected': '/groups',
+  '#moving': '/operations',
+  '#record': '/operations',
+  '#sites': '/sites',
+};
 
 export function Home() {
   const { hash } = useLocation();
@@ -14,5 +19,7 @@ export function Home() {
   const [returnPath] = useState(() => sessionStorage.getItem(RETURN_PATH));
   useEffect(() => sessionStorage.removeItem(RETURN_PATH), []);
   if (returnPath && returnPath !== '/') return <Navigate replace to={returnPath} />;
-  return <Navigate replace to={deployment ? pathsOf(deployment).overview + (EARLIER_PAGES[hash] ?? '') : '/deployments'} />;
+  return (
+    <Navigate replace to={deployment ? pathsOf(deployment).overview + (EARLIER_PAGES[hash] ?? '') : '/deployments'} />
+  );
 }

@@ -11,6 +11,7 @@ export function preferredTheme(): boolean {
 export const rememberTheme = (isDark: boolean) => localStorage.setItem('theme', isDark ? 'dark' : 'light');
 
 /** The deployment that was viewed last, if this user can view it. */
-export const preferredDeployment = ({ deployments }: Session): string | undefined => deployments.find((name) => name === localStorage.getItem('deployment')) ?? deployments[0];
+export const preferredDeployment = ({ deployments }: Session): string | undefined =>
+  deployments.find((name) => name === localStorage.getItem('deployment')) ?? deployments[0];
 
 export const rememberDeployment = (name: string) => localStorage.setItem('deployment', name);

@@ -10,8 +10,13 @@ import { Home } from './Home';
 import { PlatformLayout } from './Shell';
 
 /** A view that is loaded on its first visit. */
-const view = <Name extends string>(path: string, load: () => Promise<Record<Name, ComponentType>>, name: Name): RouteObject => ({
-  path, lazy: async () => ({ Component: (await load())[name] }),
+const view = <Name extends string>(
+  path: string,
+  load: () => Promise<Record<Name, ComponentType>>,
+  name: Name,
+): RouteObject => ({
+  path,
+  lazy: async () => ({ Component: (await load())[name] }),
 });
 
 /** The usual cause is an upgrade of the server, which removes the files of views that were not loaded yet. */
@@ -19,7 +24,14 @@ function ViewError() {
   const error = useRouteError();
   return (
     <PageSection>
-      <Empty isError level="h1" title="This page cannot be displayed" action={<Button onClick={() => location.reload()}>Reload</Button>}>{error instanceof Error ? error.message : 'An unexpected error occurred.'}</Empty>
+      <Empty
+        isError
+        level="h1"
+        title="This page cannot be displayed"
+        action={<Button onClick={() => location.reload()}>Reload</Button>}
+      >
+        {error instanceof Error ? error.message : 'An unexpected error occurred.'}
+      </Empty>
     </PageSection>
   );
 }
@@ -50,11 +62,17 @@ const platformViews: RouteObject[] = [
 
 export const routes: RouteObject[] = [
   {
-    Component: App, ErrorBoundary: ViewError, HydrateFallback: Loading,
+    Component: App,
+    ErrorBoundary: ViewError,
+    HydrateFallback: Loading,
     children: [
       { index: true, Component: Home },
       { Component: PlatformLayout, children: [{ ErrorBoundary: ViewError, children: platformViews }] },
-      { path: 'deployments/:deployment', Component: DeploymentLayout, children: [{ ErrorBoundary: ViewError, children: deploymentViews }] },
+      {
+        path: 'deployments/:deployment',
+        Component: DeploymentLayout,
+        children: [{ ErrorBoundary: ViewError, children: deploymentViews }],
+      },
     ],
   },
 ];

@@ -22,26 +22,55 @@ interface Props<T> extends EquivalentProps {
 }
 
 /** Confirms one action, and shows how to do the same from a terminal. After an error, it keeps what was entered. */
-export function ActionDialog<T>({ title, submitLabel, submit, onSuccess, renderError, isDanger, isDisabled, confirmWith, command, manifest, children }: Props<T>) {
+export function ActionDialog<T>({
+  title,
+  submitLabel,
+  submit,
+  onSuccess,
+  renderError,
+  isDanger,
+  isDisabled,
+  confirmWith,
+  command,
+  manifest,
+  children,
+}: Props<T>) {
   const { close } = useDialog();
   const [entered, setEntered] = useState('');
   const mutation = useMutation({ mutationFn: submit });
   const canSubmit = !isDisabled && !mutation.isPending && (!confirmWith || entered.trim() === confirmWith);
-  const run = () => { if (canSubmit) mutation.mutate(undefined, { onSuccess: onSuccess ?? close }); };
+  const run = () => {
+    if (canSubmit) mutation.mutate(undefined, { onSuccess: onSuccess ?? close });
+  };
   return (
     <Modal isOpen variant="medium" position="top" onClose={close} aria-labelledby="dialog-title">
       <ModalHeader labelId="dialog-title" title={title} titleIconVariant={isDanger ? 'warning' : undefined} />
       <ModalBody tabIndex={0}>
         <Form onSubmit={(event) => event.preventDefault()}>
           {children}
-          {confirmWith && <TextField label={`Enter ${confirmWith} to confirm`} value={entered} onChange={setEntered} isRequired />}
+          {confirmWith && (
+            <TextField label={`Enter ${confirmWith} to confirm`} value={entered} onChange={setEntered} isRequired />
+          )}
           <Equivalent command={command} manifest={manifest} />
         </Form>
       </ModalBody>
-      {mutation.error && <div className="sr-dialog-error">{renderError?.(mutation.error, run) || <ErrorNotice title="The request failed" error={mutation.error} />}</div>}
+      {mutation.error && (
+        <div className="sr-dialog-error">
+          {renderError?.(mutation.error, run) || <ErrorNotice title="The request failed" error={mutation.error} />}
+        </div>
+      )}
       <ModalFooter>
-        <Button variant={isDanger ? 'danger' : 'primary'} isDisabled={!canSubmit} isLoading={mutation.isPending || undefined} onClick={run}>{submitLabel}</Button>
-        <Button variant="link" onClick={close}>Cancel</Button>
+        <Button
+          variant={isDanger ? 'danger' : 'primary'}
+          isDisabled={!canSubmit}
+          isLoading={mutation.isPending || undefined}
+          onClick={run}
+        >
+          {submitLabel}
+        </Button>
+        <Button variant="link" onClick={close}>
+          Cancel
+        </Button>
       </ModalFooter>
     </Modal>
   );

@@ -18,11 +18,21 @@ export function Code({ label, text }: { label: string; text: string }) {
     }
   };
   const button = (
-    <ClipboardCopyButton id={id} aria-label={`Copy ${label}`} variant="plain" onClick={() => void copy()} onTooltipHidden={() => setTooltip(undefined)}>{tooltip ?? 'Copy to clipboard'}</ClipboardCopyButton>
+    <ClipboardCopyButton
+      id={id}
+      aria-label={`Copy ${label}`}
+      variant="plain"
+      onClick={() => void copy()}
+      onTooltipHidden={() => setTooltip(undefined)}
+    >
+      {tooltip ?? 'Copy to clipboard'}
+    </ClipboardCopyButton>
   );
   return (
     <div ref={block} className="sr-code" data-code={label}>
-      <CodeBlock actions={<CodeBlockAction>{button}</CodeBlockAction>}><CodeBlockCode>{text}</CodeBlockCode></CodeBlock>
+      <CodeBlock actions={<CodeBlockAction>{button}</CodeBlockAction>}>
+        <CodeBlockCode>{text}</CodeBlockCode>
+      </CodeBlock>
     </div>
   );
 }

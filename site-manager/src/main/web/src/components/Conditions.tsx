@@ -18,7 +18,7 @@ const MEANINGS: Record<string, [string, string]> = {
   ReadyForEmergency: ['Ready for a site loss', 'Not ready for a site loss'],
   ReadyForFailover: ['Ready for a planned failover', 'Not ready for a planned failover'],
   ReplicationHealthy: ['Replication healthy', 'Replication degraded'],
-  Reprotecting: ['Resync or repair pending', 'No resync needed'],
+  Reprotecting: ['Resyncing', 'No resync needed'],
   SitesHealthy: ['Sites healthy', 'A site is unhealthy'],
   SplitBrainSuspected: ['Split brain suspected', 'No split brain'],
   Synced: ['Resources synced', 'Resources not synced'],
@@ -27,7 +27,8 @@ const MEANINGS: Record<string, [string, string]> = {
   ValidationFailed: ['Validation failed', 'Valid'],
 };
 
-export function conditionLabel({ type, status }: Condition): string {
+export function conditionLabel({ type, status, reason }: Condition): string {
+  if (reason === 'StandAlone') return 'Replicas need a repair';
   const [whenTrue, whenFalse] = MEANINGS[type] ?? [words(type), `${words(type)}: no`];
   return status === 'True' ? whenTrue : status === 'False' ? whenFalse : `${whenTrue}: unknown`;
 }
@@ -35,13 +36,39 @@ export function conditionLabel({ type, status }: Condition): string {
 /** Problems come first. The conditions of an operation stay in order, and are false until it gets that far. */
 export function Conditions({ conditions = [], ofOperation }: { conditions?: Condition[]; ofOperation?: boolean }) {
   if (!conditions.length) return <Subtle>The control plane has not reported any conditions yet.</Subtle>;
-  const verdict = (one: Condition): Verdict => ({ label: conditionLabel(one), tone: ofOperation && one.status === 'False' ? 'neutral' : conditionTone(one) });
-  const rows = ofOperation ? conditions : conditions.toSorted((a, b) => SEVERITY[conditionTone(a)] - SEVERITY[conditionTone(b)]);
+  const verdict = (one: Condition): Verdict => ({
+    label: conditionLabel(one),
+    tone: ofOperation && one.status === 'False' ? 'neutral' : conditionTone(one),
+  });
+  const rows = ofOperation
+    ? conditions
+    : conditions.toSorted((a, b) => SEVERITY[conditionTone(a)] - SEVERITY[conditionTone(b)]);
   return (
-    <SimpleTable label="Conditions" rows={rows} rowKey={({ type }) => type} columns={[
-      { title: 'Condition', width: 30, cell: (one) => <span title={`${one.type}=${one.status} (${one.reason})`}><Status {...verdict(one)} /></span> },
-      { title: 'Details', cell: (one) => <>{one.message ? <Message text={one.message} /> : NONE}{verdict(one).tone === 'warning' && one.reason && <Secondary>Reason: {one.reason}</Secondary>}</> },
-      { title: 'Since', width: 15, cell: ({ lastTransitionTime }) => <Time at={parseTime(lastTransitionTime)} /> },
-    ]} />
+    <SimpleTable
+      label="Conditions"
+      rows={rows}
+      rowKey={({ type }) => type}
+      columns={[
+        {
+          title: 'Condition',
+          width: 30,
+          cell: (one) => (
+            <span title={`${one.type}=${one.status} (${one.reason})`}>
+              <Status {...verdict(one)} />
+            </span>
+          ),
+        },
+        {
+          title: 'Details',
+          cell: (one) => (
+            <>
+              {one.message ? <Message text={one.message} /> : NONE}
+              {verdict(one).tone === 'warning' && one.reason && <Secondary>Reason: {one.reason}</Secondary>}
+            </>
+          ),
+        },
+        { title: 'Since', width: 15, cell: ({ lastTransitionTime }) => <Time at={parseTime(lastTransitionTime)} /> },
+      ]}
+    />
   );
 }

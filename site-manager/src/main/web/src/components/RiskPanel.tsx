@@ -16,14 +16,21 @@ const REDRAW_MS = 5_000;
 /** `stored` is the coarse history that the control plane keeps, and `history` the finer one of the last hour. */
 export function RiskPanel({ current, stored, history }: { current?: Risk; stored: Curve; history: History }) {
   const now = useNow(REDRAW_MS);
-  const [span, setSpan] = useState(() => Object.values(RANGES).find((range) => now - range <= Math.min(stored[0]?.[0] ?? now, history.since || now)) ?? RANGES['24 h']);
+  const [span, setSpan] = useState(
+    () =>
+      Object.values(RANGES).find((range) => now - range <= Math.min(stored[0]?.[0] ?? now, history.since || now)) ??
+      RANGES['24 h'],
+  );
   // The feed may change many times a second, but a chart is expensive to draw.
   const period = Math.floor(now / REDRAW_MS);
   const [drawn, setDrawn] = useState<{ period: number; curve: Curve; to: number }>();
-  if (drawn?.period !== period) setDrawn({ period, curve: joined(stored, history.since ? total(history, now, HOUR_MS) : []), to: now });
+  if (drawn?.period !== period)
+    setDrawn({ period, curve: joined(stored, history.since ? total(history, now, HOUR_MS) : []), to: now });
   const ranges = (
     <ToggleGroup isCompact aria-label="Time range">
-      {Object.entries(RANGES).map(([label, value]) => <ToggleGroupItem key={label} text={label} isSelected={span === value} onChange={() => setSpan(value)} />)}
+      {Object.entries(RANGES).map(([label, value]) => (
+        <ToggleGroupItem key={label} text={label} isSelected={span === value} onChange={() => setSpan(value)} />
+      ))}
     </ToggleGroup>
   );
   return (
@@ -33,9 +40,15 @@ export function RiskPanel({ current, stored, history }: { current?: Risk; stored
         <Secondary>Writes that would be lost with the active site. A gap means that the amount is unknown.</Secondary>
       </div>
       <div className="sr-chart">
-        {drawn?.curve.some(([, value]) => value !== null)
-          ? <Suspense><RiskChart curve={drawn.curve} from={drawn.to - span} to={drawn.to} /></Suspense>
-          : <Empty isSmall level="h3" title="No measurements yet">The chart starts once the node agents report the replicas.</Empty>}
+        {drawn?.curve.some(([, value]) => value !== null) ? (
+          <Suspense>
+            <RiskChart curve={drawn.curve} from={drawn.to - span} to={drawn.to} />
+          </Suspense>
+        ) : (
+          <Empty isSmall level="h3" title="No measurements yet">
+            The chart starts once the node agents report the replicas.
+          </Empty>
+        )}
       </div>
     </Panel>
   );

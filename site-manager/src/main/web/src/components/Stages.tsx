@@ -10,7 +10,13 @@ export const Stages = ({ label, stages }: { label: string; stages: { title: stri
         {index > 0 && <ArrowRightIcon className="sr-subtle" />}
         <Card isCompact variant="secondary">
           <CardTitle>{title}</CardTitle>
-          <CardBody><ul className="sr-list sr-wrap">{items.map((item, position) => <li key={position}>{item}</li>)}</ul></CardBody>
+          <CardBody>
+            <ul className="sr-list sr-wrap">
+              {items.map((item, position) => (
+                <li key={position}>{item}</li>
+              ))}
+            </ul>
+          </CardBody>
         </Card>
       </li>
     ))}

@@ -1,7 +1,10 @@
 import { createContext, type ReactNode, Suspense, useContext, useMemo, useState } from 'react';
 import { useLocation } from 'react-router';
 
-const DialogContext = createContext<{ open: (dialog: ReactNode) => void; close: () => void }>({ open: () => {}, close: () => {} });
+const DialogContext = createContext<{ open: (dialog: ReactNode) => void; close: () => void }>({
+  open: () => {},
+  close: () => {},
+});
 
 export const useDialog = () => useContext(DialogContext);
 
@@ -10,6 +13,14 @@ export function DialogHost({ children }: { children: ReactNode }) {
   const { pathname } = useLocation();
   const [current, setCurrent] = useState<{ dialog: ReactNode; pathname: string }>();
   if (current && current.pathname !== pathname) setCurrent(undefined);
-  const controls = useMemo(() => ({ open: (dialog: ReactNode) => setCurrent({ dialog, pathname }), close: () => setCurrent(undefined) }), [pathname]);
-  return <DialogContext value={controls}>{children}<Suspense>{current?.dialog}</Suspense></DialogContext>;
+  const controls = useMemo(
+    () => ({ open: (dialog: ReactNode) => setCurrent({ dialog, pathname }), close: () => setCurrent(undefined) }),
+    [pathname],
+  );
+  return (
+    <DialogContext value={controls}>
+      {children}
+      <Suspense>{current?.dialog}</Suspense>
+    </DialogContext>
+  );
 }

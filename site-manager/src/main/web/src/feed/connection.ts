@@ -23,6 +23,9 @@ const CLOSE_HIDDEN_AFTER_MS = 10_000;
 const RETRY_MS = 2_000;
 const CHECK_MS = 500;
 
+/** How long to wait for a new object to appear in the feed. */
+const APPEAR_TIMEOUT_MS = 10_000;
+
 /** A proxy that passes nothing on for this long buffers streams, so the console polls instead. */
 const POLL_AFTER_MS = 5_000;
 
@@ -32,12 +35,17 @@ const MAX_PAUSE_MS = 900;
 const PAUSE_PER_RENDER_MS = 10;
 
 /** Without HTTP/2, a browser has six connections for all its tabs, so hidden tabs must not keep one. */
-const usesHttp2 = () => (performance.getEntriesByType('navigation')[0] as PerformanceNavigationTiming | undefined)?.nextHopProtocol === 'h2';
+const usesHttp2 = () =>
+  (performance.getEntriesByType('navigation')[0] as PerformanceNavigationTiming | undefined)?.nextHopProtocol === 'h2';
 
 /** Follows a deployment's feed while it has subscribers. It never reports old data as `live`. */
 export class Connection {
   private resources = new Resources();
-  private current: Snapshot = { status: 'connecting', updatedAt: Date.now(), history: { since: 0, gaps: [], groups: {} } };
+  private current: Snapshot = {
+    status: 'connecting',
+    updatedAt: Date.now(),
+    history: { since: 0, gaps: [], groups: {} },
+  };
   private readonly listeners = new Set<() => void>();
   private readonly waiters = new Set<() => void>();
   private readonly timers = { check: 0, retry: 0, hidden: 0, publish: 0 };
@@ -73,9 +81,13 @@ export class Connection {
   };
 
   /** Resolves with the first result of `find`, or with undefined after the timeout. */
-  waitFor<T>(find: (state: State) => T | undefined, timeoutMs: number): Promise<T | undefined> {
+  waitFor<T>(find: (state: State) => T | undefined, timeoutMs = APPEAR_TIMEOUT_MS): Promise<T | undefined> {
     return new Promise((resolve) => {
-      const finish = (found?: T) => { clearTimeout(timer); this.waiters.delete(check); resolve(found); };
+      const finish = (found?: T) => {
+        clearTimeout(timer);
+        this.waiters.delete(check);
+        resolve(found);
+      };
       const check = () => {
         const found = this.current.state && find(this.current.state);
         if (found) finish(found);
@@ -111,7 +123,10 @@ export class Connection {
   private readonly openIfVisible = () => {
     clearTimeout(this.timers.hidden);
     if (document.hidden && !usesHttp2()) {
-      this.timers.hidden = window.setTimeout(() => { this.isIdle = true; this.close(); }, CLOSE_HIDDEN_AFTER_MS);
+      this.timers.hidden = window.setTimeout(() => {
+        this.isIdle = true;
+        this.close();
+      }, CLOSE_HIDDEN_AFTER_MS);
       return;
     }
     if (this.isIdle) {
@@ -125,10 +140,18 @@ export class Connection {
   private open() {
     if (this.source || this.current.ended) return;
     this.openedAt = performance.now();
-    const source = (this.source = new EventSource(`/api/${pathOf(this.deployment, 'feed')}${this.isPolling ? '?brief=true' : ''}`));
-    const on = <T>(type: string, handle: (data: T) => void) => source.addEventListener(type, (event) => handle(JSON.parse(event.data)));
-    source.onopen = () => { this.hasState = false; };
-    on('history', (history: History) => { this.current = { ...this.current, history }; this.publish(); });
+    const source = (this.source = new EventSource(
+      `/api/${pathOf(this.deployment, 'feed')}${this.isPolling ? '?brief=true' : ''}`,
+    ));
+    const on = <T>(type: string, handle: (data: T) => void) =>
+      source.addEventListener(type, (event) => handle(JSON.parse(event.data)));
+    source.onopen = () => {
+      this.hasState = false;
+    };
+    on('history', (history: History) => {
+      this.current = { ...this.current, history };
+      this.publish();
+    });
     on('state', (scopes: [string, string, string, Record<string, object>][]) => {
       this.resources = new Resources();
       for (const [cluster, kind, namespace, objects] of scopes) {
@@ -137,7 +160,10 @@ export class Connection {
       this.hasState = true;
       this.publish();
     });
-    on('resource', (resource: Parameters<Resources['put']>[0]) => { this.resources.put(resource); this.publish(); });
+    on('resource', (resource: Parameters<Resources['put']>[0]) => {
+      this.resources.put(resource);
+      this.publish();
+    });
     on('beat', ({ at, silentMs, led }: { at: number; silentMs: number; led?: boolean }) => {
       this.hasHeartbeat = true;
       this.hasControlPlane = led !== false;
@@ -150,45 +176,73 @@ export class Connection {
     source.onerror = () => {
       this.awaitedSince ??= performance.now();
       // A browser does not reconnect after a status other than 200, which a proxy returns while its server is down.
-      if (source.readyState === EventSource.CLOSED) { this.close(); void this.findCause(); }
+      if (source.readyState === EventSource.CLOSED) {
+        this.close();
+        void this.findCause();
+      }
     };
   }
 
-  private close() { this.source?.close(); this.source = undefined; }
+  private close() {
+    this.source?.close();
+    this.source = undefined;
+  }
 
   /** An EventSource does not report why it was refused. */
   private async findCause() {
     this.timers.retry = window.setTimeout(this.openIfVisible, RETRY_MS);
     const response = await fetch(`/api/${pathOf(this.deployment)}`).catch(() => undefined);
-    const message: string | undefined = await response?.json().then((body) => body.message, () => undefined);
+    const message: string | undefined = await response?.json().then(
+      (body) => body.message,
+      () => undefined,
+    );
     if (!response || !message) return;
     if ([400, 401, 403, 404].includes(response.status)) {
-      this.end({ status: response.status, message: response.status === 401 ? 'Your session has ended. Log in again.' : message });
+      this.end({
+        status: response.status,
+        message: response.status === 401 ? 'Your session has ended. Log in again.' : message,
+      });
     } else {
       this.heartbeatAt = performance.now();
       this.updateStatus();
     }
   }
 
-  private end(ended: Snapshot['ended']) { this.stop(); this.update({ ended, status: 'disconnected', state: undefined }); }
+  private end(ended: Snapshot['ended']) {
+    this.stop();
+    this.update({ ended, status: 'disconnected', state: undefined });
+  }
 
   private publish() {
-    this.timers.publish ||= window.setTimeout(() => {
-      this.timers.publish = 0;
-      this.publishedAt = performance.now();
-      if (!this.hasState && !this.current.state) return;
-      const state = stateOf(this.resources);
-      if (this.hasState) this.awaitedSince = undefined;
-      this.update({ state, history: extended(this.current.history, state.groups, this.now()), status: this.status() });
-      setTimeout(() => { this.pauseMs = Math.min(MAX_PAUSE_MS, Math.max(MIN_PAUSE_MS, PAUSE_PER_RENDER_MS * (performance.now() - this.publishedAt))); });
-    }, Math.max(0, this.publishedAt + this.pauseMs - performance.now()));
+    this.timers.publish ||= window.setTimeout(
+      () => {
+        this.timers.publish = 0;
+        this.publishedAt = performance.now();
+        if (!this.hasState && !this.current.state) return;
+        const state = stateOf(this.resources);
+        if (this.hasState) this.awaitedSince = undefined;
+        this.update({
+          state,
+          history: extended(this.current.history, state.groups, this.now()),
+          status: this.status(),
+        });
+        setTimeout(() => {
+          this.pauseMs = Math.min(
+            MAX_PAUSE_MS,
+            Math.max(MIN_PAUSE_MS, PAUSE_PER_RENDER_MS * (performance.now() - this.publishedAt)),
+          );
+        });
+      },
+      Math.max(0, this.publishedAt + this.pauseMs - performance.now()),
+    );
   }
 
   private status(): ConnectionStatus {
     const now = performance.now();
     const quietMs = now - this.heartbeatAt;
     const before = this.current.status;
-    if (quietMs > DISCONNECTED_AFTER_MS) return before === 'connecting' && quietMs < 2 * DISCONNECTED_AFTER_MS ? 'connecting' : 'disconnected';
+    if (quietMs > DISCONNECTED_AFTER_MS)
+      return before === 'connecting' && quietMs < 2 * DISCONNECTED_AFTER_MS ? 'connecting' : 'disconnected';
     if (Math.max(this.upstreamSilentMs, now - (this.awaitedSince ?? now)) > STALE_AFTER_MS) return 'stale';
     if (this.awaitedSince !== undefined && before !== 'live' && before !== 'noControlPlane') return 'connecting';
     return this.hasControlPlane ? 'live' : 'noControlPlane';
@@ -197,7 +251,10 @@ export class Connection {
   private updateStatus() {
     const status = this.status();
     if (status === this.current.status) return;
-    this.update({ status, updatedAt: this.clockOffset + Math.min(this.heartbeatAt - this.upstreamSilentMs, this.awaitedSince ?? Infinity) });
+    this.update({
+      status,
+      updatedAt: this.clockOffset + Math.min(this.heartbeatAt - this.upstreamSilentMs, this.awaitedSince ?? Infinity),
+    });
   }
 
   private update(changes: Partial<Snapshot>) {

@@ -15,8 +15,19 @@ export function useDeployment() {
 }
 
 const DENIED: Record<Permission, string> = {
-  order: 'start failovers', cancel: 'cancel failovers', test: 'run test failovers', clear: 'clean up test failovers', cordon: 'change maintenance mode', change: 'change this deployment',
-  rotate: 'rotate credentials', replaceSite: 'replace a site', editGroups: 'edit groups on the quorum cluster', protect: 'replicate VMs', editPlans: 'edit recovery plans', runPlans: 'run recovery plans', decide: 'answer recovery runs',
+  order: 'start failovers',
+  cancel: 'cancel failovers',
+  test: 'run test failovers',
+  clear: 'clean up test failovers',
+  cordon: 'change maintenance mode',
+  change: 'change this deployment',
+  rotate: 'rotate credentials',
+  replaceSite: 'replace a site',
+  editGroups: 'edit groups on the quorum cluster',
+  protect: 'replicate VMs',
+  editPlans: 'edit recovery plans',
+  runPlans: 'run recovery plans',
+  decide: 'answer recovery runs',
 };
 
 /** Returns why the user cannot do something, or undefined if they can. The server checks again. */

@@ -4,7 +4,10 @@ const FORMULA = /^[\s\u200B-\u200F\u202A-\u202E\u2066-\u2069]*[=+\-@＝＋－＠
 /** Text that starts like a formula gets an apostrophe. In some locales, each semicolon starts a new cell. */
 function cell(value: string | number): string {
   if (typeof value === 'number') return String(value);
-  const text = value.split(';').map((part) => (FORMULA.test(part) ? `'${part}` : part)).join(';');
+  const text = value
+    .split(';')
+    .map((part) => (FORMULA.test(part) ? `'${part}` : part))
+    .join(';');
   return /[",;\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }
 

@@ -5,12 +5,20 @@ import { command } from './shell';
 
 test('formats bytes, durations and identifiers', () => {
   expect([0, 1023, 41943040, 1536].map(bytes)).toEqual(['0 B', '1023 B', '40 MiB', '1.5 KiB']);
-  expect([3.44, 59.7, 125, 11_520, 432_000].map(duration)).toEqual(['3.4 s', '1 min', '2 min 5 s', '3 h 12 min', '5 d']);
+  expect([3.44, 59.7, 125, 11_520, 432_000].map(duration)).toEqual([
+    '3.4 s',
+    '1 min',
+    '2 min 5 s',
+    '3 h 12 min',
+    '5 d',
+  ]);
   expect(['ReadyForFailover', 'CreatingVMs'].map(words)).toEqual(['Ready for failover', 'Creating VMs']);
 });
 
 test('a spreadsheet reads each cell as text', () => {
-  expect(csv([['=1+1', ' @SUM(A1)', 'a "b", c', 'two\nlines', -1, 'عربي']])).toBe('\'=1+1,\' @SUM(A1),"a ""b"", c","two\nlines",-1,عربي\r\n');
+  expect(csv([['=1+1', ' @SUM(A1)', 'a "b", c', 'two\nlines', -1, 'عربي']])).toBe(
+    '\'=1+1,\' @SUM(A1),"a ""b"", c","two\nlines",-1,عربي\r\n',
+  );
 });
 
 test('a formula is found behind invisible characters, in wide letters and after a semicolon', () => {
@@ -23,6 +31,7 @@ test('reformats instants in a message, and keeps text that only looks like one',
 });
 
 test('a shell reads each value as one word', () => {
-  expect(command('pgctl failover', ['shop/web'], { emergency: true, force: false, reason: "it's $(down)", to: '' })).toBe(
-    "pgctl failover shop/web --emergency --reason='it'\\''s $(down)'");
+  expect(
+    command('pgctl failover', ['shop/web'], { emergency: true, force: false, reason: "it's $(down)", to: '' }),
+  ).toBe("pgctl failover shop/web --emergency --reason='it'\\''s $(down)'");
 });

@@ -39,12 +39,17 @@ export const count = (amount: number, noun: string) => `${number(amount)} ${noun
 
 /** ReadyForFailover becomes "Ready for failover". */
 export const words = (identifier: string) =>
-  identifier.replace(/([a-z])([A-Z])(?=[a-z])/g, (_, last: string, first: string) => `${last} ${first.toLowerCase()}`).replace(/([a-z])([A-Z])/g, '$1 $2').replace(/^./, (first) => first.toUpperCase());
+  identifier
+    .replace(/([a-z])([A-Z])(?=[a-z])/g, (_, last: string, first: string) => `${last} ${first.toLowerCase()}`)
+    .replace(/([a-z])([A-Z])/g, '$1 $2')
+    .replace(/^./, (first) => first.toUpperCase());
 
 /** The first few names, and the number of the others. */
-export const someOf = (names: string[], max = 5) => names.slice(0, max).join(', ') + (names.length > max ? ` and ${number(names.length - max)} more` : '');
+export const someOf = (names: string[], max = 5) =>
+  names.slice(0, max).join(', ') + (names.length > max ? ` and ${number(names.length - max)} more` : '');
 
 /** Sorts group-2 before group-10. */
 export const byName = new Intl.Collator('en', { numeric: true }).compare;
 
-export const sum = <T>(items: readonly T[], of: (item: T) => number) => items.reduce((total, item) => total + of(item), 0);
+export const sum = <T>(items: readonly T[], of: (item: T) => number) =>
+  items.reduce((total, item) => total + of(item), 0);

@@ -37,8 +37,15 @@ export interface Failover {
 }
 
 export const STEP_NAMES: Record<string, string> = {
-  CheckingSafety: 'Check safety', Closing: 'Fence the source', StoppingVMs: 'Stop VMs', Proving: 'Verify replication', AwaitingOperator: 'Manual action required',
-  Granting: 'Transfer ownership', RemovingTaints: 'Remove taints', StartingVMs: 'Start VMs', RollingBack: 'Roll back',
+  CheckingSafety: 'Check safety',
+  Closing: 'Fence the source',
+  StoppingVMs: 'Stop VMs',
+  Proving: 'Verify replication',
+  AwaitingOperator: 'Manual action required',
+  Granting: 'Transfer ownership',
+  RemovingTaints: 'Remove taints',
+  StartingVMs: 'Start VMs',
+  RollingBack: 'Roll back',
 };
 
 const USUAL_STEPS = ['Closing', 'StoppingVMs', 'Proving', 'Granting', 'StartingVMs'];
@@ -81,15 +88,20 @@ export const isOpen = (failover?: Failover) => failover?.state === 'running' || 
 /** Green only if every VM was recovered and no data was lost. */
 export function failoverVerdict(failover: Failover): Verdict {
   switch (failover.state) {
-    case 'pending': return { tone: 'progress', label: 'Pending' };
+    case 'pending':
+      return { tone: 'progress', label: 'Pending' };
     case 'running':
       if (failover.step === 'AwaitingOperator') return { tone: 'warning', label: STEP_NAMES.AwaitingOperator };
       return { tone: 'progress', label: STEP_NAMES[failover.step] ?? 'In progress' };
-    case 'cancelled': return { tone: 'neutral', label: 'Cancelled' };
-    case 'failed': return { tone: 'danger', label: 'Failed' };
+    case 'cancelled':
+      return { tone: 'neutral', label: 'Cancelled' };
+    case 'failed':
+      return { tone: 'danger', label: 'Failed' };
     case 'completed':
-      if (failover.notRecovered) return { tone: 'warning', label: `${count(failover.notRecovered, 'VM')} not recovered` };
-      if (failover.type === 'Repair' || failover.loss?.verdict === 'NoLoss') return { tone: 'success', label: 'Completed' };
+      if (failover.notRecovered)
+        return { tone: 'warning', label: `${count(failover.notRecovered, 'VM')} not recovered` };
+      if (failover.type === 'Repair' || failover.loss?.verdict === 'NoLoss')
+        return { tone: 'success', label: 'Completed' };
       return { tone: 'warning', label: 'Completed, data may be lost' };
   }
 }
@@ -104,10 +116,13 @@ export function stepsOf(failover: Failover): string[] {
 /** The seconds that a step has taken so far; undefined before it starts. */
 export function stepSeconds(failover: Failover, step: string, now: number): number | undefined {
   const earlier: number | undefined = failover.durations[step];
-  return isOpen(failover) && failover.step === step ? (earlier ?? 0) + Math.max(0, now - (failover.stepSince ?? now)) / 1000 : earlier;
+  return isOpen(failover) && failover.step === step
+    ? (earlier ?? 0) + Math.max(0, now - (failover.stepSince ?? now)) / 1000
+    : earlier;
 }
 
-export const elapsedSeconds = ({ startedAt, finishedAt }: { startedAt?: number; finishedAt?: number }) => (startedAt && finishedAt ? (finishedAt - startedAt) / 1000 : undefined);
+export const elapsedSeconds = ({ startedAt, finishedAt }: { startedAt?: number; finishedAt?: number }) =>
+  startedAt && finishedAt ? (finishedAt - startedAt) / 1000 : undefined;
 
 /** The DRBD commands that running failovers wait for, as one line for each node. */
 export function manualCommands(failovers: Failover[]): [node: string, line: string][] {

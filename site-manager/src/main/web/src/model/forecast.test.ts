@@ -2,16 +2,26 @@ import { expect, test } from 'vitest';
 import { failover, group, read, zone } from './fixtures';
 import { forecastOf, headline, missingVms, recoveriesOf, wouldStart } from './forecast';
 
-const vm = (name: string, outcome: string, more: object = {}) => ({ name, state: 'Stopped', forecast: { outcome, ...more } });
+const vm = (name: string, outcome: string, more: object = {}) => ({
+  name,
+  state: 'Stopped',
+  forecast: { outcome, ...more },
+});
 const EMERGENCY = { failoverType: 'emergency' };
 
 function forecast(status: object, spec: object = {}) {
-  const { groups, dryRuns } = read(group('east', {}), failover('d', { state: 'Completed', dataLoss: { verdict: 'NoLoss' }, ...status }, { dryRun: true, ...spec }));
+  const { groups, dryRuns } = read(
+    group('east', {}),
+    failover('d', { state: 'Completed', dataLoss: { verdict: 'NoLoss' }, ...status }, { dryRun: true, ...spec }),
+  );
   return forecastOf(groups[0], dryRuns[0]);
 }
 
 test('a dry run that passes leads with the VMs that cannot fail over', () => {
-  expect(headline([forecast({ virtualMachines: [vm('a', 'Ready'), vm('b', 'Blocked')] }, EMERGENCY)])).toEqual({ tone: 'warning', label: '1 of 2 VMs cannot fail over' });
+  expect(headline([forecast({ virtualMachines: [vm('a', 'Ready'), vm('b', 'Blocked')] }, EMERGENCY)])).toEqual({
+    tone: 'warning',
+    label: '1 of 2 VMs cannot fail over',
+  });
 });
 
 test('a member that the dry run does not mention is not ready', () => {
@@ -19,13 +29,26 @@ test('a member that the dry run does not mention is not ready', () => {
 });
 
 test('only a complete forecast without a loss or a warning is green', () => {
-  const tone = (status: object, more?: object) => headline([forecast({ virtualMachines: [vm('a', 'Ready'), vm('b', 'Ready', more)], ...status })]).tone;
-  expect([tone({}), tone({ dataLoss: { verdict: 'Unknown' } }), tone({}, { warning: 'was deleted' })]).toEqual(['success', 'warning', 'warning']);
+  const tone = (status: object, more?: object) =>
+    headline([forecast({ virtualMachines: [vm('a', 'Ready'), vm('b', 'Ready', more)], ...status })]).tone;
+  expect([tone({}), tone({ dataLoss: { verdict: 'Unknown' } }), tone({}, { warning: 'was deleted' })]).toEqual([
+    'success',
+    'warning',
+    'warning',
+  ]);
 });
 
 test('a refusal blocks the whole group', () => {
-  const refused = forecast({ state: 'Failed', message: 'dry run, nothing was changed: it would be refused: b has no replica', virtualMachines: [vm('a', 'Ready'), vm('b', 'Blocked')] });
-  expect([headline([refused]).tone, refused.refusal, wouldStart(refused, true)]).toEqual(['danger', 'b has no replica', false]);
+  const refused = forecast({
+    state: 'Failed',
+    message: 'dry run, nothing was changed: it would be refused: b has no replica',
+    virtualMachines: [vm('a', 'Ready'), vm('b', 'Blocked')],
+  });
+  expect([headline([refused]).tone, refused.refusal, wouldStart(refused, true)]).toEqual([
+    'danger',
+    'b has no replica',
+    false,
+  ]);
 });
 
 test('VMs that need confirmation start only with it', () => {
@@ -35,7 +58,9 @@ test('VMs that need confirmation start only with it', () => {
 
 test('an estimate from a test is not presented as the whole downtime', () => {
   expect(forecast({ message: 'ready; estimate: 6 s, 95th percentile 9 s' }).estimate).toBe('6 s');
-  expect(forecast({ message: 'ready; estimate: 7 s, VM start only (based on a test failover)' }).estimate).toBe('7 s, plus the shutdown');
+  expect(forecast({ message: 'ready; estimate: 7 s, VM start only (based on a test failover)' }).estimate).toBe(
+    '7 s, plus the shutdown',
+  );
 });
 
 test('VMs that a failover did not recover remain missing', () => {
@@ -43,11 +68,23 @@ test('VMs that a failover did not recover remain missing', () => {
     const { sites, groups, failovers } = read(zone('SiteDown'), ...resources);
     return missingVms(recoveriesOf(sites[0], 'west', groups, failovers));
   };
-  const partial = failover('f', { state: 'Completed', virtualMachines: [{ name: 'a', state: 'Running' }, { name: 'b', state: 'LeftBehind' }] }, EMERGENCY);
+  const partial = failover(
+    'f',
+    {
+      state: 'Completed',
+      virtualMachines: [
+        { name: 'a', state: 'Running' },
+        { name: 'b', state: 'LeftBehind' },
+      ],
+    },
+    EMERGENCY,
+  );
   const moved = group('west', { activeCluster: 'west', notRecovered: ['b'] });
   expect(missing(group('west', {}))).toBe(2);
   expect(missing(group('west', {}), failover('f', { state: 'Failed' }, EMERGENCY))).toBe(2);
-  expect(missing(group('west', {}), failover('old', { state: 'Completed' }, EMERGENCY, '2026-01-01T00:00:00Z'))).toBe(2);
+  expect(missing(group('west', {}), failover('old', { state: 'Completed' }, EMERGENCY, '2026-01-01T00:00:00Z'))).toBe(
+    2,
+  );
   expect(missing(moved, partial)).toBe(1);
   expect(missing(moved)).toBe(1);
   expect(missing(moved, partial, failover('retry', { state: 'Failed' }, EMERGENCY, '2026-12-21T12:05:00Z'))).toBe(1);

@@ -7,7 +7,12 @@ import type { Tone, Verdict } from './status';
 
 export type Outcome = 'Ready' | 'NeedsConfirmation' | 'Blocked' | 'AtTarget';
 
-export interface VmForecast { name: string; outcome: Outcome; note?: string; staysOff?: boolean }
+export interface VmForecast {
+  name: string;
+  outcome: Outcome;
+  note?: string;
+  staysOff?: boolean;
+}
 
 /** What a failover of one group would do, according to its dry run. */
 export interface Forecast {
@@ -22,7 +27,11 @@ export interface Forecast {
 }
 
 export const blockedForecast = (group: Group, refusal: string): Forecast => ({
-  group, refusal, lossless: false, loss: 'unknown', vms: group.vms.map((name) => ({ name, outcome: 'Blocked' })),
+  group,
+  refusal,
+  lossless: false,
+  loss: 'unknown',
+  vms: group.vms.map((name) => ({ name, outcome: 'Blocked' })),
 });
 
 /** An estimate from a test failover covers only the start of the VMs. */
@@ -41,35 +50,62 @@ export function forecastOf(group: Group, dryRun: Failover): Forecast {
     if (vm?.forecast) {
       // The other VMs of a group that is refused as a whole do not fail over either.
       const isHeldBack = !passed && !needsConfirmation && vm.forecast.outcome === 'Ready';
-      return { name, outcome: isHeldBack ? 'Blocked' : vm.forecast.outcome, note: vm.reason ?? vm.forecast.warning, staysOff: vm.forecast.staysOff };
+      return {
+        name,
+        outcome: isHeldBack ? 'Blocked' : vm.forecast.outcome,
+        note: vm.reason ?? vm.forecast.warning,
+        staysOff: vm.forecast.staysOff,
+      };
     }
     // An earlier control plane reports only the VMs that it would not recover.
-    if (hasForecast || vm?.state === 'LeftBehind') return { name, outcome: 'Blocked', note: vm?.reason ?? 'It is not a valid member of the group.' };
+    if (hasForecast || vm?.state === 'LeftBehind')
+      return { name, outcome: 'Blocked', note: vm?.reason ?? 'It is not a valid member of the group.' };
     return { name, outcome: passed ? 'Ready' : needsConfirmation ? 'NeedsConfirmation' : 'Blocked' };
   });
   const refusal = dryRun.message.replace(/^dry run[^:]*: ((it |the failover )?would be (refused|rejected): )?/i, '');
-  return { group, vms, refusal: passed || needsConfirmation ? undefined : refusal, lossless: dryRun.loss?.verdict === 'NoLoss', loss: lossText(dryRun), estimate: estimateIn(dryRun.message) };
+  return {
+    group,
+    vms,
+    refusal: passed || needsConfirmation ? undefined : refusal,
+    lossless: dryRun.loss?.verdict === 'NoLoss',
+    loss: lossText(dryRun),
+    estimate: estimateIn(dryRun.message),
+  };
 }
 
-export const countOf = (forecasts: Forecast[], outcome: Outcome) => sum(forecasts, ({ vms }) => vms.filter((vm) => vm.outcome === outcome).length);
+export const countOf = (forecasts: Forecast[], outcome: Outcome) =>
+  sum(forecasts, ({ vms }) => vms.filter((vm) => vm.outcome === outcome).length);
 
 /** Whether a request for the group would move at least one VM. */
-export const wouldStart = (forecast: Forecast, confirmed: boolean) => countOf([forecast], 'Ready') > 0 || (confirmed && countOf([forecast], 'NeedsConfirmation') > 0);
+export const wouldStart = (forecast: Forecast, confirmed: boolean) =>
+  countOf([forecast], 'Ready') > 0 || (confirmed && countOf([forecast], 'NeedsConfirmation') > 0);
 
 /** Leads with what would be missing. Green only if every VM fails over with all its data and no warning. */
 export function headline(forecasts: Forecast[]): Verdict {
-  const [ready, confirm, blocked] = (['Ready', 'NeedsConfirmation', 'Blocked'] as const).map((outcome) => countOf(forecasts, outcome));
+  const [ready, confirm, blocked] = (['Ready', 'NeedsConfirmation', 'Blocked'] as const).map((outcome) =>
+    countOf(forecasts, outcome),
+  );
   const all = count(ready + confirm + blocked, 'VM');
-  if (blocked) return { tone: ready + confirm ? 'warning' : 'danger', label: `${number(blocked)} of ${all} cannot fail over` };
-  if (confirm) return { tone: 'warning', label: `${number(confirm)} of ${all} ${confirm === 1 ? 'needs' : 'need'} your confirmation` };
+  if (blocked)
+    return { tone: ready + confirm ? 'warning' : 'danger', label: `${number(blocked)} of ${all} cannot fail over` };
+  if (confirm)
+    return {
+      tone: 'warning',
+      label: `${number(confirm)} of ${all} ${confirm === 1 ? 'needs' : 'need'} your confirmation`,
+    };
   if (!ready) return { tone: 'info', label: 'No VMs need to fail over' };
-  if (forecasts.some((one) => !one.lossless)) return { tone: 'warning', label: `${all} can fail over, but data may be lost` };
+  if (forecasts.some((one) => !one.lossless))
+    return { tone: 'warning', label: `${all} can fail over, but data may be lost` };
   const tone: Tone = forecasts.some((one) => one.vms.some((vm) => vm.note)) ? 'warning' : 'success';
   return { tone, label: `${all} can fail over without data loss` };
 }
 
 /** A group's part in the recovery from a lost site. */
-export interface Recovery { group: Group; failover?: Failover; recovered: number }
+export interface Recovery {
+  group: Group;
+  failover?: Failover;
+  recovered: number;
+}
 
 /** Creation times are truncated to seconds. */
 const CLOCK_SLACK_MS = 1_000;
@@ -85,15 +121,29 @@ export function recoveriesOf(lost: Site, target: string, groups: Group[], failov
   if (!isDown(lost)) return [];
   const latest = new Map<string, Failover>();
   for (const failover of failovers) {
-    const isRecent = isOpen(failover) || Math.max(failover.requestedAt, failover.finishedAt ?? 0) >= (lost.since ?? 0) - CLOCK_SLACK_MS;
-    const counts = isRecent && failover.type === 'Emergency' && failover.to === target && failover.result !== 'AlreadyThere';
+    const isRecent =
+      isOpen(failover) ||
+      Math.max(failover.requestedAt, failover.finishedAt ?? 0) >= (lost.since ?? 0) - CLOCK_SLACK_MS;
+    const counts =
+      isRecent && failover.type === 'Emergency' && failover.to === target && failover.result !== 'AlreadyThere';
     const known = latest.get(failover.group);
     if (counts && (!known || (isOpen(failover) && !isOpen(known)))) latest.set(failover.group, failover);
   }
   return groups
-    .filter((group) => latest.has(group.id) || group.activeSite === lost.name || group.notRecovered.length > 0 || (!group.activeSite && group.lastFailover))
-    .map((group) => ({ group, failover: latest.get(group.id), recovered: recoveredVms(group, target, latest.get(group.id)) }))
+    .filter(
+      (group) =>
+        latest.has(group.id) ||
+        group.activeSite === lost.name ||
+        group.notRecovered.length > 0 ||
+        (!group.activeSite && group.lastFailover),
+    )
+    .map((group) => ({
+      group,
+      failover: latest.get(group.id),
+      recovered: recoveredVms(group, target, latest.get(group.id)),
+    }))
     .sort((a, b) => a.group.priority - b.group.priority || a.group.id.localeCompare(b.group.id));
 }
 
-export const missingVms = (recoveries: Recovery[]) => sum(recoveries, ({ group, recovered }) => group.vms.length - recovered);
+export const missingVms = (recoveries: Recovery[]) =>
+  sum(recoveries, ({ group, recovered }) => group.vms.length - recovered);

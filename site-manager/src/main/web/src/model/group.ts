@@ -46,23 +46,40 @@ const SITE_LOSS: Record<string, Verdict> = {
 
 function siteLossOf({ conditions = {} }: GroupSummary, active?: Site): Verdict {
   if (isDown(active)) return { tone: 'danger', label: 'Active site is down' };
-  if (conditions.ValidationFailed) return { tone: 'danger', label: 'Validation failed', detail: conditions.ValidationFailed.message };
+  if (conditions.ValidationFailed)
+    return { tone: 'danger', label: 'Validation failed', detail: conditions.ValidationFailed.message };
   const condition = conditions.ReadyForEmergency;
-  return { ...(SITE_LOSS[condition?.reason ?? ''] ?? { tone: 'unknown', label: 'Unknown' }), detail: condition?.message };
+  return {
+    ...(SITE_LOSS[condition?.reason ?? ''] ?? { tone: 'unknown', label: 'Unknown' }),
+    detail: condition?.message,
+  };
 }
 
 function readinessOf(summary: GroupSummary, last?: Failover): Verdict {
   const { conditions = {}, notRecovered = [] } = summary;
   const detail = summary.why || summary.owned;
-  if (last?.state === 'running') return { tone: 'progress', label: last.type === 'Repair' ? 'Repairing' : 'Failing over', detail: last.message };
-  if (notRecovered.length) return { tone: 'danger', label: `${count(notRecovered.length, 'VM')} not recovered`, detail: conditions.LeftBehind?.message };
-  if (hasSplitBrain({ conditions })) return { tone: 'danger', label: 'Split brain', detail: conditions.SplitBrainSuspected?.message };
-  if (summary.ready === undefined) return { tone: 'unknown', label: 'Pending', detail: detail ?? 'Waiting for the control plane to reconcile this group.' };
+  if (last?.state === 'running')
+    return { tone: 'progress', label: last.type === 'Repair' ? 'Repairing' : 'Failing over', detail: last.message };
+  if (notRecovered.length)
+    return {
+      tone: 'danger',
+      label: `${count(notRecovered.length, 'VM')} not recovered`,
+      detail: conditions.LeftBehind?.message,
+    };
+  if (hasSplitBrain({ conditions }))
+    return { tone: 'danger', label: 'Split brain', detail: conditions.SplitBrainSuspected?.message };
+  if (summary.ready === undefined)
+    return {
+      tone: 'unknown',
+      label: 'Pending',
+      detail: detail ?? 'Waiting for the control plane to reconcile this group.',
+    };
   if (summary.ready) return { tone: 'success', label: 'Ready', detail };
   return { tone: 'warning', label: conditions.Reprotecting?.reason === 'Syncing' ? 'Resyncing' : 'Not ready', detail };
 }
 
-export const hasSplitBrain = ({ conditions }: Pick<Group, 'conditions'>) => conditions.SplitBrainSuspected?.reason === 'Diverged';
+export const hasSplitBrain = ({ conditions }: Pick<Group, 'conditions'>) =>
+  conditions.SplitBrainSuspected?.reason === 'Diverged';
 
 /** Whether replicas have stopped connecting, so that a repair is required. */
 export const needsRepair = (group: Group) => group.conditions.Reprotecting?.reason === 'StandAlone';
@@ -72,7 +89,8 @@ export const isRecoverable = ({ tone }: Verdict) => tone === 'success' || tone =
 export const isBusy = (group: Group) => isOpen(group.lastFailover);
 
 export const replicationVerdict = ({ replicationHealth: health = 'Unknown' }: Group): Verdict => ({
-  tone: health === 'Healthy' ? 'success' : health === 'Degraded' ? 'warning' : 'unknown', label: words(health),
+  tone: health === 'Healthy' ? 'success' : health === 'Degraded' ? 'warning' : 'unknown',
+  label: words(health),
 });
 
 /** A group that is defined on the quorum cluster belongs to the namespace of its VMs. */
@@ -83,8 +101,15 @@ function namespaceOf({ cluster, namespace, object }: Copy): string {
 
 /** Orders the objects of one group, the most current first. An unreachable or returning site has an old status. */
 export function byCurrency(unreachable: Set<string>) {
-  const rank = (cluster: string, { ownershipEpoch = 0, activeCluster }: { ownershipEpoch?: number; activeCluster?: string }) =>
-    [Number(cluster !== QUORUM), Number(!unreachable.has(cluster)), ownershipEpoch, Number(activeCluster === cluster)];
+  const rank = (
+    cluster: string,
+    { ownershipEpoch = 0, activeCluster }: { ownershipEpoch?: number; activeCluster?: string },
+  ) => [
+    Number(cluster !== QUORUM),
+    Number(!unreachable.has(cluster)),
+    ownershipEpoch,
+    Number(activeCluster === cluster),
+  ];
   return (a: Parameters<typeof rank>, b: Parameters<typeof rank>) => {
     const [first, second] = [rank(...a), rank(...b)];
     return second.map((value, index) => value - first[index]).find((difference) => difference !== 0) ?? 0;
@@ -104,7 +129,8 @@ export function groupsOf(copies: Copy[], sites: Site[], unreachable: Set<string>
   for (const failover of failovers) {
     const known = last.get(failover.group);
     const counts = failover.state !== 'failed' || failover.startedAt;
-    if (counts && (!known || (failover.state === 'running' && known.state !== 'running'))) last.set(failover.group, failover);
+    if (counts && (!known || (failover.state === 'running' && known.state !== 'running')))
+      last.set(failover.group, failover);
   }
   const groups = [...current].map(([id, copy]): Group => {
     const { object } = copy;

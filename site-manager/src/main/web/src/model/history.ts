@@ -4,7 +4,11 @@ import { plotted, type Risk } from './loss';
 export type Curve = [at: number, value: number | null][];
 
 /** The data at risk while the server has followed the deployment. Groups that never had any are left out. */
-export interface History { since: number; gaps: [from: number, to: number][]; groups: Record<string, Curve> }
+export interface History {
+  since: number;
+  gaps: [from: number, to: number][];
+  groups: Record<string, Curve>;
+}
 
 /** The server keeps as many for each group. */
 const MAX_CHANGES = 200;
@@ -32,7 +36,10 @@ export function total({ since, gaps, groups }: History, now: number, span: numbe
 }
 
 /** The stored values, up to the start of the finer ones. */
-export const joined = (stored: Curve, recent: Curve): Curve => [...stored.filter(([at]) => at < (recent[0]?.[0] ?? Infinity)), ...recent];
+export const joined = (stored: Curve, recent: Curve): Curve => [
+  ...stored.filter(([at]) => at < (recent[0]?.[0] ?? Infinity)),
+  ...recent,
+];
 
 /** The history with the groups' current values. */
 export function extended(history: History, groups: { id: string; dataAtRisk?: Risk }[], now: number): History {

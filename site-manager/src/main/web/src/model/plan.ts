@@ -10,9 +10,24 @@ export type PlanStep = Item<PlanSpec['verify']>;
 export type RunStep = Item<Status<'RecoveryRun'>['steps']>;
 export type Decision = Spec<'RecoveryDecision'>['action'];
 
-export interface Plan { name: string; uid: string; spec: PlanSpec; status: Status<'RecoveryPlan'>; readiness: Verdict; forecast: Verdict }
+export interface Plan {
+  name: string;
+  uid: string;
+  spec: PlanSpec;
+  status: Status<'RecoveryPlan'>;
+  readiness: Verdict;
+  forecast: Verdict;
+}
 
-export interface Run { name: string; uid: string; requestedAt: number; isOpen: boolean; verdict: Verdict; spec: Spec<'RecoveryRun'>; status: Status<'RecoveryRun'> }
+export interface Run {
+  name: string;
+  uid: string;
+  requestedAt: number;
+  isOpen: boolean;
+  verdict: Verdict;
+  spec: Spec<'RecoveryRun'>;
+  status: Status<'RecoveryRun'>;
+}
 
 function forecastOf({ forecast, conditions }: Status<'RecoveryPlan'>): Verdict {
   const objective = findCondition(conditions, 'MeetsObjective');
@@ -20,25 +35,51 @@ function forecastOf({ forecast, conditions }: Status<'RecoveryPlan'>): Verdict {
   if (!forecast) return { tone: 'unknown', label: 'Not measured yet', detail };
   const time = duration(forecast.p95Seconds);
   if (objective?.status === 'True') return { tone: 'success', label: `${time}, meets the RTO`, detail };
-  return objective?.status === 'False' ? { tone: 'warning', label: `${time}, exceeds the RTO`, detail } : { tone: 'unknown', label: `About ${time}`, detail };
+  return objective?.status === 'False'
+    ? { tone: 'warning', label: `${time}, exceeds the RTO`, detail }
+    : { tone: 'unknown', label: `About ${time}`, detail };
 }
 
 export function planOf({ name, object: { meta, spec, status = {} } }: Resource<'RecoveryPlan'>): Plan {
   const ready = findCondition(status.conditions, 'Ready');
-  const readiness: Verdict = !ready ? { tone: 'unknown', label: 'Pending' } : ready.status === 'True' ? { tone: 'success', label: 'Ready' } : { tone: 'warning', label: 'Not ready' };
-  return { name, uid: meta?.uid ?? '', spec, status, readiness: { ...readiness, detail: ready?.message }, forecast: forecastOf(status) };
+  const readiness: Verdict = !ready
+    ? { tone: 'unknown', label: 'Pending' }
+    : ready.status === 'True'
+      ? { tone: 'success', label: 'Ready' }
+      : { tone: 'warning', label: 'Not ready' };
+  return {
+    name,
+    uid: meta?.uid ?? '',
+    spec,
+    status,
+    readiness: { ...readiness, detail: ready?.message },
+    forecast: forecastOf(status),
+  };
 }
 
 function runVerdict({ state, phase, result, steps = [] }: Status<'RecoveryRun'>): Verdict {
-  if (!state) return phase === 'Waiting' ? { tone: 'warning', label: 'Waiting for a decision' } : { tone: 'progress', label: words(phase ?? 'Pending') };
+  if (!state)
+    return phase === 'Waiting'
+      ? { tone: 'warning', label: 'Waiting for a decision' }
+      : { tone: 'progress', label: words(phase ?? 'Pending') };
   if (result === 'Partial') return { tone: 'warning', label: 'Partially recovered' };
-  if (state === 'Failed') return { tone: result === 'RolledBack' ? 'warning' : 'danger', label: words(result ?? state) };
-  if (steps.some((step) => step.dataLoss && step.dataLoss !== 'NoLoss')) return { tone: 'warning', label: 'Completed, data may be lost' };
-  return result === 'Unverified' ? { tone: 'info', label: 'Completed, not verified' } : { tone: 'success', label: words(result ?? state) };
+  if (state === 'Failed')
+    return { tone: result === 'RolledBack' ? 'warning' : 'danger', label: words(result ?? state) };
+  if (steps.some((step) => step.dataLoss && step.dataLoss !== 'NoLoss'))
+    return { tone: 'warning', label: 'Completed, data may be lost' };
+  return result === 'Unverified'
+    ? { tone: 'info', label: 'Completed, not verified' }
+    : { tone: 'success', label: words(result ?? state) };
 }
 
 export const runOf = ({ name, object: { meta, spec, status = {} } }: Resource<'RecoveryRun'>): Run => ({
-  name, uid: meta?.uid ?? '', requestedAt: parseTime(meta?.createdAt) ?? 0, isOpen: !status.state, verdict: runVerdict(status), spec, status,
+  name,
+  uid: meta?.uid ?? '',
+  requestedAt: parseTime(meta?.createdAt) ?? 0,
+  isOpen: !status.state,
+  verdict: runVerdict(status),
+  spec,
+  status,
 });
 
 /** The groups of each stage. A group belongs to the first stage that names or selects it. */
@@ -46,7 +87,13 @@ export function groupsByStage(spec: PlanSpec, groups: Group[]): string[][] {
   const taken = new Set<string>();
   return spec.stages.map(({ groups: named = [], selector }) => {
     const labels = Object.entries(selector?.matchLabels ?? {});
-    const selected = selector ? groups.filter((group) => selector.namespaces.includes(group.namespace) && labels.every(([key, value]) => group.labels[key] === value)) : [];
+    const selected = selector
+      ? groups.filter(
+          (group) =>
+            selector.namespaces.includes(group.namespace) &&
+            labels.every(([key, value]) => group.labels[key] === value),
+        )
+      : [];
     const ids = [...named.map((group) => `${group.namespace}/${group.name}`), ...selected.map((group) => group.id)];
     return ids.filter((id) => !taken.has(id) && taken.add(id));
   });
@@ -66,7 +113,8 @@ export const awaitsDecision = (run: Run, step: RunStep) => run.isOpen && (step.s
 /** The decisions that the control plane accepts for a step. It checks them again. */
 export function decisionsFor({ spec, status }: Run, step: RunStep): Decision[] {
   if (status.needsConfirmation) return ['Confirm'];
-  const isApproval = !!status.plan && allSteps(status.plan.resolved).some((one) => one.name === step.name && one.approval);
+  const isApproval =
+    !!status.plan && allSteps(status.plan.resolved).some((one) => one.name === step.name && one.approval);
   const decisions: Decision[] = step.state === 'Waiting' ? ['Approve', 'Reject'] : ['Retry'];
   if (isGroupStep(step) && status.force === 'Lapsed') decisions.push('Confirm');
   if (!isApproval || spec.type === 'emergency') decisions.push('Skip');
@@ -74,10 +122,23 @@ export function decisionsFor({ spec, status }: Run, step: RunStep): Decision[] {
 }
 
 const STEP_TONES: Record<RunStep['state'], Tone> = {
-  Pending: 'neutral', Running: 'progress', Held: 'progress', Waiting: 'warning', RollingBack: 'progress', Succeeded: 'success', Failed: 'danger', Unknown: 'unknown', RolledBack: 'warning', Skipped: 'warning',
+  Pending: 'neutral',
+  Running: 'progress',
+  Held: 'progress',
+  Waiting: 'warning',
+  RollingBack: 'progress',
+  Succeeded: 'success',
+  Failed: 'danger',
+  Unknown: 'unknown',
+  RolledBack: 'warning',
+  Skipped: 'warning',
 };
 
 export function stepVerdict({ state, dataLoss }: RunStep): Verdict {
-  if (state === 'Succeeded' && dataLoss && dataLoss !== 'NoLoss') return { tone: 'warning', label: 'Succeeded, data may be lost' };
-  return { tone: STEP_TONES[state] ?? 'unknown', label: state === 'Held' ? 'Stopped and verified' : state === 'Waiting' ? 'Waiting for approval' : words(state) };
+  if (state === 'Succeeded' && dataLoss && dataLoss !== 'NoLoss')
+    return { tone: 'warning', label: 'Succeeded, data may be lost' };
+  return {
+    tone: STEP_TONES[state] ?? 'unknown',
+    label: state === 'Held' ? 'Stopped and verified' : state === 'Waiting' ? 'Waiting for approval' : words(state),
+  };
 }

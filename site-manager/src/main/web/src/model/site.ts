@@ -4,17 +4,43 @@ import type { Verdict } from './status';
 
 export type SiteStatus = Item<Status<'ProtectionZone'>['sites']>['verdict'];
 
-export interface Site { name: string; role: 'primary' | 'dr'; status: SiteStatus; since?: number; healthChecks: string[] }
+export interface Site {
+  name: string;
+  role: 'primary' | 'dr';
+  status: SiteStatus;
+  since?: number;
+  healthChecks: string[];
+}
 
 export const ROLES = { primary: 'Primary site', dr: 'DR site' };
 
 export const SITE_STATUS: Record<SiteStatus, Verdict> = {
   Healthy: { tone: 'success', label: 'Healthy' },
-  SiteDown: { tone: 'danger', label: 'Down', detail: 'Its API server, its node agents and all replication connections are unreachable.' },
-  ApiOnlyDown: { tone: 'warning', label: 'API server unreachable', detail: 'Its VMs are still running, so failovers are refused. Repair the API server.' },
-  LinkDown: { tone: 'warning', label: 'Replication link down', detail: 'New writes are not replicated. Repair the network between the sites.' },
-  AgentsDown: { tone: 'warning', label: 'Node agents not reporting', detail: 'Failovers to this site are refused. Check the agent pods.' },
-  Unknown: { tone: 'unknown', label: 'Unknown', detail: 'There is too little information. Check Kafka and the credentials.' },
+  SiteDown: {
+    tone: 'danger',
+    label: 'Down',
+    detail: 'Its API server, its node agents and all replication connections are unreachable.',
+  },
+  ApiOnlyDown: {
+    tone: 'warning',
+    label: 'API server unreachable',
+    detail: 'Its VMs are still running, so failovers are refused. Repair the API server.',
+  },
+  LinkDown: {
+    tone: 'warning',
+    label: 'Replication link down',
+    detail: 'New writes are not replicated. Repair the network between the sites.',
+  },
+  AgentsDown: {
+    tone: 'warning',
+    label: 'Node agents not reporting',
+    detail: 'Failovers to this site are refused. Check the agent pods.',
+  },
+  Unknown: {
+    tone: 'unknown',
+    label: 'Unknown',
+    detail: 'There is too little information. Check Kafka and the credentials.',
+  },
 };
 
 export function sitesOf(zone?: Fact<'ProtectionZone'>): Site[] {
@@ -31,8 +57,10 @@ export const isDown = (site?: Site) => site?.status === 'SiteDown';
 
 export const hasOutage = (site: Site) => site.status !== 'Healthy' && site.status !== 'Unknown';
 
-export const outageTitle = (site: Site) => (isDown(site) ? `${site.name} is down` : `${site.name}: ${SITE_STATUS[site.status].label}`);
+export const outageTitle = (site: Site) =>
+  isDown(site) ? `${site.name} is down` : `${site.name}: ${SITE_STATUS[site.status].label}`;
 
 export const siteNamed = (sites: Site[], name?: string) => sites.find((site) => site.name === name);
 
-export const otherSite = (sites: Site[], name?: string) => (name ? sites.find((site) => site.name !== name) : undefined);
+export const otherSite = (sites: Site[], name?: string) =>
+  name ? sites.find((site) => site.name !== name) : undefined;

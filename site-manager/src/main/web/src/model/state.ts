@@ -27,10 +27,16 @@ export interface State {
   nodes: Resource<'Node'>[];
 }
 
-const newestFirst = (a: { requestedAt: number; name: string }, b: typeof a) => b.requestedAt - a.requestedAt || byName(b.name, a.name);
+const newestFirst = (a: { requestedAt: number; name: string }, b: typeof a) =>
+  b.requestedAt - a.requestedAt || byName(b.name, a.name);
 
 /** A Failover at a site is only a request. Its operation is on the quorum cluster. */
-const failoversOf = memoized((all: Resource<'Failover'>[]) => all.filter((one) => one.cluster === QUORUM).map(failoverOf).sort(newestFirst));
+const failoversOf = memoized((all: Resource<'Failover'>[]) =>
+  all
+    .filter((one) => one.cluster === QUORUM)
+    .map(failoverOf)
+    .sort(newestFirst),
+);
 
 /** A request that was refused at once has only the name that the user gave. */
 function withNamespace(failover: Failover, copies: Resource<'ProtectionGroup'>[]): Failover {
@@ -42,7 +48,12 @@ function withNamespace(failover: Failover, copies: Resource<'ProtectionGroup'>[]
 export function stateOf(resources: Resources): State {
   const zone = resources.all('ProtectionZone').at(0)?.object;
   const sites = sitesOf(zone);
-  const unreachable = new Set(resources.all('Cluster').filter((one) => one.object.reachable === false).map((one) => one.cluster));
+  const unreachable = new Set(
+    resources
+      .all('Cluster')
+      .filter((one) => one.object.reachable === false)
+      .map((one) => one.cluster),
+  );
   const copies = resources.all('ProtectionGroup');
   const operations = failoversOf(resources.all('Failover')).map((failover) => withNamespace(failover, copies));
   const failovers = operations.filter((failover) => !failover.dryRun);
@@ -51,12 +62,21 @@ export function stateOf(resources: Resources): State {
   const [machines, requests] = [resources.all('VirtualMachine'), resources.all('ProtectionRequest')];
   let vms: Vm[] | undefined;
   return {
-    zone, sites, unreachable, groups, failovers,
+    zone,
+    sites,
+    unreachable,
+    groups,
+    failovers,
     // There may be 10,000, and most views need none.
-    get vms() { return (vms ??= vmsOf(machines, groups, requests, unreachable, sites[0]?.name)); },
+    get vms() {
+      return (vms ??= vmsOf(machines, groups, requests, unreachable, sites[0]?.name));
+    },
     dryRuns: operations.filter((failover) => failover.dryRun),
     tests: resources.all('TestFailover').map(testOf).sort(newestFirst),
-    plans: resources.all('RecoveryPlan').map(planOf).sort((a, b) => byName(a.name, b.name)),
+    plans: resources
+      .all('RecoveryPlan')
+      .map(planOf)
+      .sort((a, b) => byName(a.name, b.name)),
     runs: runs.filter((run) => !run.spec.dryRun),
     dryRunRuns: runs.filter((run) => run.spec.dryRun),
     decisions: resources.all('RecoveryDecision'),

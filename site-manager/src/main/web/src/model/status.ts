@@ -3,16 +3,43 @@ import type { Condition } from '../api/types';
 /** `success` means complete and verified. What is not known is `unknown`, never `success`. */
 export type Tone = 'success' | 'info' | 'warning' | 'danger' | 'progress' | 'unknown' | 'neutral';
 
-export interface Verdict { tone: Tone; label: string; detail?: string }
+export interface Verdict {
+  tone: Tone;
+  label: string;
+  detail?: string;
+}
 
-export const SEVERITY: Record<Tone, number> = { danger: 0, warning: 1, progress: 2, unknown: 3, neutral: 4, info: 5, success: 6 };
+export const SEVERITY: Record<Tone, number> = {
+  danger: 0,
+  warning: 1,
+  progress: 2,
+  unknown: 3,
+  neutral: 4,
+  info: 5,
+  success: 6,
+};
 
 /** Conditions that report a problem when they are true. All others do when they are false. */
-const FAULTS = new Set(['Contested', 'Frozen', 'Leaving', 'LeftBehind', 'MigratedAway', 'PowerContested', 'Reprotecting', 'RolledBack', 'SafetyOverridden', 'SplitBrainSuspected', 'ValidationFailed']);
+const FAULTS = new Set([
+  'Contested',
+  'Frozen',
+  'Leaving',
+  'LeftBehind',
+  'MigratedAway',
+  'PowerContested',
+  'Reprotecting',
+  'RolledBack',
+  'SafetyOverridden',
+  'SplitBrainSuspected',
+  'ValidationFailed',
+]);
 
-export function conditionTone({ type, status }: Condition): Tone {
+export function conditionTone({ type, status, reason }: Condition): Tone {
+  // Reprotecting is also false while replicas cannot resync without a repair.
+  if (reason === 'StandAlone') return 'warning';
   if (status !== 'True' && status !== 'False') return 'unknown';
   return (status === 'True') === FAULTS.has(type) ? 'warning' : 'success';
 }
 
-export const findCondition = (conditions: Condition[] | undefined, type: string) => conditions?.find((one) => one.type === type);
+export const findCondition = (conditions: Condition[] | undefined, type: string) =>
+  conditions?.find((one) => one.type === type);

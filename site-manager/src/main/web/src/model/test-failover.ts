@@ -17,15 +17,27 @@ export interface TestFailover {
   status: Status<'TestFailover'>;
 }
 
-const PHASES: Record<string, string> = { CreatingSnapshots: 'Taking snapshots', CreatingVolumes: 'Copying disks', CreatingVMs: 'Starting test VMs', VerifyingData: 'Verifying test VMs', CleaningUp: 'Cleaning up' };
+const PHASES: Record<string, string> = {
+  CreatingSnapshots: 'Taking snapshots',
+  CreatingVolumes: 'Copying disks',
+  CreatingVMs: 'Starting test VMs',
+  VerifyingData: 'Verifying test VMs',
+  CleaningUp: 'Cleaning up',
+};
 
 function verdictOf({ result, phase, report }: Status<'TestFailover'>): Verdict {
   if (result === 'Succeeded') return { tone: 'success', label: 'Passed' };
-  if (result === 'Failed') return report?.inconclusive ? { tone: 'warning', label: 'Inconclusive' } : { tone: 'danger', label: 'Failed' };
+  if (result === 'Failed')
+    return report?.inconclusive ? { tone: 'warning', label: 'Inconclusive' } : { tone: 'danger', label: 'Failed' };
   return { tone: 'progress', label: PHASES[phase ?? ''] ?? 'Pending' };
 }
 
-export const testOf = ({ cluster, namespace, name, object: { meta, spec, status = {} } }: Resource<'TestFailover'>): TestFailover => ({
+export const testOf = ({
+  cluster,
+  namespace,
+  name,
+  object: { meta, spec, status = {} },
+}: Resource<'TestFailover'>): TestFailover => ({
   key: `${cluster}/${namespace}/${name}`,
   name,
   group: status.group ?? `${spec.protectionGroupRef.namespace ?? namespace}/${spec.protectionGroupRef.name}`,

@@ -22,10 +22,20 @@ export interface Vm {
 }
 
 /** The progress of putting DRBD underneath a VM's disks, under the DRBD Operator model. */
-export interface ProtectionRequest { name: string; uid: string; done: boolean; verdict: Verdict; percent?: number }
+export interface ProtectionRequest {
+  name: string;
+  uid: string;
+  done: boolean;
+  verdict: Verdict;
+  percent?: number;
+}
 
 const NOT_IN_A_GROUP: Verdict = { tone: 'neutral', label: 'Not protected' };
-const NOT_RECOVERED: Verdict = { tone: 'danger', label: 'Not recovered', detail: 'The last failover did not recover this VM. It is stopped at both sites.' };
+const NOT_RECOVERED: Verdict = {
+  tone: 'danger',
+  label: 'Not recovered',
+  detail: 'The last failover did not recover this VM. It is stopped at both sites.',
+};
 const PHASES: Record<string, string> = { CreatingDRBD: 'Preparing disks', Protected: 'Replicated' };
 
 function requestOf({ name, object: { meta, status = {} } }: Resource<'ProtectionRequest'>): ProtectionRequest {
@@ -34,8 +44,15 @@ function requestOf({ name, object: { meta, status = {} } }: Resource<'Protection
   const percent = phase === 'Syncing' ? /(\d+(?:\.\d+)?) ?%/.exec(detail ?? '')?.[1] : undefined;
   const done = phase === 'Protected' && !meta?.deletedAt;
   return {
-    name, uid: meta?.uid ?? '', done, percent: percent ? Number(percent) : undefined,
-    verdict: { tone: phase === 'Failed' ? 'danger' : done ? 'success' : 'progress', label: meta?.deletedAt ? 'Removing' : (PHASES[phase] ?? words(phase)), detail },
+    name,
+    uid: meta?.uid ?? '',
+    done,
+    percent: percent ? Number(percent) : undefined,
+    verdict: {
+      tone: phase === 'Failed' ? 'danger' : done ? 'success' : 'progress',
+      label: meta?.deletedAt ? 'Removing' : (PHASES[phase] ?? words(phase)),
+      detail,
+    },
   };
 }
 
@@ -49,22 +66,42 @@ const inventory = memoized((resources: Resource<'VirtualMachine'>[]) => {
   return new Map([...byId].sort(([a], [b]) => byName(a, b)));
 });
 
-export function vmsOf(resources: Resource<'VirtualMachine'>[], groups: Group[], requests: Resource<'ProtectionRequest'>[], unreachable: Set<string>, primary?: string): Vm[] {
+export function vmsOf(
+  resources: Resource<'VirtualMachine'>[],
+  groups: Group[],
+  requests: Resource<'ProtectionRequest'>[],
+  unreachable: Set<string>,
+  primary?: string,
+): Vm[] {
   const groupOf = new Map<string, Group>();
   for (const group of groups) for (const vm of group.vms) groupOf.set(`${group.namespace}/${vm}`, group);
-  const requested = new Map(requests.map((one) => [`${one.object.spec.vmNamespace}/${one.object.spec.vmName}`, requestOf(one)]));
+  const requested = new Map(
+    requests.map((one) => [`${one.object.spec.vmNamespace}/${one.object.spec.vmName}`, requestOf(one)]),
+  );
   return Array.from(inventory(resources), ([id, copies]): Vm => {
     const group = groupOf.get(id);
     const home = group
       ? copies.find((copy) => copy.cluster === group.activeSite)
-      : (copies.find((copy) => copy.object.printableStatus === 'Running') ?? copies.find((copy) => copy.cluster === primary) ?? copies[0]);
+      : (copies.find((copy) => copy.object.printableStatus === 'Running') ??
+        copies.find((copy) => copy.cluster === primary) ??
+        copies[0]);
     const { namespace, name, object } = home ?? copies[0];
     const siteLoss = !group ? NOT_IN_A_GROUP : group.notRecovered.includes(name) ? NOT_RECOVERED : group.siteLoss;
     return {
-      id, namespace, name, group, siteLoss,
+      id,
+      namespace,
+      name,
+      group,
+      siteLoss,
       site: siteLoss === NOT_RECOVERED ? undefined : home?.cluster,
       power: home && !unreachable.has(home.cluster) ? object.printableStatus : undefined,
-      protection: !group ? 'Unprotected' : isRecoverable(siteLoss) ? 'Protected' : siteLoss.tone === 'unknown' ? 'Unknown' : 'At risk',
+      protection: !group
+        ? 'Unprotected'
+        : isRecoverable(siteLoss)
+          ? 'Protected'
+          : siteLoss.tone === 'unknown'
+            ? 'Unknown'
+            : 'At risk',
       unprotectable: object.unprotectable ?? [],
       request: requested.get(id),
     };

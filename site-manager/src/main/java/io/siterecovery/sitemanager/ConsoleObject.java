@@ -34,7 +34,12 @@ final class ConsoleObject {
     private static final List<String> ANNOTATIONS = List.of("siterecovery.trilio.io/cordoned");
 
     private static final List<String> GROUP =
-            List.of("activeCluster", "ownershipEpoch", "replication", "replicationHealth", "dataAtRisk");
+            List.of(
+                    "activeCluster",
+                    "ownershipEpoch",
+                    "replication",
+                    "replicationHealth",
+                    "dataAtRisk");
 
     /** Conditions of a group that report a problem when they are true. Others do when not. */
     private static final Set<String> FAULTS =
@@ -122,7 +127,10 @@ final class ConsoleObject {
             machines.add(of.equals(namespace) ? name : of + "/" + name);
         }
         // VMs that are not listed by name appear only in the status.
-        Set<String> listed = list(spec, "virtualMachines").stream().map(vm -> vm.getString("name")).collect(Collectors.toSet());
+        Set<String> listed =
+                list(spec, "virtualMachines").stream()
+                        .map(vm -> vm.getString("name"))
+                        .collect(Collectors.toSet());
         for (JsonObject vm : list(status, "virtualMachines")) {
             String name = vm.getString("name");
             if (!listed.contains(name)) {
@@ -152,7 +160,7 @@ final class ConsoleObject {
         JsonObject conditions = new JsonObject();
         for (JsonObject condition : list(status, "conditions")) {
             String type = condition.getString("type", "");
-            if (isNotable(type, condition.getString("status", ""))) {
+            if (isNotable(type, condition)) {
                 conditions.put(type, some(condition, List.of("status", "reason", "message")));
             }
             if (type.equals("ReadyForFailover")) {
@@ -169,9 +177,11 @@ final class ConsoleObject {
     }
 
     /** Whether lists need a condition. The page of a group requests all of them. */
-    private static boolean isNotable(String type, String status) {
+    private static boolean isNotable(String type, JsonObject condition) {
+        String status = condition.getString("status", "");
         if (FAULTS.contains(type)) {
-            return status.equals("True");
+            // Reprotecting is also false while replicas cannot resync without a repair.
+            return status.equals("True") || "StandAlone".equals(condition.getString("reason"));
         }
         return type.equals("ReadyForEmergency") || !status.equals("True");
     }

@@ -10,7 +10,7 @@ import { Empty, Loaded, NoAccess } from '../../components/States';
 import { Notice, Status } from '../../components/Status';
 import { Secondary, Subtle } from '../../components/Text';
 import { View } from '../../components/View';
-import { number, someOf } from '../../lib/format';
+import { count, number, someOf } from '../../lib/format';
 import { pathsOf } from '../../lib/paths';
 import { SITE_STATUS } from '../../model/site';
 import { LimitsDialog, RemoveDialog, SettingsDialog } from './dialogs';
@@ -18,22 +18,53 @@ import { phaseVerdict } from './phase';
 
 function SiteCell({ deployment: { clusters, sites }, role }: { deployment: Deployment; role: 'primary' | 'dr' }) {
   const name = clusters?.[role].name;
-  const { tone, label } = SITE_STATUS[sites?.find((site) => site.name === name)?.verdict ?? 'Unknown'] ?? SITE_STATUS.Unknown;
-  return <>{name}<Secondary><Status tone={tone} label={label} /></Secondary></>;
+  const { tone, label } =
+    SITE_STATUS[sites?.find((site) => site.name === name)?.verdict ?? 'Unknown'] ?? SITE_STATUS.Unknown;
+  return (
+    <>
+      {name}
+      <Secondary>
+        <Status tone={tone} label={label} />
+      </Secondary>
+    </>
+  );
 }
 
 const usage = (title: string, key: 'groups' | 'virtualMachines'): Column<Deployment> => ({
-  title, width: 15, sort: ({ use }) => use?.[key] ?? -1,
+  title,
+  width: 15,
+  sort: ({ use }) => use?.[key] ?? -1,
   cell: ({ name, use, limits }) => {
     const [used, limit] = [use?.[key], limits?.[key]];
     if (used === undefined) return <Subtle>Unknown</Subtle>;
     if (!limit) return number(used);
-    return <>{number(used)} <Subtle>of {number(limit)}</Subtle><Progress size="sm" measureLocation="none" aria-label={`${title} of ${name}`} value={used} max={limit} variant={used >= limit ? 'warning' : undefined} /></>;
+    return (
+      <>
+        {number(used)} <Subtle>of {number(limit)}</Subtle>
+        <Progress
+          size="sm"
+          measureLocation="none"
+          aria-label={`${title} of ${name}`}
+          value={used}
+          max={limit}
+          variant={used >= limit ? 'warning' : undefined}
+        />
+      </>
+    );
   },
 });
 
 const COLUMNS: Column<Deployment>[] = [
-  { title: 'Name', sort: (one) => one.name, cell: (one) => <><Link to={pathsOf(one.name).overview}>{one.name}</Link><Secondary>{one.namespaces ? someOf(one.namespaces, 3) : 'All namespaces'}</Secondary></> },
+  {
+    title: 'Name',
+    sort: (one) => one.name,
+    cell: (one) => (
+      <>
+        <Link to={pathsOf(one.name).overview}>{one.name}</Link>
+        <Secondary>{one.namespaces ? someOf(one.namespaces, 3) : 'All namespaces'}</Secondary>
+      </>
+    ),
+  },
   { title: 'Status', sort: (one) => one.phase, cell: (one) => <Status {...phaseVerdict(one)} /> },
   { title: 'Primary site', cell: (one) => <SiteCell deployment={one} role="primary" /> },
   { title: 'DR site', cell: (one) => <SiteCell deployment={one} role="dr" /> },
@@ -41,27 +72,74 @@ const COLUMNS: Column<Deployment>[] = [
   usage('Protected VMs', 'virtualMachines'),
 ];
 
+function Outages({ deployments }: { deployments: Deployment[] }) {
+  const outages = deployments.flatMap(({ name, sites = [] }) =>
+    sites.filter((site) => site.verdict === 'SiteDown').map((site) => ({ name, site: site.name })),
+  );
+  if (!outages.length) return null;
+  return (
+    <Notice tone="danger" title={`A site is down in ${count(outages.length, 'deployment')}`} role="alert">
+      <div className="sr-columns sr-narrow">
+        {outages.map(({ name, site }) => (
+          <Link key={name + site} to={pathsOf(name).recover(site)}>
+            Recover {name} from {site}
+          </Link>
+        ))}
+      </div>
+    </Notice>
+  );
+}
+
 export function DeploymentsPage() {
   const query = useDeployments();
   const { mayOnboard } = useSession();
   const { open } = useDialog();
   const navigate = useNavigate();
   const unavailable = mayOnboard ? undefined : 'This requires the platform administrator role.';
-  const onboard = <ActionButton variant="primary" action={{ label: 'Onboard deployment', unavailable, run: () => void navigate('/onboard') }} />;
+  const onboard = (
+    <ActionButton
+      variant="primary"
+      action={{ label: 'Onboard deployment', unavailable, run: () => void navigate('/onboard') }}
+    />
+  );
   return (
-    <View title="Deployments" description="A deployment is a pair of sites, and the namespaces that it protects." actions={!!query.data?.items.length && onboard}>
+    <View
+      title="Deployments"
+      description="A deployment is a pair of sites, and the namespaces that it protects."
+      actions={!!query.data?.items.length && onboard}
+    >
       <Loaded query={query} what="the deployments">
         {({ items, continue: more }) => (
           <>
-            {more && <Notice tone="info" title={`Only the first ${number(items.length)} deployments are listed`}>To list all, run <code>pgctl deployment list</code>.</Notice>}
-            <DataTable label="deployments" rows={items} columns={COLUMNS} rowKey={(one) => one.name} filters={[filterBy('Status', items, (one) => phaseVerdict(one).label)]}
+            <Outages deployments={items} />
+            {more && (
+              <Notice tone="info" title={`Only the first ${number(items.length)} deployments are listed`}>
+                To list all, run <code>pgctl deployment list</code>.
+              </Notice>
+            )}
+            <DataTable
+              label="deployments"
+              rows={items}
+              columns={COLUMNS}
+              rowKey={(one) => one.name}
+              filters={[filterBy('Status', items, (one) => phaseVerdict(one).label)]}
               rowActions={(one) => [
                 { label: 'Edit settings', run: () => open(<SettingsDialog deployment={one} />) },
                 { label: 'Edit limits', unavailable, run: () => open(<LimitsDialog deployment={one} />) },
                 { label: 'Remove', unavailable, isDanger: true, run: () => open(<RemoveDialog deployment={one} />) },
               ]}
-              empty={mayOnboard ? <Empty title="No deployments" action={onboard}>Onboard a pair of sites to start protecting VMs.</Empty>
-                : <NoAccess>You do not have access to any deployment. Ask a platform administrator for the viewer role.</NoAccess>} />
+              empty={
+                mayOnboard ? (
+                  <Empty title="No deployments" action={onboard}>
+                    Onboard a pair of sites to start protecting VMs.
+                  </Empty>
+                ) : (
+                  <NoAccess>
+                    You do not have access to any deployment. Ask a platform administrator for the viewer role.
+                  </NoAccess>
+                )
+              }
+            />
           </>
         )}
       </Loaded>

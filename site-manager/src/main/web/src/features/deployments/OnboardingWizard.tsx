@@ -25,27 +25,59 @@ type Order = Onboarding['DeploymentOrder'];
 const MAX_NAME = 40;
 const PREFLIGHT_INTERVAL_MS = 10_000;
 const PARENTS: [string, string][] = [['Deployments', '/deployments']];
-const BLANK: Order = { name: '', storageModel: 'linstor', protocol: 'C', clusters: { primary: { name: '', kubeconfig: '' }, dr: { name: '', kubeconfig: '' } } };
+const BLANK: Order = {
+  name: '',
+  storageModel: 'linstor',
+  protocol: 'C',
+  clusters: { primary: { name: '', kubeconfig: '' }, dr: { name: '', kubeconfig: '' } },
+};
 
-const Fields = ({ children }: { children: ReactNode }) => <Form isWidthLimited onSubmit={(event) => event.preventDefault()}>{children}</Form>;
+const Fields = ({ children }: { children: ReactNode }) => (
+  <Form isWidthLimited onSubmit={(event) => event.preventDefault()}>
+    {children}
+  </Form>
+);
 
 function Steps({ onCreated }: { onCreated: (name: string) => void }) {
   const navigate = useNavigate();
   const [order, setOrder] = useState(BLANK);
-  const create = useMutation({ mutationFn: () => request('POST', 'onboarding/deployments', order).then(reloadSession) });
+  const create = useMutation({
+    mutationFn: () => request('POST', 'onboarding/deployments', order).then(reloadSession),
+  });
   const change = (changes: Partial<Order>) => setOrder((before) => ({ ...before, ...changes }));
   const { primary, dr } = order.clusters;
-  const siteError = (role: 'primary' | 'dr') => nameError(order.clusters[role].name) ?? (role === 'dr' && primary.name === dr.name ? 'The sites must have different names.' : undefined);
-  const firstInvalid = nameError(order.name, MAX_NAME) ? 1 : siteError('primary') || siteError('dr') || !primary.kubeconfig || !dr.kubeconfig ? 2 : Infinity;
+  const siteError = (role: 'primary' | 'dr') =>
+    nameError(order.clusters[role].name) ??
+    (role === 'dr' && primary.name === dr.name ? 'The sites must have different names.' : undefined);
+  const firstInvalid = nameError(order.name, MAX_NAME)
+    ? 1
+    : siteError('primary') || siteError('dr') || !primary.kubeconfig || !dr.kubeconfig
+      ? 2
+      : Infinity;
   const list = (items: string[]) => (items.length ? items : undefined);
 
   const site = (role: 'primary' | 'dr') => {
     const cluster = order.clusters[role];
-    const set = (changes: Partial<typeof cluster>) => setOrder((before) => ({ ...before, clusters: { ...before.clusters, [role]: { ...before.clusters[role], ...changes } } }));
+    const set = (changes: Partial<typeof cluster>) =>
+      setOrder((before) => ({
+        ...before,
+        clusters: { ...before.clusters, [role]: { ...before.clusters[role], ...changes } },
+      }));
     return (
       <>
-        <TextField label={`${ROLES[role]} name`} isRequired value={cluster.name} onChange={(name) => set({ name })} error={cluster.name ? siteError(role) : undefined} />
-        <KubeconfigField label={`${ROLES[role]} kubeconfig`} site={cluster.name} value={cluster.kubeconfig} onChange={(kubeconfig) => set({ kubeconfig })} />
+        <TextField
+          label={`${ROLES[role]} name`}
+          isRequired
+          value={cluster.name}
+          onChange={(name) => set({ name })}
+          error={cluster.name ? siteError(role) : undefined}
+        />
+        <KubeconfigField
+          label={`${ROLES[role]} kubeconfig`}
+          site={cluster.name}
+          value={cluster.kubeconfig}
+          onChange={(kubeconfig) => set({ kubeconfig })}
+        />
       </>
     );
   };
@@ -53,44 +85,99 @@ function Steps({ onCreated }: { onCreated: (name: string) => void }) {
   const masked = (cluster: typeof primary) => ({ ...cluster, kubeconfig: `<the kubeconfig of ${cluster.name}>` });
   const file = { ...order, clusters: { primary: masked(primary), dr: masked(dr) } };
   return (
-    <StepWizard onClose={() => void navigate('/deployments')} onSave={() => create.mutate(undefined, { onSuccess: () => onCreated(order.name) })}>
+    <StepWizard
+      onClose={() => void navigate('/deployments')}
+      onSave={() => create.mutate(undefined, { onSuccess: () => onCreated(order.name) })}
+    >
       <WizardStep id="details" name="Details" footer={{ isNextDisabled: firstInvalid <= 1 }}>
         <Fields>
-          <TextField label="Name" isRequired value={order.name} onChange={(name) => change({ name })} error={order.name ? nameError(order.name, MAX_NAME) : undefined} />
-          <ListField label="Namespaces" placeholder="All namespaces" help="Separated by commas. Required if another deployment uses one of the clusters." value={order.namespaces ?? []} onChange={(items) => change({ namespaces: list(items) })} />
-          <RadioField label="Storage" value={order.storageModel ?? 'linstor'} onChange={(storageModel) => change({ storageModel })} choices={[
-            { value: 'linstor', label: 'LINSTOR', description: 'The disks are LINSTOR volumes with a replica at each site.' },
-            { value: 'drbd-operator', label: 'DRBD Operator', description: 'VMs start on ordinary disks, which are replicated on request.' },
-          ]} />
-          <RadioField label="Replication" value={order.protocol ?? 'C'} onChange={(protocol) => change({ protocol })} choices={[
-            { value: 'C', label: 'Synchronous', description: 'A write completes once both sites have it.' },
-            { value: 'A', label: 'Asynchronous', description: 'For distant sites. Recent writes can be lost with a site.' },
-          ]} />
+          <TextField
+            label="Name"
+            isRequired
+            value={order.name}
+            onChange={(name) => change({ name })}
+            error={order.name ? nameError(order.name, MAX_NAME) : undefined}
+          />
+          <ListField
+            label="Namespaces"
+            placeholder="All namespaces"
+            help="Separated by commas. Required if another deployment uses one of the clusters."
+            value={order.namespaces ?? []}
+            onChange={(items) => change({ namespaces: list(items) })}
+          />
+          <RadioField
+            label="Storage"
+            value={order.storageModel ?? 'linstor'}
+            onChange={(storageModel) => change({ storageModel })}
+            choices={[
+              {
+                value: 'linstor',
+                label: 'LINSTOR',
+                description: 'The disks are LINSTOR volumes with a replica at each site.',
+              },
+              {
+                value: 'drbd-operator',
+                label: 'DRBD Operator',
+                description: 'VMs start on ordinary disks, which are replicated on request.',
+              },
+            ]}
+          />
+          <RadioField
+            label="Replication"
+            value={order.protocol ?? 'C'}
+            onChange={(protocol) => change({ protocol })}
+            choices={[
+              { value: 'C', label: 'Synchronous', description: 'A write completes once both sites have it.' },
+              {
+                value: 'A',
+                label: 'Asynchronous',
+                description: 'For distant sites. Recent writes can be lost with a site.',
+              },
+            ]}
+          />
         </Fields>
       </WizardStep>
       <WizardStep id="sites" name="Sites" isDisabled={firstInvalid < 2} footer={{ isNextDisabled: firstInvalid <= 2 }}>
         <Fields>
           {site('primary')}
           {site('dr')}
-          <ListField label="Allowed address ranges" help="Optional. The ranges that the API servers may be in, such as 10.0.0.0/8, separated by commas." value={order.allowedCidrs ?? []} onChange={(items) => change({ allowedCidrs: list(items) })} />
+          <ListField
+            label="Allowed address ranges"
+            help="Optional. The ranges that the API servers may be in, such as 10.0.0.0/8, separated by commas."
+            value={order.allowedCidrs ?? []}
+            onChange={(items) => change({ allowedCidrs: list(items) })}
+          />
         </Fields>
       </WizardStep>
       <WizardStep id="policies" name="Policies and limits" isDisabled={firstInvalid < 3}>
         <Fields>
           <PolicyFields value={order} onChange={change} />
-          <Title headingLevel="h2" size="md">Limits</Title>
+          <Title headingLevel="h2" size="md">
+            Limits
+          </Title>
           <LimitFields value={order.limits ?? {}} onChange={(limits) => change({ limits })} />
         </Fields>
       </WizardStep>
-      <WizardStep id="review" name="Review" isDisabled={firstInvalid < 4} footer={{ nextButtonText: 'Create and run checks', isNextDisabled: create.isPending }}>
+      <WizardStep
+        id="review"
+        name="Review"
+        isDisabled={firstInvalid < 4}
+        footer={{ nextButtonText: 'Create', isNextDisabled: create.isPending }}
+      >
         <div className="sr-stack">
           <ErrorNotice title="The deployment was not created" error={create.error} />
-          <Facts isHorizontal items={{
-            Name: order.name, Namespaces: order.namespaces?.join(', ') ?? 'All', [ROLES.primary]: primary.name, [ROLES.dr]: dr.name,
-            Storage: `${order.storageModel === 'linstor' ? 'LINSTOR' : 'DRBD Operator'}, ${order.protocol === 'C' ? 'synchronous' : 'asynchronous'}`,
-            'Site loss': order.failureResponse === 'Automatic' ? 'Fail over automatically' : 'Wait for a user',
-            'DRBD commands': order.drbdActions === 'Agent' ? 'Run by node agents' : 'Run by an administrator',
-          }} />
+          <Facts
+            isHorizontal
+            items={{
+              Name: order.name,
+              Namespaces: order.namespaces?.join(', ') ?? 'All',
+              [ROLES.primary]: primary.name,
+              [ROLES.dr]: dr.name,
+              Storage: `${order.storageModel === 'linstor' ? 'LINSTOR' : 'DRBD Operator'}, ${order.protocol === 'C' ? 'synchronous' : 'asynchronous'}`,
+              'Site loss': order.failureResponse === 'Automatic' ? 'Fail over automatically' : 'Wait for a user',
+              'DRBD commands': order.drbdActions === 'Agent' ? 'Run by node agents' : 'Run by an administrator',
+            }}
+          />
           <Equivalent manifest={file} command={command('pgctl deployment create', ['-f', `${order.name}.yaml`])} />
         </div>
       </WizardStep>
@@ -100,7 +187,12 @@ function Steps({ onCreated }: { onCreated: (name: string) => void }) {
 
 function Activation({ name }: { name: string }) {
   const navigate = useNavigate();
-  const query = useQuery({ queryKey: ['activation', name], queryFn: () => request<Deployment>('GET', pathOf(name)), refetchInterval: REFRESH_MS, gcTime: 0 });
+  const query = useQuery({
+    queryKey: ['activation', name],
+    queryFn: () => request<Deployment>('GET', pathOf(name)),
+    refetchInterval: REFRESH_MS,
+    gcTime: 0,
+  });
   return (
     <Loaded query={query} what="the deployment">
       {(deployment) => {
@@ -108,12 +200,34 @@ function Activation({ name }: { name: string }) {
         const isActive = deployment.phase === 'Active';
         return (
           <>
-            <Notice tone={tone} title={isActive ? `${name} is active` : label} isLiveRegion
-              actionLinks={isActive && <Button size="sm" onClick={() => void navigate(pathsOf(name).vms)}>Protect VMs</Button>}>
-              {detail && <div><Message text={detail} isExpanded /></div>}
-              {isActive ? 'Both sites passed the required checks.' : 'The deployment becomes active automatically once both sites pass the checks. You can leave this page.'}
+            <Notice
+              tone={tone}
+              title={isActive ? `${name} is active` : label}
+              isLiveRegion
+              actionLinks={
+                isActive && (
+                  <Button size="sm" onClick={() => void navigate(pathsOf(name).vms)}>
+                    Protect VMs
+                  </Button>
+                )
+              }
+            >
+              {detail && (
+                <div>
+                  <Message text={detail} isExpanded />
+                </div>
+              )}
+              {isActive
+                ? 'Both sites passed the required checks.'
+                : 'The deployment becomes active automatically once both sites pass the checks. You can leave this page.'}
             </Notice>
-            {!!deployment.conditions?.length && <PreflightPanel key={deployment.phase} deployment={name} intervalMs={!isActive && PREFLIGHT_INTERVAL_MS} />}
+            {!!deployment.conditions?.length && (
+              <PreflightPanel
+                key={deployment.phase}
+                deployment={name}
+                intervalMs={!isActive && PREFLIGHT_INTERVAL_MS}
+              />
+            )}
           </>
         );
       }}
@@ -127,8 +241,13 @@ export function OnboardingWizard() {
   const created = params.get('created');
   return (
     <View title="Onboard deployment" parents={PARENTS} isWizard={mayOnboard && !created}>
-      {!mayOnboard ? <NoAccess>Onboarding requires the platform administrator role.</NoAccess>
-        : created ? <Activation name={created} /> : <Steps onCreated={(name) => setParams({ created: name }, { replace: true })} />}
+      {!mayOnboard ? (
+        <NoAccess>Onboarding requires the platform administrator role.</NoAccess>
+      ) : created ? (
+        <Activation name={created} />
+      ) : (
+        <Steps onCreated={(name) => setParams({ created: name }, { replace: true })} />
+      )}
     </View>
   );
 }

@@ -14,7 +14,12 @@ import { SEVERITY, type Tone } from '../../model/status';
 
 type Finding = Onboarding['Finding'];
 
-const TONES: Record<Finding['outcome'], Tone> = { ok: 'success', warning: 'warning', failed: 'danger', unknown: 'unknown' };
+const TONES: Record<Finding['outcome'], Tone> = {
+  ok: 'success',
+  warning: 'warning',
+  failed: 'danger',
+  unknown: 'unknown',
+};
 
 export const findingTone = (finding: Finding) => TONES[finding.outcome] ?? 'unknown';
 
@@ -23,34 +28,64 @@ export const usePreflight = (deployment: string, intervalMs: number | false = fa
   useQuery({
     queryKey: ['preflight', deployment],
     queryFn: () => request<Preflight>('GET', `${pathOf(deployment, 'preflight')}?fresh=true`),
-    staleTime: Infinity, gcTime: 0, refetchInterval: intervalMs,
+    staleTime: Infinity,
+    gcTime: 0,
+    refetchInterval: intervalMs,
   });
 
 const Findings = ({ label, findings }: { label: string; findings: Finding[] }) => (
-  <SimpleTable label={label} rows={findings} columns={[
-    { title: 'Check', width: 30, cell: (one) => <><Status tone={findingTone(one)} label={words(one.check)} /><span className="pf-v6-screen-reader">: {one.outcome}</span></> },
-    { title: 'Result', cell: (one) => <Message text={one.message} /> },
-  ]} />
+  <SimpleTable
+    label={label}
+    rows={findings}
+    columns={[
+      {
+        title: 'Check',
+        width: 30,
+        cell: (one) => (
+          <>
+            <Status tone={findingTone(one)} label={words(one.check)} />
+            <span className="pf-v6-screen-reader">: {one.outcome}</span>
+          </>
+        ),
+      },
+      { title: 'Result', cell: (one) => <Message text={one.message} /> },
+    ]}
+  />
 );
 
 export function PreflightPanel({ deployment, intervalMs }: { deployment: string; intervalMs?: number | false }) {
   const query = usePreflight(deployment, intervalMs);
   const checkedAt = useNow(false) - (Date.now() - query.dataUpdatedAt);
   return (
-    <Panel title="Preflight checks" actions={<Button variant="link" isInline isDisabled={query.isFetching} onClick={() => void query.refetch()}>Check again</Button>}>
+    <Panel
+      title="Preflight checks"
+      actions={
+        <Button variant="link" isInline isDisabled={query.isFetching} onClick={() => void query.refetch()}>
+          Check again
+        </Button>
+      }
+    >
       <Loaded query={query} what="the results">
         {({ clusters }) => (
           <>
-            <Subtle>Checked at <Time at={checkedAt} /></Subtle>
+            <Subtle>
+              Checked at <Time at={checkedAt} />
+            </Subtle>
             <div className="sr-columns sr-sites">
               {clusters.map(({ name, findings }) => {
                 const passed = findings.filter((one) => one.outcome === 'ok');
-                const others = findings.filter((one) => one.outcome !== 'ok').sort((a, b) => SEVERITY[findingTone(a)] - SEVERITY[findingTone(b)]);
+                const others = findings
+                  .filter((one) => one.outcome !== 'ok')
+                  .sort((a, b) => SEVERITY[findingTone(a)] - SEVERITY[findingTone(b)]);
                 return (
                   <div key={name} className="sr-stack">
                     <strong>{name}</strong>
                     {others.length > 0 && <Findings label={`Findings on ${name}`} findings={others} />}
-                    {passed.length > 0 && <ExpandableSection toggleText={`${count(passed.length, 'check')} passed on ${name}`}><Findings label={`Passed checks on ${name}`} findings={passed} /></ExpandableSection>}
+                    {passed.length > 0 && (
+                      <ExpandableSection toggleText={`${count(passed.length, 'check')} passed on ${name}`}>
+                        <Findings label={`Passed checks on ${name}`} findings={passed} />
+                      </ExpandableSection>
+                    )}
                   </div>
                 );
               })}

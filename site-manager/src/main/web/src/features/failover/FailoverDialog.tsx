@@ -23,24 +23,72 @@ export default function FailoverDialog({ groups, target, verb }: { groups: Group
   const [reason, setReason] = useState('');
   const options = { target, emergency, partial: allowsPartial && !emergency };
   const { forecasts, checkAgain, isConfirmed, setConfirmed } = useForecasts(groups, options);
-  const { vms, start, ...equivalent } = useFailoverRequest({ ...options, forecasts: forecasts ?? [], isConfirmed, reason });
+  const { vms, start, ...equivalent } = useFailoverRequest({
+    ...options,
+    forecasts: forecasts ?? [],
+    isConfirmed,
+    reason,
+  });
 
   const single = groups.length === 1 ? groups[0] : undefined;
   const unconfirmed = countOf(forecasts ?? [], 'NeedsConfirmation');
   const isRisky = emergency || options.partial || !!forecasts?.some((one) => !one.lossless && !one.refusal);
   const offersPartial = !emergency && !!single && single.vms.length > 1 && (allowsPartial || !!forecasts?.[0].refusal);
   return (
-    <ActionDialog title={`${verb} ${single?.name ?? count(groups.length, 'group')} to ${target}`} submitLabel={vms ? `${verb} ${count(vms, 'VM')}` : verb} {...(vms ? equivalent : {})}
-      isDanger={isRisky} isDisabled={!vms || (isRisky && !reason.trim())} confirmWith={isRisky && vms + unconfirmed > 0 ? (single?.name ?? source.name) : undefined}
-      submit={() => startAll(start)} onSuccess={() => { close(); void navigate(paths.operations); }}>
-      <RadioField label="Type" value={emergency ? 'emergency' : 'planned'} onChange={(type) => setEmergency(type === 'emergency')} choices={[
-        { value: 'planned', label: 'Planned', description: isDown(source) ? `Not possible while ${source.name} is down.` : 'Requires both sites. No data is lost.', isDisabled: isDown(source) },
-        { value: 'emergency', label: 'Emergency', description: `Works without ${source.name}. Writes that were not replicated are lost.` },
-      ]} />
-      {!isDown(source) && <Content component="p">These VMs shut down on {source.name}, and then start on {target}.</Content>}
-      {forecasts ? <Preview forecasts={forecasts} showDowntime={!isDown(source)} checkAgain={checkAgain} /> : <Checking />}
-      {offersPartial && <CheckField label="Skip VMs that cannot fail over" help="They stay stopped at both sites until another failover recovers them." value={allowsPartial} onChange={setAllowsPartial} />}
-      {unconfirmed > 0 && <PowerOffField source={source} vms={unconfirmed} value={isConfirmed} onChange={setConfirmed} />}
+    <ActionDialog
+      title={`${verb} ${single?.name ?? count(groups.length, 'group')} to ${target}`}
+      submitLabel={vms ? `${verb} ${count(vms, 'VM')}` : verb}
+      {...(vms ? equivalent : {})}
+      isDanger={isRisky}
+      isDisabled={!vms || (isRisky && !reason.trim())}
+      confirmWith={isRisky && vms + unconfirmed > 0 ? (single?.name ?? source.name) : undefined}
+      submit={() => startAll(start)}
+      onSuccess={() => {
+        close();
+        void navigate(paths.operations);
+      }}
+    >
+      <RadioField
+        label="Type"
+        value={emergency ? 'emergency' : 'planned'}
+        onChange={(type) => setEmergency(type === 'emergency')}
+        choices={[
+          {
+            value: 'planned',
+            label: 'Planned',
+            description: isDown(source)
+              ? `Not possible while ${source.name} is down.`
+              : 'Requires both sites. No data is lost.',
+            isDisabled: isDown(source),
+          },
+          {
+            value: 'emergency',
+            label: 'Emergency',
+            description: `Works without ${source.name}. Writes that were not replicated are lost.`,
+          },
+        ]}
+      />
+      {!isDown(source) && (
+        <Content component="p">
+          These VMs shut down on {source.name}, and then start on {target}.
+        </Content>
+      )}
+      {forecasts ? (
+        <Preview forecasts={forecasts} showDowntime={!isDown(source)} checkAgain={checkAgain} />
+      ) : (
+        <Checking />
+      )}
+      {offersPartial && (
+        <CheckField
+          label="Skip VMs that cannot fail over"
+          help="They stay stopped at both sites until another failover recovers them."
+          value={allowsPartial}
+          onChange={setAllowsPartial}
+        />
+      )}
+      {unconfirmed > 0 && (
+        <PowerOffField source={source} vms={unconfirmed} value={isConfirmed} onChange={setConfirmed} />
+      )}
       <ReasonField value={reason} onChange={setReason} isRequired={isRisky} />
     </ActionDialog>
   );

@@ -19,7 +19,9 @@ const ORDER = Object.keys(OUTCOMES) as Outcome[];
 const MAX_GROUPS = 10;
 
 export const Checking = () => (
-  <Notice tone="progress" customIcon={<Spinner size="md" aria-label="Checking" />} title="Running a dry run">Nothing is changed until you confirm.</Notice>
+  <Notice tone="progress" customIcon={<Spinner size="md" aria-label="Checking" />} title="Running a dry run">
+    Nothing is changed until you confirm.
+  </Notice>
 );
 
 function GroupVms({ forecast: { vms, refusal } }: { forecast: Forecast }) {
@@ -30,46 +32,128 @@ function GroupVms({ forecast: { vms, refusal } }: { forecast: Forecast }) {
     <>
       <LabelGroup numLabels={8} aria-label="VMs">
         {sorted.map(({ name, outcome, staysOff }) => (
-          <Label key={name} isCompact variant="outline" status={OUTCOMES[outcome].status} title={OUTCOMES[outcome].text}>
-            {name}{staysOff && ' (stays off)'}<span className="pf-v6-screen-reader">: {OUTCOMES[outcome].text}</span>
+          <Label
+            key={name}
+            isCompact
+            variant="outline"
+            status={OUTCOMES[outcome].status}
+            title={OUTCOMES[outcome].text}
+          >
+            {name}
+            {staysOff && ' (stays off)'}
+            <span className="pf-v6-screen-reader">: {OUTCOMES[outcome].text}</span>
           </Label>
         ))}
       </LabelGroup>
-      {refusal && <Secondary><Message text={refusal} /></Secondary>}
-      {notes.filter((vm) => !refusal?.includes(vm.note!.split('\n')[0])).map((vm) => <Secondary key={vm.name}><Message text={`${vm.name}: ${vm.note}`} /></Secondary>)}
+      {refusal && (
+        <Secondary>
+          <Message text={refusal} />
+        </Secondary>
+      )}
+      {notes
+        .filter((vm) => !refusal?.includes(vm.note!.split('\n')[0]))
+        .map((vm) => (
+          <Secondary key={vm.name}>
+            <Message text={`${vm.name}: ${vm.note}`} />
+          </Secondary>
+        ))}
     </>
   );
 }
 
 /** The result of dry runs, counted in VMs. Groups with problems come first. */
-export function Preview({ forecasts, showDowntime, checkAgain }: { forecasts: Forecast[]; showDowntime: boolean; checkAgain: () => void }) {
+export function Preview({
+  forecasts,
+  showDowntime,
+  checkAgain,
+}: {
+  forecasts: Forecast[];
+  showDowntime: boolean;
+  checkAgain: () => void;
+}) {
   const [showAll, setShowAll] = useState(false);
   const { tone, label } = headline(forecasts);
   const urgency = ({ vms }: Forecast) => Math.min(...vms.map((vm) => ORDER.indexOf(vm.outcome)));
   const rows = [...forecasts].sort((a, b) => urgency(a) - urgency(b));
-  const counts = ORDER.map((outcome) => [countOf(forecasts, outcome), outcome === 'NeedsConfirmation' ? 'awaiting confirmation' : OUTCOMES[outcome].text] as const).filter(([amount]) => amount > 0);
+  const counts = ORDER.map(
+    (outcome) =>
+      [
+        countOf(forecasts, outcome),
+        outcome === 'NeedsConfirmation' ? 'awaiting confirmation' : OUTCOMES[outcome].text,
+      ] as const,
+  ).filter(([amount]) => amount > 0);
   const lossy = forecasts.filter((one) => !one.lossless && !one.refusal).length;
   return (
     <>
-      <Notice tone={tone} title={label} isLiveRegion actionLinks={tone !== 'success' && <AlertActionLink onClick={checkAgain}>Check again</AlertActionLink>}>
+      <Notice
+        tone={tone}
+        title={label}
+        isLiveRegion
+        actionLinks={tone !== 'success' && <AlertActionLink onClick={checkAgain}>Check again</AlertActionLink>}
+      >
         {counts.length > 1 && `VMs: ${counts.map(([amount, text]) => `${number(amount)} ${text}`).join(', ')}. `}
         {lossy > 0 && `Recent writes of ${count(lossy, 'group')} may be lost.`}
       </Notice>
-      <SimpleTable label="Result of the dry run" rows={showAll ? rows : rows.slice(0, MAX_GROUPS)} rowKey={({ group }) => group.id} columns={[
-        { title: 'Group', width: 20, cell: ({ group }) => <>{group.name}<Secondary>{group.namespace}</Secondary></> },
-        { title: 'VMs', cell: (forecast) => <GroupVms forecast={forecast} /> },
-        ...(showDowntime ? [{ title: 'Downtime', cell: ({ estimate, refusal }: Forecast) => (refusal ? '–' : estimate ? `about ${estimate}` : 'not measured yet') }] : []),
-        { title: 'Data loss', width: showDowntime ? 15 : 30, cell: ({ loss, refusal }) => (refusal ? '–' : loss) },
-      ]} />
-      {!showAll && rows.length > MAX_GROUPS && <div><Button variant="link" isInline onClick={() => setShowAll(true)}>Show all {count(rows.length, 'group')}</Button></div>}
+      <SimpleTable
+        label="Result of the dry run"
+        rows={showAll ? rows : rows.slice(0, MAX_GROUPS)}
+        rowKey={({ group }) => group.id}
+        columns={[
+          {
+            title: 'Group',
+            width: 20,
+            cell: ({ group }) => (
+              <>
+                {group.name}
+                <Secondary>{group.namespace}</Secondary>
+              </>
+            ),
+          },
+          { title: 'VMs', cell: (forecast) => <GroupVms forecast={forecast} /> },
+          ...(showDowntime
+            ? [
+                {
+                  title: 'Downtime',
+                  cell: ({ estimate, refusal }: Forecast) =>
+                    refusal ? '–' : estimate ? `about ${estimate}` : 'not measured yet',
+                },
+              ]
+            : []),
+          { title: 'Data loss', width: showDowntime ? 15 : 35, cell: ({ loss, refusal }) => (refusal ? '–' : loss) },
+        ]}
+      />
+      {!showAll && rows.length > MAX_GROUPS && (
+        <div>
+          <Button variant="link" isInline onClick={() => setShowAll(true)}>
+            Show all {count(rows.length, 'group')}
+          </Button>
+        </div>
+      )}
     </>
   );
 }
 
-export function PowerOffField({ source, vms, value, onChange }: { source: Site; vms?: number; value: boolean; onChange: (value: boolean) => void }) {
+export function PowerOffField({
+  source,
+  vms,
+  value,
+  onChange,
+}: {
+  source: Site;
+  vms?: number;
+  value: boolean;
+  onChange: (value: boolean) => void;
+}) {
   return (
-    <CheckField value={value} onChange={onChange}
-      label={isDown(source) ? `I confirm that ${source.name} is powered off` : `I confirm that the unreachable nodes of ${source.name} are powered off`}
-      help={`${vms ? `Required for ${count(vms, 'VM')}, because` : 'Required for VMs where'} DRBD cannot verify that they have stopped. If one still runs on ${source.name}, both sites write to its disks and the data diverges.`} />
+    <CheckField
+      value={value}
+      onChange={onChange}
+      label={
+        isDown(source)
+          ? `I confirm that ${source.name} is powered off`
+          : `I confirm that the unreachable nodes of ${source.name} are powered off`
+      }
+      help={`${vms ? `Required for ${count(vms, 'VM')}, because` : 'Required for VMs where'} DRBD cannot verify that they have stopped. If one still runs on ${source.name}, both sites write to its disks and the data diverges.`}
+    />
   );
 }

@@ -19,16 +19,39 @@ export default function TestDialog({ group }: { group: Group }) {
   const { close } = useDialog();
   const [suffix] = useState(() => uniqueSuffix(connection.now()));
   const [keep, setKeep] = useState(false);
-  const manifest = requestManifest('TestFailover', name, requestName(`${group.name}-test`, suffix), {
-    protectionGroupRef: { name: group.name, namespace: group.namespace }, cleanupPolicy: keep ? 'Manual' : 'Automatic',
-  }, useSession());
+  const manifest = requestManifest(
+    'TestFailover',
+    name,
+    requestName(`${group.name}-test`, suffix),
+    {
+      protectionGroupRef: { name: group.name, namespace: group.namespace },
+      cleanupPolicy: keep ? 'Manual' : 'Automatic',
+    },
+    useSession(),
+  );
   return (
-    <ActionDialog title={`Test ${group.name}`} submitLabel="Start test" manifest={manifest} command={command('pgctl test', [group.id], { keep })}
-      submit={() => objects.create(name, manifest)} onSuccess={() => { close(); void navigate(`${paths.operations}/tests`); }}>
+    <ActionDialog
+      title={`Test ${group.name}`}
+      submitLabel="Start test"
+      manifest={manifest}
+      command={command('pgctl test', [group.id], { keep })}
+      submit={() => objects.create(name, manifest)}
+      onSuccess={() => {
+        close();
+        void navigate(`${paths.operations}/tests`);
+      }}
+    >
       <Content component="p">
-        Copies of {count(group.vms.length, 'VM')} ({someOf(group.vms)}) start in an isolated namespace on {otherSite(state.sites, group.activeSite)?.name}. Production keeps running, but its writes pause briefly for the snapshots.
+        Copies of {count(group.vms.length, 'VM')} ({someOf(group.vms)}) start in an isolated namespace on{' '}
+        {otherSite(state.sites, group.activeSite)?.name}. Production keeps running, but its writes pause briefly for the
+        snapshots.
       </Content>
-      <CheckField label="Keep the test VMs" help="You can inspect them for 24 hours, or until you clean up the test." value={keep} onChange={setKeep} />
+      <CheckField
+        label="Keep the test VMs"
+        help="You can inspect them for 24 hours, or until you clean up the test."
+        value={keep}
+        onChange={setKeep}
+      />
     </ActionDialog>
   );
 }

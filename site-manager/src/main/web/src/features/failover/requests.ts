@@ -10,7 +10,11 @@ import { isOpen } from '../../model/failover';
 import { blockedForecast, countOf, type Forecast, forecastOf, wouldStart } from '../../model/forecast';
 import type { Group } from '../../model/group';
 
-export interface FailoverOptions { target: string; emergency: boolean; partial?: boolean }
+export interface FailoverOptions {
+  target: string;
+  emergency: boolean;
+  partial?: boolean;
+}
 
 /** Without HTTP/2, a browser has six connections to a server, and the feed needs one. */
 const MAX_REQUESTS = 4;
@@ -29,21 +33,43 @@ function throttle() {
 }
 
 const post = (deployment: string, group: Group, options: object) =>
-  request<{ name: string }>('POST', pathOf(deployment, 'failovers'), { group: group.name, namespace: group.namespace, ...options });
+  request<{ name: string }>('POST', pathOf(deployment, 'failovers'), {
+    group: group.name,
+    namespace: group.namespace,
+    ...options,
+  });
 
-function dryRuns(connection: Connection, groups: Group[], options: FailoverOptions, signal: AbortSignal): Promise<Forecast[]> {
+function dryRuns(
+  connection: Connection,
+  groups: Group[],
+  options: FailoverOptions,
+  signal: AbortSignal,
+): Promise<Forecast[]> {
   const queue = throttle();
-  return Promise.all(groups.map(async (group) => {
-    try {
-      const { name } = await queue(() => { signal.throwIfAborted(); return post(connection.deployment, group, { ...options, dryRun: true }); });
-      const result = await connection.waitFor((state) => state.dryRuns.find((one) => one.name === name && !isOpen(one)), DRY_RUN_TIMEOUT_MS);
-      // If this fails, the history limit removes the dry run later.
-      void queue(() => request('DELETE', pathOf(connection.deployment, 'failovers', name))).catch(() => {});
-      return result ? forecastOf(group, result) : blockedForecast(group, 'The control plane did not respond to the dry run. Check that it is running, then check again.');
-    } catch (error) {
-      return blockedForecast(group, (error as Error).message);
-    }
-  }));
+  return Promise.all(
+    groups.map(async (group) => {
+      try {
+        const { name } = await queue(() => {
+          signal.throwIfAborted();
+          return post(connection.deployment, group, { ...options, dryRun: true });
+        });
+        const result = await connection.waitFor(
+          (state) => state.dryRuns.find((one) => one.name === name && !isOpen(one)),
+          DRY_RUN_TIMEOUT_MS,
+        );
+        // If this fails, the history limit removes the dry run later.
+        void queue(() => request('DELETE', pathOf(connection.deployment, 'failovers', name))).catch(() => {});
+        return result
+          ? forecastOf(group, result)
+          : blockedForecast(
+              group,
+              'The control plane did not respond to the dry run. Check that it is running, then check again.',
+            );
+      } catch (error) {
+        return blockedForecast(group, (error as Error).message);
+      }
+    }),
+  );
 }
 
 /** Dry-runs the groups, and again whenever the options or the status of a site change. There is no result while it runs. */
@@ -52,7 +78,9 @@ export function useForecasts(groups: Group[], options: FailoverOptions) {
   const query = useQuery({
     queryKey: ['forecasts', name, groups.map((group) => group.id), options, state.sites.map((site) => site.status)],
     queryFn: ({ signal }) => dryRuns(connection, groups, options, signal),
-    staleTime: Infinity, gcTime: 0, structuralSharing: false,
+    staleTime: Infinity,
+    gcTime: 0,
+    structuralSharing: false,
   });
   const forecasts = query.isFetching ? undefined : query.data;
   // A confirmation applies only to the result that the user saw.
@@ -79,33 +107,87 @@ export function useFailoverRequest({ forecasts, isConfirmed, target, emergency, 
   const session = useSession();
   const [suffix] = useState(() => uniqueSuffix(connection.now()));
   const reason = order.reason.trim() || undefined;
-  const starting = forecasts.filter((one) => wouldStart(one, isConfirmed)).map((one) => ({ group: one.group, force: isConfirmed && countOf([one], 'NeedsConfirmation') > 0 }));
+  const starting = forecasts
+    .filter((one) => wouldStart(one, isConfirmed))
+    .map((one) => ({ group: one.group, force: isConfirmed && countOf([one], 'NeedsConfirmation') > 0 }));
   const vms = countOf(forecasts, 'Ready') + (isConfirmed ? countOf(forecasts, 'NeedsConfirmation') : 0);
   const type = emergency ? 'emergency' : 'planned';
   const commands = allFrom
-    ? command('pgctl failover', [], { all: true, from: allFrom, deployment, emergency, force: starting.some((one) => one.force), reason })
-    : starting.map(({ group, force }) => command('pgctl failover', [group.id], { to: target, emergency, force, partial, reason })).join('\n');
+    ? command('pgctl failover', [], {
+        all: true,
+        from: allFrom,
+        deployment,
+        emergency,
+        force: starting.some((one) => one.force),
+        reason,
+      })
+    : starting
+        .map(({ group, force }) =>
+          command('pgctl failover', [group.id], { to: target, emergency, force, partial, reason }),
+        )
+        .join('\n');
 
   if (forecasts.length === 1 && !allFrom) {
     const { group } = forecasts[0];
-    const manifest = requestManifest('Failover', deployment, requestName(`${group.name}-failover`, suffix), {
-      protectionGroup: group.name, protectionGroupNamespace: group.namespace, targetCluster: target, failoverType: type,
-      force: starting[0]?.force || undefined, partial: partial ? 'Allow' : undefined, reason,
-    }, session);
-    return { vms, command: commands, manifest, start: () => objects.create(deployment, manifest).then((): string[] => []) };
+    const manifest = requestManifest(
+      'Failover',
+      deployment,
+      requestName(`${group.name}-failover`, suffix),
+      {
+        protectionGroup: group.name,
+        protectionGroupNamespace: group.namespace,
+        targetCluster: target,
+        failoverType: type,
+        force: starting[0]?.force || undefined,
+        partial: partial ? 'Allow' : undefined,
+        reason,
+      },
+      session,
+    );
+    return {
+      vms,
+      command: commands,
+      manifest,
+      start: () => objects.create(deployment, manifest).then((): string[] => []),
+    };
   }
 
-  const manifest = requestManifest('RecoveryRun', deployment, requestName(`site-${type}`, suffix), {
-    groups: starting.map(({ group, force }) => ({ namespace: group.namespace, name: group.name, force })), targetCluster: target, type, reason,
-  }, session);
+  const manifest = requestManifest(
+    'RecoveryRun',
+    deployment,
+    requestName(`site-${type}`, suffix),
+    {
+      groups: starting.map(({ group, force }) => ({ namespace: group.namespace, name: group.name, force })),
+      targetCluster: target,
+      type,
+      reason,
+    },
+    session,
+  );
   /** Returns the errors of groups that could not be started. A run is never a precondition: a group that it does not take gets its own Failover. */
   const start = async () => {
     const groups = starting.map(({ group, force }) => ({ group: group.name, namespace: group.namespace, force }));
-    const taken = await request<{ failovers: Record<string, string> }>('POST', pathOf(deployment, 'runs'), { groups, target, emergency, reason })
-      .then((run) => run.failovers, (): Record<string, string> => ({}));
+    const taken = await request<{ failovers: Record<string, string> }>('POST', pathOf(deployment, 'runs'), {
+      groups,
+      target,
+      emergency,
+      reason,
+    }).then(
+      (run) => run.failovers,
+      (): Record<string, string> => ({}),
+    );
     const queue = throttle();
-    const errors = await Promise.all(starting.filter(({ group }) => !taken[group.id]).sort((a, b) => a.group.priority - b.group.priority).map(({ group, force }) =>
-      queue(() => post(deployment, group, { target, emergency, force, reason })).then(() => [], (error: Error) => [`${group.id}: ${error.message}`])));
+    const errors = await Promise.all(
+      starting
+        .filter(({ group }) => !taken[group.id])
+        .sort((a, b) => a.group.priority - b.group.priority)
+        .map(({ group, force }) =>
+          queue(() => post(deployment, group, { target, emergency, force, reason })).then(
+            () => [],
+            (error: Error) => [`${group.id}: ${error.message}`],
+          ),
+        ),
+    );
     return errors.flat();
   };
   return { vms, command: commands, manifest, start };

@@ -13,7 +13,7 @@ import { useDeployment } from '../../feed/context';
 import { words } from '../../lib/format';
 import { type Group, replicationVerdict } from '../../model/group';
 import { otherSite } from '../../model/site';
-import { conditionTone, findCondition, type Verdict } from '../../model/status';
+import type { Verdict } from '../../model/status';
 import { HistoryTable } from '../operations/HistoryTable';
 import { TestsTable } from '../operations/TestsTable';
 import { remedies, useGroupActions } from './actions';
@@ -21,8 +21,12 @@ import { BootOrder } from './BootOrder';
 import { LastTest, RunningVms } from './cells';
 import { type GroupDetails, manifestOf, type MemberStatus, placeOf, useGroupDetails } from './details';
 import { Disks } from './Disks';
+import { SyncedResources } from './SyncedResources';
 
-interface TabProps { group: Group; details: GroupDetails }
+interface TabProps {
+  group: Group;
+  details: GroupDetails;
+}
 
 function Summary({ group, details: { current, original } }: TabProps) {
   const { state, history } = useDeployment();
@@ -31,23 +35,47 @@ function Summary({ group, details: { current, original } }: TabProps) {
     <>
       <div className="sr-columns">
         <Panel title="Details">
-          <Facts isHorizontal items={{
-            'Active site': <>{group.activeSite ?? 'None'}<Subtle> · <RunningVms group={group} /></Subtle></>,
-            'Standby site': otherSite(state.sites, group.activeSite)?.name,
-            'Planned failover': <Status {...group.readiness} />,
-            'Site loss': <Status {...group.siteLoss} />,
-            Replication: <><Status {...replicationVerdict(group)} />{group.replication && <Subtle> · {group.replication}</Subtle>}</>,
-            'Last test': <LastTest group={group} />,
-            'Test schedule': spec.testSchedule && `${spec.testSchedule.cron} (${spec.testSchedule.timeZone ?? 'UTC'})`,
-            Priority: `${group.priority} (1 is the highest)`,
-            'Defined in': original && placeOf(original),
-          }} />
+          <Facts
+            isHorizontal
+            items={{
+              'Active site': (
+                <>
+                  {group.activeSite ?? 'None'}
+                  <Subtle>
+                    {' '}
+                    · <RunningVms group={group} />
+                  </Subtle>
+                </>
+              ),
+              'Standby site': otherSite(state.sites, group.activeSite)?.name,
+              'Planned failover': <Status {...group.readiness} />,
+              'Site loss': <Status {...group.siteLoss} />,
+              Replication: (
+                <>
+                  <Status {...replicationVerdict(group)} />
+                  {group.replication && <Subtle> · {group.replication}</Subtle>}
+                </>
+              ),
+              'Last test': <LastTest group={group} />,
+              'Test schedule':
+                spec.testSchedule && `${spec.testSchedule.cron} (${spec.testSchedule.timeZone ?? 'UTC'})`,
+              Priority: `${group.priority} (1 is the highest)`,
+              'Stored in': original && placeOf(original),
+            }}
+          />
         </Panel>
-        <RiskPanel current={group.dataAtRisk} stored={group.pastRisk.map(([at, bytes]) => [Date.parse(at), bytes])}
-          history={{ ...history, groups: history.groups[group.id] ? { [group.id]: history.groups[group.id] } : {} }} />
+        <RiskPanel
+          current={group.dataAtRisk}
+          stored={group.pastRisk.map(([at, bytes]) => [Date.parse(at), bytes])}
+          history={{ ...history, groups: history.groups[group.id] ? { [group.id]: history.groups[group.id] } : {} }}
+        />
       </div>
-      {status?.warnings?.map((warning) => <Notice key={warning} tone="warning" title={<Message text={warning} />} />)}
-      <Panel title="Conditions"><Conditions conditions={status?.conditions} /></Panel>
+      {status?.warnings?.map((warning) => (
+        <Notice key={warning} tone="warning" title={<Message text={warning} />} />
+      ))}
+      <Panel title="Conditions">
+        <Conditions conditions={status?.conditions} />
+      </Panel>
     </>
   );
 }
@@ -55,7 +83,17 @@ function Summary({ group, details: { current, original } }: TabProps) {
 function memberVerdict(group: Group, name: string, vm?: MemberStatus): Verdict {
   if (group.notRecovered.includes(name)) return { tone: 'danger', label: 'Not recovered' };
   if (!vm || group.running === undefined) return { tone: 'unknown', label: 'Unknown' };
-  return { tone: vm.state === 'Running' ? 'success' : vm.state === 'Stopped' ? 'neutral' : /ing$/.test(vm.state) && vm.state !== 'NotRunning' ? 'progress' : 'warning', label: words(vm.state) };
+  return {
+    tone:
+      vm.state === 'Running'
+        ? 'success'
+        : vm.state === 'Stopped'
+          ? 'neutral'
+          : /ing$/.test(vm.state) && vm.state !== 'NotRunning'
+            ? 'progress'
+            : 'warning',
+    label: words(vm.state),
+  };
 }
 
 function Members({ group, details: { current } }: TabProps) {
@@ -70,31 +108,41 @@ function Members({ group, details: { current } }: TabProps) {
         <BootOrder members={members} render={({ name }) => <Status tone={verdict(name).tone} label={name} />} />
       </Panel>
       <Panel title="Members">
-        <SimpleTable label="Members" rows={members} columns={[
-          { title: 'Name', cell: ({ name }) => name },
-          { title: 'Status', cell: ({ name }) => <><Status {...verdict(name)} />{observed.get(name)?.reason && <Secondary><Message text={observed.get(name)!.reason!} /></Secondary>}</> },
-          { title: 'Ready when', cell: ({ readiness }) => (readiness === 'GuestAgent' ? 'Guest agent connects' : 'Readiness probe succeeds') },
-          { title: 'Disks', cell: ({ name }) => observed.get(name)?.volumes?.map((volume) => volume.pvc).join(', ') || NONE },
-        ]} />
+        <SimpleTable
+          label="Members"
+          rows={members}
+          columns={[
+            { title: 'Name', cell: ({ name }) => name },
+            {
+              title: 'Status',
+              cell: ({ name }) => (
+                <>
+                  <Status {...verdict(name)} />
+                  {observed.get(name)?.reason && (
+                    <Secondary>
+                      <Message text={observed.get(name)!.reason!} />
+                    </Secondary>
+                  )}
+                </>
+              ),
+            },
+            {
+              title: 'Ready when',
+              cell: ({ readiness }) =>
+                readiness === 'GuestAgent' ? 'Guest agent connects' : 'Readiness probe succeeds',
+            },
+            {
+              title: 'Disks',
+              cell: ({ name }) =>
+                observed
+                  .get(name)
+                  ?.volumes?.map((volume) => volume.pvc)
+                  .join(', ') || NONE,
+            },
+          ]}
+        />
       </Panel>
     </>
-  );
-}
-
-function SyncedResources({ details: { current } }: TabProps) {
-  const { spec, status } = current.object;
-  const synced = findCondition(status?.conditions, 'Synced');
-  return (
-    <Panel title="Resources at the standby site">
-      <Notice tone={synced ? conditionTone(synced) : 'unknown'} title={synced?.status === 'True' ? 'In sync' : synced?.reason === 'Drifted' ? 'A copy differs from its source' : `Not in sync: ${words(synced?.reason ?? 'Unknown').toLowerCase()}`}>
-        {synced?.message && <Message text={synced.message} isExpanded />}
-      </Notice>
-      <Facts isHorizontal items={{
-        'What is synced': 'The VMs, their PVCs and volumes, and the Secrets, ConfigMaps, networks and instance types that they refer to.',
-        'On drift': spec.driftPolicy === 'Report' ? 'Changes at the standby site are only reported.' : 'Changes at the standby site are reverted.',
-        Syncing: spec.paused ? 'Paused' : 'Continuous',
-      }} />
-    </Panel>
   );
 }
 
@@ -102,30 +150,75 @@ function GroupView({ group }: { group: Group }) {
   const { state, paths } = useDeployment();
   const actions = useGroupActions();
   const { query, details } = useGroupDetails(group);
-  const tab = (render: (props: TabProps) => ReactNode) => <Loaded query={query} what="the group">{() => (details ? render({ group, details }) : <Loading />)}</Loaded>;
+  const tab = (render: (props: TabProps) => ReactNode) => (
+    <Loaded query={query} what="the group">
+      {() => (details ? render({ group, details }) : <Loading />)}
+    </Loaded>
+  );
   const { tone, label, detail } = group.readiness;
   const fixes = remedies(actions, group);
   return (
-    <View title={group.name} parents={[['Protection groups', paths.groups]]} status={<Status tone={tone} label={label} />} description={`Protection group in namespace ${group.namespace}`}
-      actions={<><ActionButton variant="primary" action={actions.failOver(group)} /><ActionButton action={actions.test(group)} /><ActionsMenu actions={[actions.edit(group), actions.delete(group)]} /></>}>
+    <View
+      title={group.name}
+      parents={[['Protection groups', paths.groups]]}
+      status={<Status tone={tone} label={label} />}
+      description={`Protection group in namespace ${group.namespace}`}
+      actions={
+        <>
+          <ActionButton variant="primary" action={actions.failOver(group)} />
+          <ActionButton action={actions.test(group)} />
+          <ActionsMenu actions={[actions.edit(group), actions.delete(group)]} />
+        </>
+      }
+    >
       {(tone !== 'success' || fixes.length > 0) && (
-        <Notice tone={tone} title={tone === 'warning' ? `${label}: a planned failover would be refused` : label} actionLinks={fixes.length > 0 && fixes.map((fix) => <ActionButton key={fix.label} size="sm" action={fix} />)}>
+        <Notice
+          tone={tone}
+          title={tone === 'warning' ? `${label}: a planned failover would be refused` : label}
+          actionLinks={fixes.length > 0 && fixes.map((fix) => <ActionButton key={fix.label} size="sm" action={fix} />)}
+        >
           {detail && <Message text={detail} />}
         </Notice>
       )}
-      <RouteTabs base={paths.group(group.id)} tabs={[
-        { path: 'overview', title: 'Overview', content: tab((props) => <Summary {...props} />) },
-        { path: 'vms', title: 'Virtual machines', content: tab((props) => <Members {...props} />) },
-        { path: 'disks', title: 'Disks', content: tab(({ details }) => <Disks group={group} members={details.current.object.status?.virtualMachines ?? []} />) },
-        { path: 'resources', title: 'Resources', content: tab((props) => <SyncedResources {...props} />) },
-        { path: 'history', title: 'History', content: (
-          <>
-            <Panel title="Failovers"><HistoryTable failovers={state.failovers.filter((one) => one.group === group.id)} /></Panel>
-            <Panel title="Tests"><TestsTable tests={state.tests.filter((one) => one.group === group.id)} /></Panel>
-          </>
-        ) },
-        { path: 'yaml', title: 'YAML', content: tab(({ details: { editable } }) => <><Subtle>As stored in {placeOf(editable)}, without its status.</Subtle><Yaml value={manifestOf(editable)} /></>) },
-      ]} />
+      <RouteTabs
+        base={paths.group(group.id)}
+        tabs={[
+          { path: 'overview', title: 'Overview', content: tab((props) => <Summary {...props} />) },
+          { path: 'vms', title: 'Virtual machines', content: tab((props) => <Members {...props} />) },
+          {
+            path: 'disks',
+            title: 'Disks',
+            content: tab(({ details }) => (
+              <Disks group={group} members={details.current.object.status?.virtualMachines ?? []} />
+            )),
+          },
+          { path: 'resources', title: 'Resources', content: tab((props) => <SyncedResources {...props} />) },
+          {
+            path: 'history',
+            title: 'History',
+            content: (
+              <>
+                <Panel title="Failovers">
+                  <HistoryTable failovers={state.failovers.filter((one) => one.group === group.id)} />
+                </Panel>
+                <Panel title="Tests">
+                  <TestsTable tests={state.tests.filter((one) => one.group === group.id)} />
+                </Panel>
+              </>
+            ),
+          },
+          {
+            path: 'yaml',
+            title: 'YAML',
+            content: tab(({ details: { editable } }) => (
+              <>
+                <Subtle>As stored in {placeOf(editable)}, without its status.</Subtle>
+                <Yaml value={manifestOf(editable)} />
+              </>
+            )),
+          },
+        ]}
+      />
     </View>
   );
 }
@@ -134,5 +227,9 @@ export function GroupPage() {
   const { state, paths } = useDeployment();
   const { namespace, group: name = '' } = useParams();
   const group = state.groups.find((one) => one.id === `${namespace}/${name}`);
-  return group ? <GroupView key={group.id} group={group} /> : <NotFound title={name} parent={['Protection groups', paths.groups]} />;
+  return group ? (
+    <GroupView key={group.id} group={group} />
+  ) : (
+    <NotFound title={name} parent={['Protection groups', paths.groups]} />
+  );
 }

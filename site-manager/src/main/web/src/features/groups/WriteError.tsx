@@ -10,21 +10,54 @@ import { useDeployment } from '../../feed/context';
 function SiteLogin({ site, onSuccess }: { site: string; onSuccess: () => void }) {
   const { name } = useDeployment();
   const [token, setToken] = useState('');
-  const login = useMutation({ mutationFn: () => request('POST', pathOf(name, 'sites', site, 'session'), { token }), onSuccess });
+  const login = useMutation({
+    mutationFn: () => request('POST', pathOf(name, 'sites', site, 'session'), { token }),
+    onSuccess,
+  });
   return (
     <Notice tone="info" title={`Log in to ${site}`}>
-      <Form onSubmit={(event) => { event.preventDefault(); login.mutate(); }}>
-        <TextField label={`Token for ${site}`} type="password" value={token} onChange={setToken} error={login.error?.message}
-          help={`The group is stored on ${site}, which checks your own permissions. The token is kept until you log out, and is sent only to that cluster.`} />
-        <div><Button variant="secondary" isDisabled={!token.trim() || login.isPending} type="submit">Log in and continue</Button></div>
+      <Form
+        onSubmit={(event) => {
+          event.preventDefault();
+          login.mutate();
+        }}
+      >
+        <TextField
+          label={`Token for ${site}`}
+          type="password"
+          value={token}
+          onChange={setToken}
+          error={login.error?.message}
+          help={`The group is stored on ${site}, which checks your own permissions. The token is kept until you log out, and is sent only to that cluster.`}
+        />
+        <div>
+          <Button variant="secondary" isDisabled={!token.trim() || login.isPending} type="submit">
+            Log in and continue
+          </Button>
+        </div>
       </Form>
     </Notice>
   );
 }
 
 /** Why a group could not be written, and how to go on. */
-export function WriteError({ error, site, retry, alternative }: { error: Error; site?: string; retry: () => void; alternative: string }) {
+export function WriteError({
+  error,
+  site,
+  retry,
+  alternative,
+}: {
+  error: Error;
+  site?: string;
+  retry: () => void;
+  alternative: string;
+}) {
   if (site && hasStatus(error, SITE_LOGIN_REQUIRED)) return <SiteLogin site={site} onSuccess={retry} />;
-  if (hasStatus(error, 403, 501)) return <Notice tone="warning" title={alternative} isLiveRegion><Message text={error.message} isExpanded /></Notice>;
+  if (hasStatus(error, 403, 501))
+    return (
+      <Notice tone="warning" title={alternative} isLiveRegion>
+        <Message text={error.message} isExpanded />
+      </Notice>
+    );
   return <ErrorNotice title="The request failed" error={error} />;
 }

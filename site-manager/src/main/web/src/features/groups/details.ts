@@ -20,11 +20,18 @@ export interface GroupDetails {
   editable: StoredGroup;
 }
 
-export function detailsOf(objects: StoredGroup[], group: Pick<Group, 'namespace'>, unreachable: Set<string>): GroupDetails | undefined {
+export function detailsOf(
+  objects: StoredGroup[],
+  group: Pick<Group, 'namespace'>,
+  unreachable: Set<string>,
+): GroupDetails | undefined {
   const compare = byCurrency(unreachable);
   // A group on the quorum cluster may have the same name, but the VMs of another namespace.
-  const namespaceOf = ({ cluster, namespace, object }: StoredGroup) => (cluster === QUORUM ? (object.spec.virtualMachines?.[0]?.namespace ?? group.namespace) : namespace);
-  const own = objects.filter((one) => namespaceOf(one) === group.namespace).sort((a, b) => compare([a.cluster, a.object.status ?? {}], [b.cluster, b.object.status ?? {}]));
+  const namespaceOf = ({ cluster, namespace, object }: StoredGroup) =>
+    cluster === QUORUM ? (object.spec.virtualMachines?.[0]?.namespace ?? group.namespace) : namespace;
+  const own = objects
+    .filter((one) => namespaceOf(one) === group.namespace)
+    .sort((a, b) => compare([a.cluster, a.object.status ?? {}], [b.cluster, b.object.status ?? {}]));
   const central = own.find((one) => one.cluster === QUORUM);
   const original = central ?? own.find((one) => !one.object.meta?.annotations?.[`${API_GROUP}/copy-of`]);
   return own.length ? { current: own[0], original, editable: central ?? own[0] } : undefined;
@@ -36,9 +43,11 @@ export function useGroupDetails(group: Group) {
   return { query, details: query.data && !query.error ? detailsOf(query.data, group, state.unreachable) : undefined };
 }
 
-export const siteOf = ({ cluster, namespace }: StoredGroup): AtSite | undefined => (cluster === QUORUM ? undefined : { site: cluster, namespace });
+export const siteOf = ({ cluster, namespace }: StoredGroup): AtSite | undefined =>
+  cluster === QUORUM ? undefined : { site: cluster, namespace };
 
-export const placeOf = ({ cluster, namespace }: Pick<StoredGroup, 'cluster' | 'namespace'>) => `namespace ${namespace} on ${cluster === QUORUM ? 'the quorum cluster' : cluster}`;
+export const placeOf = ({ cluster, namespace }: Pick<StoredGroup, 'cluster' | 'namespace'>) =>
+  `namespace ${namespace} on ${cluster === QUORUM ? 'the quorum cluster' : cluster}`;
 
 export function manifestOf({ namespace, name, object }: StoredGroup, spec = object.spec) {
   const plain = manifest('ProtectionGroup', namespace, name, spec);
@@ -55,7 +64,9 @@ export function bootStages(members: Member[]): Member[][] {
   while (waiting.length) {
     const names = new Set(waiting.map((member) => member.name));
     const first = Math.min(...waiting.map(bootGroup));
-    const ready = waiting.filter((member) => bootGroup(member) === first && !member.dependsOn?.some((name) => names.has(name)));
+    const ready = waiting.filter(
+      (member) => bootGroup(member) === first && !member.dependsOn?.some((name) => names.has(name)),
+    );
     if (!ready.length) break;
     stages.push(ready);
     waiting = waiting.filter((member) => !ready.includes(member));

@@ -18,28 +18,51 @@ export function FailoverPage() {
   if (!failover) return <NotFound title={name} parent={['Operations', paths.operations]} />;
   const verdict = failover.dryRun ? { tone: 'info' as const, label: 'Dry run' } : failoverVerdict(failover);
   return (
-    <View title={name} parents={[['Operations', paths.operations]]} status={<Status {...verdict} />} actions={<CancelButton failover={failover} />}>
-      {failover.message && <Notice tone={verdict.tone} title={verdict.label}><Message text={failover.message} isExpanded /></Notice>}
+    <View
+      title={name}
+      parents={[['Operations', paths.operations]]}
+      status={<Status {...verdict} />}
+      actions={<CancelButton failover={failover} />}
+    >
+      {failover.message && (
+        <Notice tone={verdict.tone} title={verdict.label}>
+          <Message text={failover.message} isExpanded />
+        </Notice>
+      )}
       <ManualCommands failovers={[failover]} />
       <Panel title="Details">
         <FailoverSteps failover={failover} />
-        <Facts columns items={{
-          Group: <GroupLink id={failover.group} />, Type: failover.type, Direction: failover.from ? `${failover.from} → ${failover.to}` : failover.to,
-          Requested: <Time at={failover.requestedAt} />, 'Requested by': <User name={failover.requester} />, Duration: <Elapsed from={failover.startedAt} to={failover.finishedAt} />,
-          'Data loss': failover.loss && lossText(failover), Reason: failover.reason ? <bdi>{failover.reason}</bdi> : undefined,
-        }} />
+        <Facts
+          columns
+          items={{
+            Group: <GroupLink id={failover.group} />,
+            Type: failover.type,
+            Direction: failover.from ? `${failover.from} → ${failover.to}` : failover.to,
+            Requested: <Time at={failover.requestedAt} />,
+            'Requested by': <User name={failover.requester} />,
+            Duration: <Elapsed from={failover.startedAt} to={failover.finishedAt} />,
+            'Data loss': failover.loss && lossText(failover),
+            Reason: failover.reason ? <bdi>{failover.reason}</bdi> : undefined,
+          }}
+        />
       </Panel>
       {failover.vms.length > 0 && (
         <Panel title="Virtual machines">
-          <SimpleTable label="Virtual machines" rows={failover.vms} columns={[
-            { title: 'Name', width: 25, cell: (vm) => vm.name },
-            { title: 'Status', width: 25, cell: (vm) => <Status {...vmVerdict(vm, failover)} /> },
-            { title: 'Duration', width: 10, cell: (vm) => (vm.seconds === undefined ? NONE : duration(vm.seconds)) },
-            { title: 'Details', cell: (vm) => (vm.reason ? <Message text={vm.reason} /> : NONE) },
-          ]} />
+          <SimpleTable
+            label="Virtual machines"
+            rows={failover.vms}
+            columns={[
+              { title: 'Name', width: 25, cell: (vm) => vm.name },
+              { title: 'Status', width: 25, cell: (vm) => <Status {...vmVerdict(vm, failover)} /> },
+              { title: 'Duration', width: 10, cell: (vm) => (vm.seconds === undefined ? NONE : duration(vm.seconds)) },
+              { title: 'Details', cell: (vm) => (vm.reason ? <Message text={vm.reason} /> : NONE) },
+            ]}
+          />
         </Panel>
       )}
-      <Panel title="Safety checks"><Conditions ofOperation conditions={failover.conditions} /></Panel>
+      <Panel title="Safety checks">
+        <Conditions ofOperation conditions={failover.conditions} />
+      </Panel>
     </View>
   );
 }

@@ -16,17 +16,38 @@ export function FailoverSteps({ failover }: { failover: Failover }) {
   const now = useNow(isOpen(failover) && 500);
   const steps = stepsOf(failover);
   // A failover that did not complete stopped at its last step before any rollback.
-  const stoppedAt = failover.state === 'completed' || (isOpen(failover) && failover.step !== 'RollingBack') ? undefined : steps.filter((step) => step !== 'RollingBack').at(-1);
+  const stoppedAt =
+    failover.state === 'completed' || (isOpen(failover) && failover.step !== 'RollingBack')
+      ? undefined
+      : steps.filter((step) => step !== 'RollingBack').at(-1);
   if (!steps.length) return null;
   return (
     <ProgressStepper aria-label={`Steps of ${failover.group}`} isCenterAligned className="sr-steps">
       {steps.map((step) => {
         const seconds = stepSeconds(failover, step, now);
         const isCurrent = isOpen(failover) && failover.step === step;
-        const variant = isCurrent ? 'info' : step === stoppedAt ? 'danger' : seconds === undefined ? 'pending' : step === 'RollingBack' ? 'warning' : 'success';
+        const variant = isCurrent
+          ? 'info'
+          : step === stoppedAt
+            ? 'danger'
+            : seconds === undefined
+              ? 'pending'
+              : step === 'RollingBack'
+                ? 'warning'
+                : 'success';
         return (
-          <ProgressStep key={step} id={id + step} titleId={`${id}${step}-title`} variant={variant} isCurrent={isCurrent} icon={isCurrent ? <InProgressIcon /> : undefined}
-            aria-label={{ info: 'Current step', danger: 'Stopped', pending: 'Pending', warning: 'Done', success: 'Done' }[variant]} description={seconds === undefined ? undefined : duration(seconds)}>
+          <ProgressStep
+            key={step}
+            id={id + step}
+            titleId={`${id}${step}-title`}
+            variant={variant}
+            isCurrent={isCurrent}
+            icon={isCurrent ? <InProgressIcon /> : undefined}
+            aria-label={
+              { info: 'Current step', danger: 'Stopped', pending: 'Pending', warning: 'Done', success: 'Done' }[variant]
+            }
+            description={seconds === undefined ? undefined : duration(seconds)}
+          >
             {STEP_NAMES[step]}
           </ProgressStep>
         );
@@ -38,7 +59,15 @@ export function FailoverSteps({ failover }: { failover: Failover }) {
 export function vmVerdict({ state, cluster }: FailoverVm, { to }: Failover): Verdict {
   if (state === 'LeftBehind') return { tone: 'danger', label: 'Not recovered' };
   const label = `${state} on ${cluster}`;
-  return { label, tone: state === 'Running' && cluster === to ? 'success' : /^(Starting|Stopping|Waiting)$/.test(state) ? 'progress' : 'neutral' };
+  return {
+    label,
+    tone:
+      state === 'Running' && cluster === to
+        ? 'success'
+        : /^(Starting|Stopping|Waiting)$/.test(state)
+          ? 'progress'
+          : 'neutral',
+  };
 }
 
 export function CancelButton({ failover }: { failover: Failover }) {
@@ -47,11 +76,23 @@ export function CancelButton({ failover }: { failover: Failover }) {
   const denial = useDenial()('cancel');
   if (!isOpen(failover)) return null;
   const dialog = (
-    <ActionDialog title={`Cancel the failover of ${failover.group}?`} submitLabel="Cancel and roll back" isDanger command={command('pgctl cancel', [failover.name], { namespace: `dr-${name}` })}
-      submit={() => objects.patch(name, 'Failover', failover.name, { cancel: true })}>
-      <Content component="p">The VMs return to {failover.from || 'their active site'}. If ownership is transferred first, they still start on {failover.to}.</Content>
+    <ActionDialog
+      title={`Cancel the failover of ${failover.group}?`}
+      submitLabel="Cancel and roll back"
+      isDanger
+      command={command('pgctl cancel', [failover.name], { namespace: `dr-${name}` })}
+      submit={() => objects.patch(name, 'Failover', failover.name, { cancel: true })}
+    >
+      <Content component="p">
+        The VMs return to {failover.from || 'their active site'}. If ownership is transferred first, they still start on{' '}
+        {failover.to}.
+      </Content>
     </ActionDialog>
   );
-  const unavailable = failover.transferred ? 'Ownership has been transferred, so it can no longer be rolled back.' : failover.cancelRequested ? 'It is being cancelled.' : denial;
+  const unavailable = failover.transferred
+    ? 'Ownership has been transferred, so it can no longer be rolled back.'
+    : failover.cancelRequested
+      ? 'It is being cancelled.'
+      : denial;
   return <ActionButton size="sm" action={{ label: 'Cancel failover', unavailable, run: () => open(dialog) }} />;
 }

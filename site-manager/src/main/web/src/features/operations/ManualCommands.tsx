@@ -10,7 +10,12 @@ export function ManualCommands({ failovers }: { failovers?: Failover[] }) {
   return (
     <Notice tone="warning" title="Manual action required: run these commands on the nodes listed">
       <div className="sr-stack">
-        {commands.map(([node, line]) => <div key={node}><strong>{node}</strong><Code label={`command for ${node}`} text={line} /></div>)}
+        {commands.map(([node, line]) => (
+          <div key={node}>
+            <strong>{node}</strong>
+            <Code label={`command for ${node}`} text={line} />
+          </div>
+        ))}
         <span>The failovers then continue automatically.</span>
       </div>
     </Notice>

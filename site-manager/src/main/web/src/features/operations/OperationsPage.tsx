@@ -25,16 +25,25 @@ function RunningFailover({ failover }: { failover: Failover }) {
       <div>
         <Status {...failoverVerdict(failover)} />
         <Secondary>
-          {failover.type === 'Repair' ? 'Repair that keeps the data of' : `${failover.type} failover to`} {failover.to} · running for <Elapsed from={failover.requestedAt} /> · requested by <User name={failover.requester} /> · <Link to={paths.failover(failover.name)}>Details</Link>
+          {failover.type === 'Repair' ? 'Repair that keeps the data of' : `${failover.type} failover to`} {failover.to}{' '}
+          · running for <Elapsed from={failover.requestedAt} /> · requested by <User name={failover.requester} /> ·{' '}
+          <Link to={paths.failover(failover.name)}>Details</Link>
         </Secondary>
       </div>
       <FailoverSteps failover={failover} />
       {failover.message && <Message text={failover.message} />}
       <div className="sr-columns sr-narrow">
-        {failover.vms.slice(0, MAX_VMS).map((vm) => { const { tone, label } = vmVerdict(vm, failover); return <Status key={vm.name} tone={tone} label={`${vm.name}: ${label}`} detail={vm.reason} />; })}
-        {failover.vms.length > MAX_VMS && <Link to={paths.failover(failover.name)}>All {count(failover.vms.length, 'VM')}</Link>}
+        {failover.vms.slice(0, MAX_VMS).map((vm) => {
+          const { tone, label } = vmVerdict(vm, failover);
+          return <Status key={vm.name} tone={tone} label={`${vm.name}: ${label}`} detail={vm.reason} />;
+        })}
+        {failover.vms.length > MAX_VMS && (
+          <Link to={paths.failover(failover.name)}>All {count(failover.vms.length, 'VM')}</Link>
+        )}
       </div>
-      <ExpandableSection toggleText="Safety checks"><Conditions ofOperation conditions={failover.conditions} /></ExpandableSection>
+      <ExpandableSection toggleText="Safety checks">
+        <Conditions ofOperation conditions={failover.conditions} />
+      </ExpandableSection>
     </Panel>
   );
 }
@@ -44,15 +53,38 @@ function Running() {
   const [showAll, setShowAll] = useState(false);
   const failovers = state.failovers.filter(isOpen).reverse();
   const runs = state.runs.filter((run) => run.isOpen);
-  if (!failovers.length && !runs.length) return <Empty isSmall title="No failovers are running">Running failovers and recovery runs appear here, step by step.</Empty>;
+  if (!failovers.length && !runs.length)
+    return (
+      <Empty isSmall title="No failovers are running">
+        Running failovers and recovery runs appear here, step by step.
+      </Empty>
+    );
   return (
     <>
       <ManualCommands />
       {runs.map((run) => (
-        <Panel key={run.uid} title={<>Recovery run <Link to={paths.run(run.name)}>{run.name}</Link></>} actions={<Status {...run.verdict} />}>{run.status.message && <Message text={run.status.message} />}</Panel>
+        <Panel
+          key={run.uid}
+          title={
+            <>
+              Recovery run <Link to={paths.run(run.name)}>{run.name}</Link>
+            </>
+          }
+          actions={<Status {...run.verdict} />}
+        >
+          {run.status.message && <Message text={run.status.message} />}
+        </Panel>
       ))}
-      {(showAll ? failovers : failovers.slice(0, MAX_EXPANDED)).map((failover) => <RunningFailover key={failover.name} failover={failover} />)}
-      {!showAll && failovers.length > MAX_EXPANDED && <div><Button variant="secondary" onClick={() => setShowAll(true)}>Show all {count(failovers.length, 'running failover')}</Button></div>}
+      {(showAll ? failovers : failovers.slice(0, MAX_EXPANDED)).map((failover) => (
+        <RunningFailover key={failover.name} failover={failover} />
+      ))}
+      {!showAll && failovers.length > MAX_EXPANDED && (
+        <div>
+          <Button variant="secondary" onClick={() => setShowAll(true)}>
+            Show all {count(failovers.length, 'running failover')}
+          </Button>
+        </div>
+      )}
     </>
   );
 }
@@ -62,11 +94,25 @@ export function OperationsPage() {
   const history = <HistoryTable failovers={state.failovers.filter((failover) => !isOpen(failover))} />;
   return (
     <View title="Operations" description={`Failovers, recovery runs and tests of ${name}.`}>
-      <RouteTabs base={paths.operations} tabs={[
-        { path: 'failovers', title: 'Failovers', content: <><div className="sr-stack sr-no-print"><Running /></div><Panel title="History">{history}</Panel></> },
-        { path: 'runs', title: 'Recovery runs', content: <RunsTable runs={state.runs} /> },
-        { path: 'tests', title: 'Tests', content: <TestsTable tests={state.tests} /> },
-      ]} />
+      <RouteTabs
+        base={paths.operations}
+        tabs={[
+          {
+            path: 'failovers',
+            title: 'Failovers',
+            content: (
+              <>
+                <div className="sr-stack sr-no-print">
+                  <Running />
+                </div>
+                <Panel title="History">{history}</Panel>
+              </>
+            ),
+          },
+          { path: 'runs', title: 'Recovery runs', content: <RunsTable runs={state.runs} /> },
+          { path: 'tests', title: 'Tests', content: <TestsTable tests={state.tests} /> },
+        ]}
+      />
     </View>
   );
 }

@@ -20,31 +20,58 @@ import { Topology } from './Topology';
 const MAX_ITEMS = 4;
 const PASSED: Verdict = { tone: 'success', label: 'Passed' };
 const FAILED: Verdict = { tone: 'danger', label: 'Failed' };
-const PROTECTION_TONES: Record<(typeof PROTECTIONS)[number], Tone> = { Protected: 'success', 'At risk': 'warning', Unknown: 'unknown', Unprotected: 'neutral' };
+const PROTECTION_TONES: Record<(typeof PROTECTIONS)[number], Tone> = {
+  Protected: 'success',
+  'At risk': 'warning',
+  Unknown: 'unknown',
+  Unprotected: 'neutral',
+};
 
 function VmsPanel() {
   const { state, paths } = useDeployment();
-  const parts = PROTECTIONS.map((label) => ({ label, tone: PROTECTION_TONES[label], amount: state.vms.filter((vm) => vm.protection === label).length }))
-    .filter(({ label, amount }) => amount > 0 || label !== 'Unknown');
+  const parts = PROTECTIONS.map((label) => ({
+    label,
+    tone: PROTECTION_TONES[label],
+    amount: state.vms.filter((vm) => vm.protection === label).length,
+  })).filter(({ label, amount }) => amount > 0 || label !== 'Unknown');
   return (
     <Panel title="Virtual machines">
       <div className="sr-figures">
         {parts.map(({ label, tone, amount }) => (
           <Link key={label} to={`${paths.vms}?${new URLSearchParams({ protection: label })}`}>
-            <div className="sr-figure sr-status"><StatusIcon tone={amount ? tone : 'neutral'} />{number(amount)}</div>
+            <div className="sr-figure sr-status">
+              <StatusIcon tone={amount ? tone : 'neutral'} />
+              {number(amount)}
+            </div>
             <div className="sr-subtle">{label}</div>
           </Link>
         ))}
       </div>
-      <div className="sr-meter" aria-hidden>{parts.map(({ label, tone, amount }) => amount > 0 && <span key={label} className={`sr-${tone}`} style={{ flexGrow: amount }} />)}</div>
+      <div className="sr-meter" aria-hidden>
+        {parts.map(
+          ({ label, tone, amount }) =>
+            amount > 0 && <span key={label} className={`sr-${tone}`} style={{ flexGrow: amount }} />,
+        )}
+      </div>
     </Panel>
   );
 }
 
 function ReadinessPanel() {
-  const { state: { groups }, paths } = useDeployment();
+  const {
+    state: { groups },
+    paths,
+  } = useDeployment();
   const bar = (title: string, ready: number) => (
-    <Progress size="sm" title={title} value={ready} max={groups.length} label={`${number(ready)} of ${number(groups.length)}`} valueText={`${ready} of ${groups.length} groups`} variant={ready === groups.length ? 'success' : 'warning'} />
+    <Progress
+      size="sm"
+      title={title}
+      value={ready}
+      max={groups.length}
+      label={`${number(ready)} of ${number(groups.length)}`}
+      valueText={`${ready} of ${groups.length} groups`}
+      variant={ready === groups.length ? 'success' : 'warning'}
+    />
   );
   return (
     <Panel title="Group readiness" actions={groups.length > 0 && <Link to={paths.groups}>View groups</Link>}>
@@ -53,7 +80,11 @@ function ReadinessPanel() {
           {bar('Ready for a planned failover', groups.filter((group) => group.readiness.tone === 'success').length)}
           {bar('Ready for a site loss', groups.filter((group) => isRecoverable(group.siteLoss)).length)}
         </>
-      ) : <div><Subtle>No VMs are protected yet.</Subtle> <Link to={paths.newGroup}>Create a protection group</Link></div>}
+      ) : (
+        <div>
+          <Subtle>No VMs are protected yet.</Subtle> <Link to={paths.newGroup}>Create a protection group</Link>
+        </div>
+      )}
     </Panel>
   );
 }
@@ -63,13 +94,24 @@ function AttentionPanel() {
   const findings = findingsOf(state, paths);
   return (
     <Panel title="Needs attention">
-      {findings.length === 0 ? <Status tone="success" label="Nothing needs attention" /> : (
+      {findings.length === 0 ? (
+        <Status tone="success" label="Nothing needs attention" />
+      ) : (
         <ul className="sr-list">
           {findings.map(({ tone, title, detail, link, to }) => (
             <li key={title + detail} className="sr-finding">
               <StatusIcon tone={tone} />
-              <div>{title}{detail && <Secondary><Message text={detail.split('\n')[0]} /></Secondary>}</div>
-              <Link to={to} aria-label={`${link}: ${title}`}>{link}</Link>
+              <div>
+                {title}
+                {detail && (
+                  <Secondary>
+                    <Message text={detail.split('\n')[0]} />
+                  </Secondary>
+                )}
+              </div>
+              <Link to={to} aria-label={`${link}: ${title}`}>
+                {link}
+              </Link>
             </li>
           ))}
         </ul>
@@ -78,13 +120,40 @@ function AttentionPanel() {
   );
 }
 
-function ActivityPanel({ title, to, none, items }: { title: string; to: string; none: string; items: { key: string; label: string; to: string; verdict: Verdict; time: ReactNode }[] }) {
+function ActivityPanel({
+  title,
+  to,
+  none,
+  items,
+}: {
+  title: string;
+  to: string;
+  none: string;
+  items: { key: string; label: string; to: string; verdict: Verdict; time: ReactNode }[];
+}) {
   return (
-    <Panel title={title} actions={<Link to={to} aria-label={`View all: ${title}`}>View all{items.length > MAX_ITEMS && ` ${number(items.length)}`}</Link>}>
-      {items.length === 0 ? <Subtle>{none}</Subtle> : (
+    <Panel
+      title={title}
+      actions={
+        <Link to={to} aria-label={`View all: ${title}`}>
+          View all{items.length > MAX_ITEMS && ` ${number(items.length)}`}
+        </Link>
+      }
+    >
+      {items.length === 0 ? (
+        <Subtle>{none}</Subtle>
+      ) : (
         <ul className="sr-list">
           {items.slice(0, MAX_ITEMS).map((item) => (
-            <li key={item.key}><Link className="sr-wrap" to={item.to}>{item.label}</Link><div className="sr-spread"><Status {...item.verdict} /><Subtle>{item.time}</Subtle></div></li>
+            <li key={item.key}>
+              <Link className="sr-wrap" to={item.to}>
+                {item.label}
+              </Link>
+              <div className="sr-spread">
+                <Status {...item.verdict} />
+                <Subtle>{item.time}</Subtle>
+              </div>
+            </li>
           ))}
         </ul>
       )}
@@ -94,30 +163,90 @@ function ActivityPanel({ title, to, none, items }: { title: string; to: string; 
 
 export function OverviewPage() {
   const { name, state, paths, history } = useDeployment();
-  if (!state.zone) return <View title="Overview"><Empty title={`${name} is being set up`}>Its sites appear here once a control plane runs it.</Empty></View>;
+  if (!state.zone)
+    return (
+      <View title="Overview">
+        <Empty title={`${name} is being set up`}>Its sites appear here once a control plane runs it.</Empty>
+      </View>
+    );
   const running = [
-    ...state.runs.filter((run) => run.isOpen).map((run) => ({ key: run.uid, label: run.name, to: paths.run(run.name), verdict: run.verdict, time: <Elapsed from={run.requestedAt} /> })),
-    ...state.failovers.filter(isOpen).map((one) => ({ key: one.name, label: one.group, to: paths.failover(one.name), verdict: failoverVerdict(one), time: <Elapsed from={one.requestedAt} /> })),
+    ...state.runs
+      .filter((run) => run.isOpen)
+      .map((run) => ({
+        key: run.uid,
+        label: run.name,
+        to: paths.run(run.name),
+        verdict: run.verdict,
+        time: <Elapsed from={run.requestedAt} />,
+      })),
+    ...state.failovers
+      .filter(isOpen)
+      .map((one) => ({
+        key: one.name,
+        label: one.group,
+        to: paths.failover(one.name),
+        verdict: failoverVerdict(one),
+        time: <Elapsed from={one.requestedAt} />,
+      })),
   ];
   // A group remembers its last test even after the TestFailover is deleted.
   const tests = [
-    ...state.tests.filter((test) => test.isOpen).map((test) => ({ key: test.key, label: test.group, to: `${paths.operations}/tests`, verdict: test.verdict, time: <Elapsed from={test.requestedAt} /> })),
-    ...state.groups.filter((group) => group.lastTest || group.testedAt).map((group) => ({ group, hasFailed: group.lastTest?.result === 'Failed' }))
+    ...state.tests
+      .filter((test) => test.isOpen)
+      .map((test) => ({
+        key: test.key,
+        label: test.group,
+        to: `${paths.operations}/tests`,
+        verdict: test.verdict,
+        time: <Elapsed from={test.requestedAt} />,
+      })),
+    ...state.groups
+      .filter((group) => group.lastTest || group.testedAt)
+      .map((group) => ({ group, hasFailed: group.lastTest?.result === 'Failed' }))
       .sort((a, b) => Number(b.hasFailed) - Number(a.hasFailed) || (b.group.testedAt ?? 0) - (a.group.testedAt ?? 0))
-      .map(({ group, hasFailed }) => ({ key: group.id, label: group.id, to: paths.group(group.id), verdict: hasFailed ? FAILED : PASSED, time: !hasFailed && group.testedAt && <Ago at={group.testedAt} /> })),
+      .map(({ group, hasFailed }) => ({
+        key: group.id,
+        label: group.id,
+        to: paths.group(group.id),
+        verdict: hasFailed ? FAILED : PASSED,
+        time: !hasFailed && group.testedAt && <Ago at={group.testedAt} />,
+      })),
   ];
   return (
     <View title="Overview">
       <div className="sr-overview">
         <div className="sr-stack">
-          <div className="sr-lead"><Panel title="Sites" actions={<Link to={paths.sites}>View sites</Link>}><Topology /></Panel></div>
-          <div className="sr-columns sr-narrow"><VmsPanel /><ReadinessPanel /></div>
-          <RiskPanel current={riskOfAll(state.groups.map((group) => group.dataAtRisk))} history={history} stored={(state.zone.status?.dataAtRisk ?? []).map((one) => [Date.parse(one.at), plotted(one)])} />
+          <div className="sr-lead">
+            <Panel title="Sites" actions={<Link to={paths.sites}>View sites</Link>}>
+              <Topology />
+            </Panel>
+          </div>
+          <div className="sr-columns sr-narrow">
+            <VmsPanel />
+            <ReadinessPanel />
+          </div>
+          <RiskPanel
+            current={riskOfAll(state.groups.map((group) => group.dataAtRisk))}
+            history={history}
+            stored={(state.zone.status?.dataAtRisk ?? []).map((one) => [Date.parse(one.at), plotted(one)])}
+          />
         </div>
         <div className="sr-stack">
-          <div className="sr-attention"><AttentionPanel /></div>
-          <ActivityPanel title="Running operations" to={paths.operations} none="No failovers or recovery runs are in progress." items={running} />
-          <ActivityPanel title="Last tests" to={`${paths.operations}/tests`} none="No test failovers have run yet." items={tests} />
+          <div className="sr-attention">
+            <AttentionPanel />
+          </div>
+          <ActivityPanel
+            title="Running operations"
+            to={paths.operations}
+            none="No failovers or recovery runs are in progress."
+            items={running}
+          />
+          <ActivityPanel
+            title="Last tests"
+            to={`${paths.operations}/tests`}
+            none="No test failovers have run yet."
+            items={tests}
+          />
         </div>
       </div>
     </View>

@@ -10,49 +10,88 @@ import type { State } from '../../model/state';
 import type { Verdict } from '../../model/status';
 
 function replication({ sites, groups }: State): Verdict {
-  if (sites.some((site) => isDown(site) || site.status === 'LinkDown')) return { tone: 'danger', label: 'Replication interrupted' };
+  if (sites.some((site) => isDown(site) || site.status === 'LinkDown'))
+    return { tone: 'danger', label: 'Replication interrupted' };
   if (!groups.length) return { tone: 'neutral', label: 'No groups to replicate' };
   const degraded = groups.filter((group) => group.replicationHealth === 'Degraded').length;
   if (degraded) return { tone: 'warning', label: `${count(degraded, 'group')} degraded` };
-  return groups.every((group) => group.replicationHealth === 'Healthy') ? { tone: 'success', label: 'Replication healthy' } : { tone: 'unknown', label: 'Replication unknown' };
+  return groups.every((group) => group.replicationHealth === 'Healthy')
+    ? { tone: 'success', label: 'Replication healthy' }
+    : { tone: 'unknown', label: 'Replication unknown' };
 }
 
 function SiteBox({ site }: { site: Site }) {
   const { state } = useDeployment();
   const vms = state.vms.filter((vm) => vm.site === site.name);
-  const running = state.unreachable.has(site.name) ? 'state unknown' : `${number(vms.filter((vm) => vm.power === 'Running').length)} running`;
+  const running = state.unreachable.has(site.name)
+    ? 'state unknown'
+    : `${number(vms.filter((vm) => vm.power === 'Running').length)} running`;
   return (
     <div className={`sr-site sr-${SITE_STATUS[site.status].tone}`}>
-      <div className="sr-spread"><span className="sr-site-name sr-wrap"><ClusterIcon /> {site.name}</span><Status {...SITE_STATUS[site.status]} /></div>
+      <div className="sr-spread">
+        <span className="sr-site-name sr-wrap">
+          <ClusterIcon /> {site.name}
+        </span>
+        <Status {...SITE_STATUS[site.status]} />
+      </div>
       <Secondary>{ROLES[site.role]}</Secondary>
-      <div>{count(vms.length, 'VM')}<Subtle>, {running}</Subtle></div>
+      <div>
+        {count(vms.length, 'VM')}
+        <Subtle>, {running}</Subtle>
+      </div>
       <div>{count(state.groups.filter((group) => group.activeSite === site.name).length, 'active group')}</div>
     </div>
   );
 }
 
-const CONTROL_PLANE: Record<string, Verdict> = { live: { tone: 'success', label: 'Control plane running' }, noControlPlane: { tone: 'danger', label: 'No control plane' } };
+const CONTROL_PLANE: Record<string, Verdict> = {
+  live: { tone: 'success', label: 'Control plane running' },
+  noControlPlane: { tone: 'danger', label: 'No control plane' },
+};
 
 export function Topology() {
   const { state, connection } = useDeployment();
   const controlPlane = CONTROL_PLANE[useContext(FeedContext)?.status ?? ''] ?? { tone: 'unknown', label: 'Unknown' };
   const [primary, dr] = state.sites;
   const link = replication(state);
-  const sendsFrom = (site: Site) => link.tone !== 'danger' && state.groups.some((group) => group.activeSite === site.name);
-  const direction = [sendsFrom(primary) && `from ${primary.name} to ${dr.name}`, sendsFrom(dr) && `from ${dr.name} to ${primary.name}`].filter(Boolean).join(' and ');
-  const arrow = [`sr-arrow sr-${link.tone}`, sendsFrom(primary) && 'sr-to-dr', sendsFrom(dr) && 'sr-to-primary', !direction && 'sr-broken'];
+  const sendsFrom = (site: Site) =>
+    link.tone !== 'danger' && state.groups.some((group) => group.activeSite === site.name);
+  const direction = [
+    sendsFrom(primary) && `from ${primary.name} to ${dr.name}`,
+    sendsFrom(dr) && `from ${dr.name} to ${primary.name}`,
+  ]
+    .filter(Boolean)
+    .join(' and ');
+  const arrow = [
+    `sr-arrow sr-${link.tone}`,
+    sendsFrom(primary) && 'sr-to-dr',
+    sendsFrom(dr) && 'sr-to-primary',
+    !direction && 'sr-broken',
+  ];
   return (
     <div className="sr-topology">
       <SiteBox site={primary} />
       <div className="sr-link">
-        <div><Status {...link} /></div>
-        <div className={arrow.filter(Boolean).join(' ')} role="img" aria-label={direction ? `Replicating ${direction}` : 'Not replicating'} />
-        <Secondary>{state.groups.length ? `Lag: ${riskText(riskOfAll(state.groups.map((group) => group.dataAtRisk)), connection.now())}` : 'Lag: not measured'}</Secondary>
+        <div>
+          <Status {...link} />
+        </div>
+        <div
+          className={arrow.filter(Boolean).join(' ')}
+          role="img"
+          aria-label={direction ? `Replicating ${direction}` : 'Not replicating'}
+        />
+        <Secondary>
+          {state.groups.length
+            ? `Lag: ${riskText(riskOfAll(state.groups.map((group) => group.dataAtRisk)), connection.now())}`
+            : 'Lag: not measured'}
+        </Secondary>
       </div>
       <SiteBox site={dr} />
       <div className="sr-elbow sr-elbow-primary" />
       <div className={`sr-site sr-quorum sr-${controlPlane.tone}`}>
-        <div className="sr-site-name"><ClusterIcon /> Quorum cluster</div>
+        <div className="sr-site-name">
+          <ClusterIcon /> Quorum cluster
+        </div>
         <Status {...controlPlane} />
       </div>
       <div className="sr-elbow sr-elbow-dr" />

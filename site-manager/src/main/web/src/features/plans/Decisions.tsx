@@ -17,10 +17,12 @@ const ANSWER_TIMEOUT_MS = 20_000;
 
 const EFFECTS: Record<Decision, string> = {
   Approve: 'The run continues with its next step.',
-  Reject: 'The step fails. A planned run that has not committed is rolled back. Otherwise, the run waits for a retry or to be cancelled.',
+  Reject:
+    'The step fails. A planned run that has not committed is rolled back. Otherwise, the run waits for a retry or to be cancelled.',
   Retry: 'The step runs again.',
   Skip: 'The run continues without this step, and its report says so.',
-  Confirm: 'The run continues. In an emergency run with force, you also confirm again that the source site is powered off.',
+  Confirm:
+    'The run continues. In an emergency run with force, you also confirm again that the source site is powered off.',
 };
 
 function DecisionDialog({ run, step, action }: { run: Run; step: RunStep; action: Decision }) {
@@ -28,17 +30,46 @@ function DecisionDialog({ run, step, action }: { run: Run; step: RunStep; action
   const [reason, setReason] = useState('');
   const [suffix, setSuffix] = useState(() => uniqueSuffix(connection.now()));
   const decision = requestName(run.name, suffix);
-  const manifest = requestManifest('RecoveryDecision', name, decision, { run: run.name, runUid: run.uid, step: step.name, attempt: step.attempt, action, reason: reason.trim() || undefined }, useSession());
+  const manifest = requestManifest(
+    'RecoveryDecision',
+    name,
+    decision,
+    {
+      run: run.name,
+      runUid: run.uid,
+      step: step.name,
+      attempt: step.attempt,
+      action,
+      reason: reason.trim() || undefined,
+    },
+    useSession(),
+  );
   const submit = async () => {
     await objects.create(name, manifest);
-    const answer = await connection.waitFor(({ decisions }) => decisions.find((one) => one.name === decision && one.object.status?.state)?.object.status, ANSWER_TIMEOUT_MS);
+    const answer = await connection.waitFor(
+      ({ decisions }) => decisions.find((one) => one.name === decision && one.object.status?.state)?.object.status,
+      ANSWER_TIMEOUT_MS,
+    );
     if (answer?.state === 'Accepted') return;
     setSuffix(uniqueSuffix(connection.now()));
-    throw new Error(answer?.message ?? 'The decision is stored, but the control plane has not read it yet. Check that it is running.');
+    throw new Error(
+      answer?.message ?? 'The decision is stored, but the control plane has not read it yet. Check that it is running.',
+    );
   };
   return (
-    <ActionDialog title={`${action} ${step.name}?`} submitLabel={action} isDanger={action !== 'Approve' && action !== 'Retry'} isDisabled={action === 'Skip' && !reason.trim()} submit={submit}
-      manifest={manifest} command={command(`pgctl plan ${action.toLowerCase()}`, [run.name], { deployment: name, step: step.name, reason: reason.trim() })}>
+    <ActionDialog
+      title={`${action} ${step.name}?`}
+      submitLabel={action}
+      isDanger={action !== 'Approve' && action !== 'Retry'}
+      isDisabled={action === 'Skip' && !reason.trim()}
+      submit={submit}
+      manifest={manifest}
+      command={command(`pgctl plan ${action.toLowerCase()}`, [run.name], {
+        deployment: name,
+        step: step.name,
+        reason: reason.trim(),
+      })}
+    >
       <Content component="p">{EFFECTS[action]}</Content>
       <ReasonField value={reason} onChange={setReason} isRequired={action === 'Skip'} />
     </ActionDialog>
@@ -50,18 +81,45 @@ export function Decisions({ run }: { run: Run }) {
   const { open } = useDialog();
   const denial = useDenial()('decide');
   const { user } = useSession();
-  return run.status.steps?.filter((step) => awaitsDecision(run, step)).map((step) => {
-    const approval = run.status.plan && allSteps(run.status.plan.resolved).find((one) => one.name === step.name)?.approval;
-    const notApprover = !approval?.users.includes(user) ? 'You are not one of the approvers.' : approval.notRequester && run.status.requestedBy === user ? 'The requester of the run cannot approve it.' : undefined;
-    const isApproval = step.state === 'Waiting' && !run.status.needsConfirmation;
-    const buttons = decisionsFor(run, step).map((action, index) => (
-      <ActionButton key={action} size="sm" variant={index ? 'secondary' : 'primary'}
-        action={{ label: action, unavailable: denial ?? (action === 'Approve' || action === 'Reject' ? notApprover : undefined), run: () => open(<DecisionDialog run={run} step={step} action={action} />) }} />
-    ));
-    return (
-      <Notice key={step.name} tone="warning" isLiveRegion title={isApproval ? `${step.name} is waiting for approval` : `${step.name} needs a decision`} actionLinks={<div className="sr-row">{buttons}</div>}>
-        <Message text={isApproval ? `Approvers: ${approval?.users.join(', ')}` : ((run.status.needsConfirmation ? run.status.message : step.message) ?? '')} />
-      </Notice>
-    );
-  });
+  return run.status.steps
+    ?.filter((step) => awaitsDecision(run, step))
+    .map((step) => {
+      const approval =
+        run.status.plan && allSteps(run.status.plan.resolved).find((one) => one.name === step.name)?.approval;
+      const notApprover = !approval?.users.includes(user)
+        ? 'You are not one of the approvers.'
+        : approval.notRequester && run.status.requestedBy === user
+          ? 'The requester of the run cannot approve it.'
+          : undefined;
+      const isApproval = step.state === 'Waiting' && !run.status.needsConfirmation;
+      const buttons = decisionsFor(run, step).map((action, index) => (
+        <ActionButton
+          key={action}
+          size="sm"
+          variant={index ? 'secondary' : 'primary'}
+          action={{
+            label: action,
+            unavailable: denial ?? (action === 'Approve' || action === 'Reject' ? notApprover : undefined),
+            run: () => open(<DecisionDialog run={run} step={step} action={action} />),
+          }}
+        />
+      ));
+      return (
+        <Notice
+          key={step.name}
+          tone="warning"
+          isLiveRegion
+          title={isApproval ? `${step.name} is waiting for approval` : `${step.name} needs a decision`}
+          actionLinks={<div className="sr-row">{buttons}</div>}
+        >
+          <Message
+            text={
+              isApproval
+                ? `Approvers: ${approval?.users.join(', ')}`
+                : ((run.status.needsConfirmation ? run.status.message : step.message) ?? '')
+            }
+          />
+        </Notice>
+      );
+    });
 }

@@ -24,20 +24,63 @@ export default function Gantt({ run }: { run: Run }) {
     const { tone, label } = stepVerdict(step);
     const from = step.startedAt && step.state !== 'Pending' ? offset(Date.parse(step.startedAt)) : undefined;
     const isActive = ['Running', 'Held', 'Waiting', 'RollingBack'].includes(step.state);
-    return { name: step.name, label, fill: colorOf(tone), span: from === undefined ? null : [from, isActive ? Math.max(from, end) : from + (step.seconds ?? 0)] };
+    return {
+      name: step.name,
+      label,
+      fill: colorOf(tone),
+      span: from === undefined ? null : [from, isActive ? Math.max(from, end) : from + (step.seconds ?? 0)],
+    };
   });
   const max = Math.max(MIN_SECONDS, end * 1.05);
   const nameLength = innerWidth < 768 ? 14 : 30;
   const committedAt = parseTime(run.status.committedAt);
   return (
-    <BarChart responsive width="100%" height={data.length * ROW_HEIGHT + AXIS_HEIGHT} layout="vertical" data={data} margin={{ top: 20, right: 24, bottom: 0, left: 0 }} aria-label="Timeline of the run">
+    <BarChart
+      responsive
+      width="100%"
+      height={data.length * ROW_HEIGHT + AXIS_HEIGHT}
+      layout="vertical"
+      data={data}
+      margin={{ top: 20, right: 24, bottom: 0, left: 0 }}
+      aria-label="Timeline of the run"
+    >
       <CartesianGrid {...GRID} horizontal={false} />
-      <XAxis {...AXIS} type="number" domain={[0, max]} allowDataOverflow ticks={timeTicks(0, max, 9)} tickFormatter={duration} height={44} label={{ value: 'Time since the run started', position: 'insideBottom', ...AXIS.tick }} />
-      <YAxis {...AXIS} type="category" dataKey="name" interval={0} tickLine={false} width={Math.min(nameLength, Math.max(...data.map(({ name }) => name.length))) * 7 + 16}
-        tickFormatter={(name: string) => (name.length > nameLength ? `…${name.slice(1 - nameLength)}` : name)} />
-      <Tooltip {...TOOLTIP} cursor={{ fillOpacity: 0.15 }} formatter={(span, _, { payload }) => [Array.isArray(span) ? duration(Number(span[1]) - Number(span[0])) : '', payload.label]} />
+      <XAxis
+        {...AXIS}
+        type="number"
+        domain={[0, max]}
+        allowDataOverflow
+        ticks={timeTicks(0, max, 9)}
+        tickFormatter={duration}
+        height={44}
+        label={{ value: 'Time since the run started', position: 'insideBottom', ...AXIS.tick }}
+      />
+      <YAxis
+        {...AXIS}
+        type="category"
+        dataKey="name"
+        interval={0}
+        tickLine={false}
+        width={Math.min(nameLength, Math.max(...data.map(({ name }) => name.length))) * 7 + 16}
+        tickFormatter={(name: string) => (name.length > nameLength ? `…${name.slice(1 - nameLength)}` : name)}
+      />
+      <Tooltip
+        {...TOOLTIP}
+        cursor={{ fillOpacity: 0.15 }}
+        formatter={(span, _, { payload }) => [
+          Array.isArray(span) ? duration(Number(span[1]) - Number(span[0])) : '',
+          payload.label,
+        ]}
+      />
       <Bar dataKey="span" barSize={16} radius={3} minPointSize={3} isAnimationActive={false} />
-      {committedAt && (run.spec.type ?? 'planned') === 'planned' && <ReferenceLine x={offset(committedAt)} stroke={AXIS.tick.fill} strokeDasharray="4 3" label={{ value: 'Committed', position: 'top', ...AXIS.tick }} />}
+      {committedAt && (run.spec.type ?? 'planned') === 'planned' && (
+        <ReferenceLine
+          x={offset(committedAt)}
+          stroke={AXIS.tick.fill}
+          strokeDasharray="4 3"
+          label={{ value: 'Committed', position: 'top', ...AXIS.tick }}
+        />
+      )}
     </BarChart>
   );
 }

@@ -17,12 +17,12 @@ import { allSteps, type PlanSpec } from '../../model/plan';
 import { PlanForm } from './PlanForm';
 import { parseSpec } from './planYaml';
 
-const APPEAR_TIMEOUT_MS = 10_000;
-
 function incomplete(spec: PlanSpec): string | undefined {
   if (spec.stages.some((stage) => !stage.name)) return 'Give every stage a name.';
   if (allSteps(spec).some((step) => !step.name)) return 'Give every step a name.';
-  return spec.stages.some((stage) => stage.groups?.length || stage.selector) ? undefined : 'Select at least one protection group.';
+  return spec.stages.some((stage) => stage.groups?.length || stage.selector)
+    ? undefined
+    : 'Select at least one protection group.';
 }
 
 function PlanEditor({ stored }: { stored?: Manifest<'RecoveryPlan'> }) {
@@ -37,7 +37,7 @@ function PlanEditor({ stored }: { stored?: Manifest<'RecoveryPlan'> }) {
   const save = useMutation({
     mutationFn: async () => {
       await (stored ? objects.edit(deployment, object, stored.metadata) : objects.create(deployment, object));
-      await connection.waitFor(({ plans }) => plans.find((plan) => plan.name === name), APPEAR_TIMEOUT_MS);
+      await connection.waitFor(({ plans }) => plans.find((plan) => plan.name === name));
     },
   });
   const editYaml = (text: string) => {
@@ -45,25 +45,62 @@ function PlanEditor({ stored }: { stored?: Manifest<'RecoveryPlan'> }) {
     setYaml({ text, error: parsed.error });
     if (parsed.spec) setSpec(parsed.spec);
   };
-  const unavailable = denial ?? (save.isPending ? 'Saving…' : invalidName ? 'Enter a valid name.' : (yaml?.error ?? incomplete(spec)));
+  const unavailable =
+    denial ?? (save.isPending ? 'Saving…' : invalidName ? 'Enter a valid name.' : (yaml?.error ?? incomplete(spec)));
   return (
     <Form className="sr-readable" onSubmit={(event) => event.preventDefault()}>
-      {denial && <Notice tone="info" title={denial}>You can still write the plan here, and copy its YAML.</Notice>}
+      {denial && (
+        <Notice tone="info" title={denial}>
+          You can still write the plan here, and copy its YAML.
+        </Notice>
+      )}
       <ToggleGroup aria-label="Editor">
-        <ToggleGroupItem text="Form" isSelected={!yaml} isDisabled={!!yaml?.error} onChange={() => setYaml(undefined)} />
+        <ToggleGroupItem
+          text="Form"
+          isSelected={!yaml}
+          isDisabled={!!yaml?.error}
+          onChange={() => setYaml(undefined)}
+        />
         <ToggleGroupItem text="YAML" isSelected={!!yaml} onChange={() => setYaml(yaml ?? { text: toYaml(spec) })} />
       </ToggleGroup>
-      <TextField label="Name" isRequired isDisabled={!!stored} value={name} onChange={setName} error={name ? invalidName : undefined} />
+      <TextField
+        label="Name"
+        isRequired
+        isDisabled={!!stored}
+        value={name}
+        onChange={setName}
+        error={name ? invalidName : undefined}
+      />
       {yaml ? (
         <Field id="plan-spec" label="Spec" error={yaml.error}>
-          <TextArea id="plan-spec" className="sr-editor" rows={22} resizeOrientation="vertical" spellCheck={false} validated={yaml.error ? 'error' : 'default'} value={yaml.text} onChange={(_, text) => editYaml(text)} />
+          <TextArea
+            id="plan-spec"
+            className="sr-editor"
+            rows={22}
+            resizeOrientation="vertical"
+            spellCheck={false}
+            validated={yaml.error ? 'error' : 'default'}
+            value={yaml.text}
+            onChange={(_, text) => editYaml(text)}
+          />
         </Field>
-      ) : <PlanForm spec={spec} onChange={(changes) => setSpec({ ...spec, ...changes })} />}
+      ) : (
+        <PlanForm spec={spec} onChange={(changes) => setSpec({ ...spec, ...changes })} />
+      )}
       <Equivalent manifest={object} command={invalidName ? undefined : `kubectl apply -f ${name}.yaml`} />
       <ErrorNotice title="The plan was not saved" error={save.error} />
       <div className="sr-row">
-        <ActionButton variant="primary" action={{ label: stored ? 'Save' : 'Create', unavailable, run: () => save.mutate(undefined, { onSuccess: () => void navigate(paths.plan(name)) }) }} />
-        <Button variant="link" onClick={() => void navigate(stored ? paths.plan(name) : paths.plans)}>Cancel</Button>
+        <ActionButton
+          variant="primary"
+          action={{
+            label: stored ? 'Save' : 'Create',
+            unavailable,
+            run: () => save.mutate(undefined, { onSuccess: () => void navigate(paths.plan(name)) }),
+          }}
+        />
+        <Button variant="link" onClick={() => void navigate(stored ? paths.plan(name) : paths.plans)}>
+          Cancel
+        </Button>
       </div>
     </Form>
   );
@@ -71,16 +108,38 @@ function PlanEditor({ stored }: { stored?: Manifest<'RecoveryPlan'> }) {
 
 export function CreatePlanPage() {
   const { paths } = useDeployment();
-  return <View title="Create recovery plan" parents={[['Recovery plans', paths.plans]]} description="Stages start one after the other, and the groups of a stage together."><PlanEditor /></View>;
+  return (
+    <View
+      title="Create recovery plan"
+      parents={[['Recovery plans', paths.plans]]}
+      description="Stages start one after the other, and the groups of a stage together."
+    >
+      <PlanEditor />
+    </View>
+  );
 }
 
 export function EditPlanPage() {
   const { name: deployment, paths } = useDeployment();
   const { plan = '' } = useParams();
-  const query = useQuery({ queryKey: ['plan', deployment, plan], queryFn: () => objects.read(deployment, 'RecoveryPlan', plan), staleTime: Infinity, gcTime: 0 });
+  const query = useQuery({
+    queryKey: ['plan', deployment, plan],
+    queryFn: () => objects.read(deployment, 'RecoveryPlan', plan),
+    staleTime: Infinity,
+    gcTime: 0,
+  });
   return (
-    <View title={`Edit ${plan}`} parents={[['Recovery plans', paths.plans], [plan, paths.plan(plan)]]} description="Changes do not affect runs that have started.">
-      <Loaded query={query} what="the plan">{(stored) => <PlanEditor key={plan} stored={stored} />}</Loaded>
+    <View
+      title={`Edit ${plan}`}
+      parents={[
+        ['Recovery plans', paths.plans],
+        [plan, paths.plan(plan)],
+      ]}
+      description="Changes do not affect runs that have started."
+    >
+      <Loaded query={query} what="the plan">
+        {(stored) => <PlanEditor key={plan} stored={stored} />}
+      </Loaded>
     </View>
   );
 }

@@ -13,17 +13,46 @@ import { StepsEditor } from './StepsEditor';
 
 const idsOf = (stage: Stage) => stage.groups?.map((group) => `${group.namespace}/${group.name}`) ?? [];
 
-function StageFields({ stage, available, onChange }: { stage: Stage; available: string[]; onChange: (changes: Partial<Stage>) => void }) {
+function StageFields({
+  stage,
+  available,
+  onChange,
+}: {
+  stage: Stage;
+  available: string[];
+  onChange: (changes: Partial<Stage>) => void;
+}) {
   const id = useId();
   const { selector } = stage;
-  const labels = Object.entries(selector?.matchLabels ?? {}).map((label) => label.join('=')).join(', ');
+  const labels = Object.entries(selector?.matchLabels ?? {})
+    .map((label) => label.join('='))
+    .join(', ');
   return (
     <>
       <div className="sr-columns sr-narrow">
         <TextField label="Stage name" isRequired value={stage.name} onChange={(name) => onChange({ name })} />
-        <Field id={id} label="Protection groups" help={selector && `Also selects the groups in ${selector.namespaces.join(', ')}${labels && ` with ${labels}`}. Edit this in the YAML.`}>
-          <MultiSelect id={id} label="Protection groups" placeholder="Select groups" options={available} value={idsOf(stage)}
-            onChange={(ids) => onChange({ groups: ids.length ? ids.map((one) => ({ namespace: one.split('/')[0], name: one.split('/')[1] })) : undefined })} />
+        <Field
+          id={id}
+          label="Protection groups"
+          help={
+            selector &&
+            `Also selects the groups in ${selector.namespaces.join(', ')}${labels && ` with ${labels}`}. Edit this in the YAML.`
+          }
+        >
+          <MultiSelect
+            id={id}
+            label="Protection groups"
+            placeholder="Select groups"
+            options={available}
+            value={idsOf(stage)}
+            onChange={(ids) =>
+              onChange({
+                groups: ids.length
+                  ? ids.map((one) => ({ namespace: one.split('/')[0], name: one.split('/')[1] }))
+                  : undefined,
+              })
+            }
+          />
         </Field>
       </div>
       <StepsEditor label="before the groups start" steps={stage.before} onChange={(before) => onChange({ before })} />
@@ -39,31 +68,89 @@ export function PlanForm({ spec, onChange }: { spec: PlanSpec; onChange: (change
   const swap = (a: number, b: number) => onChange({ stages: stages.with(a, stages[b]).with(b, stages[a]) });
   return (
     <>
-      <NumberField label="Recovery time objective (RTO) in seconds" help="The longest acceptable outage. The forecast is compared with it." value={spec.rtoSeconds} onChange={(rtoSeconds) => onChange({ rtoSeconds })} />
+      <NumberField
+        label="Recovery time objective (RTO) in seconds"
+        help="The longest acceptable outage. The forecast is compared with it."
+        value={spec.rtoSeconds}
+        onChange={(rtoSeconds) => onChange({ rtoSeconds })}
+      />
       {stages.map((stage, index) => {
         const taken = new Set(stages.filter((other) => other !== stage).flatMap(idsOf));
         const actions = (
           <div>
-            <Button variant="plain" icon={<ArrowUpIcon />} aria-label={`Move stage ${index + 1} up`} isDisabled={index === 0} onClick={() => swap(index, index - 1)} />
-            <Button variant="plain" icon={<ArrowDownIcon />} aria-label={`Move stage ${index + 1} down`} isDisabled={index === stages.length - 1} onClick={() => swap(index, index + 1)} />
-            <Button variant="plain" icon={<TrashIcon />} aria-label={`Remove stage ${index + 1}`} isDisabled={stages.length === 1} onClick={() => onChange({ stages: stages.toSpliced(index, 1) })} />
+            <Button
+              variant="plain"
+              icon={<ArrowUpIcon />}
+              aria-label={`Move stage ${index + 1} up`}
+              isDisabled={index === 0}
+              onClick={() => swap(index, index - 1)}
+            />
+            <Button
+              variant="plain"
+              icon={<ArrowDownIcon />}
+              aria-label={`Move stage ${index + 1} down`}
+              isDisabled={index === stages.length - 1}
+              onClick={() => swap(index, index + 1)}
+            />
+            <Button
+              variant="plain"
+              icon={<TrashIcon />}
+              aria-label={`Remove stage ${index + 1}`}
+              isDisabled={stages.length === 1}
+              onClick={() => onChange({ stages: stages.toSpliced(index, 1) })}
+            />
           </div>
         );
         return (
           <Panel key={index} title={`Stage ${index + 1}`} actions={actions}>
-            <StageFields stage={stage} available={state.groups.map((group) => group.id).filter((id) => !taken.has(id)).sort(byName)} onChange={(changes) => onChange({ stages: stages.with(index, { ...stage, ...changes }) })} />
+            <StageFields
+              stage={stage}
+              available={state.groups
+                .map((group) => group.id)
+                .filter((id) => !taken.has(id))
+                .sort(byName)}
+              onChange={(changes) => onChange({ stages: stages.with(index, { ...stage, ...changes }) })}
+            />
           </Panel>
         );
       })}
-      <div><Button variant="secondary" icon={<PlusCircleIcon />} onClick={() => onChange({ stages: [...stages, { name: `stage-${stages.length + 1}` }] })}>Add stage</Button></div>
+      <div>
+        <Button
+          variant="secondary"
+          icon={<PlusCircleIcon />}
+          onClick={() => onChange({ stages: [...stages, { name: `stage-${stages.length + 1}` }] })}
+        >
+          Add stage
+        </Button>
+      </div>
       <Panel title="Checks and hooks">
         <Subtle>A run is verified only if it has a step that checks the service at the end.</Subtle>
-        <StepsEditor label="to verify the service" kinds={['probe', 'job', 'http', 'approval']} steps={spec.verify} onChange={(verify) => onChange({ verify })} />
-        <StepsEditor label="before a planned run stops VMs" steps={spec.beforeStop} onChange={(beforeStop) => onChange({ beforeStop })} />
-        <StepsEditor label="after a rollback" kinds={['job', 'http', 'probe']} steps={spec.afterRollback} onChange={(afterRollback) => onChange({ afterRollback })} />
+        <StepsEditor
+          label="to verify the service"
+          kinds={['probe', 'job', 'http', 'approval']}
+          steps={spec.verify}
+          onChange={(verify) => onChange({ verify })}
+        />
+        <StepsEditor
+          label="before a planned run stops VMs"
+          steps={spec.beforeStop}
+          onChange={(beforeStop) => onChange({ beforeStop })}
+        />
+        <StepsEditor
+          label="after a rollback"
+          kinds={['job', 'http', 'probe']}
+          steps={spec.afterRollback}
+          onChange={(afterRollback) => onChange({ afterRollback })}
+        />
       </Panel>
-      <ListField label="Namespaces whose VMs may be stopped to make room" help="Separated by commas. Only unprotected VMs with the label siterecovery.trilio.io/suspendable=true are stopped."
-        value={spec.suspend?.namespaces ?? []} onChange={(namespaces) => onChange({ suspend: namespaces.length ? { ...spec.suspend, namespaces } : undefined })} />
+      <ListField
+        label="Namespaces whose VMs may be stopped to make room"
+        help="Separated by commas. Only unprotected VMs with the label siterecovery.trilio.io/suspendable=true are stopped."
+        value={spec.suspend?.namespaces ?? []}
+        onChange={(namespaces) =>
+          onChange({ suspend: namespaces.length ? { ...spec.suspend, namespaces } : undefined })
+        }
+      />
       <ScheduleFields value={spec.testSchedule} onChange={(testSchedule) => onChange({ testSchedule })} />
     </>
   );

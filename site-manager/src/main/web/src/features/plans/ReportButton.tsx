@@ -8,5 +8,9 @@ export const reportUrl = (deployment: string, run: Run) => `/api/${pathOf(deploy
 
 export function ReportButton({ run }: { run: Run }) {
   const { name } = useDeployment();
-  return <Button variant="secondary" component="a" icon={<DownloadIcon />} href={reportUrl(name, run)} download>Download report</Button>;
+  return (
+    <Button variant="secondary" component="a" icon={<DownloadIcon />} href={reportUrl(name, run)} download>
+      Download report
+    </Button>
+  );
 }

@@ -21,7 +21,6 @@ import type { State } from '../../model/state';
 import { Checking, PowerOffField, Preview } from '../failover/Preview';
 
 const DRY_RUN_TIMEOUT_MS = 90_000;
-const APPEAR_TIMEOUT_MS = 10_000;
 
 function groupsOf(plan: Plan, state: State) {
   const ids = new Set(groupsByStage(plan.spec, state.groups).flat());
@@ -46,9 +45,19 @@ function useRunRequest(plan: Plan, spec: Spec<'RecoveryRun'>) {
   const manifest = requestManifest('RecoveryRun', name, run, spec, useSession());
   return {
     manifest,
-    command: command(`pgctl plan ${spec.type === 'test' ? 'test' : 'run'}`, [plan.name], { deployment: name, to: spec.targetCluster, emergency: spec.type === 'emergency', force: spec.force, reason: spec.reason }),
-    submit: () => objects.create(name, manifest).then(() => connection.waitFor(({ runs }) => runs.find((one) => one.name === run), APPEAR_TIMEOUT_MS)),
-    onSuccess: () => { close(); void navigate(paths.run(run)); },
+    command: command(`pgctl plan ${spec.type === 'test' ? 'test' : 'run'}`, [plan.name], {
+      deployment: name,
+      to: spec.targetCluster,
+      emergency: spec.type === 'emergency',
+      force: spec.force,
+      reason: spec.reason,
+    }),
+    submit: () =>
+      objects.create(name, manifest).then(() => connection.waitFor(({ runs }) => runs.find((one) => one.name === run))),
+    onSuccess: () => {
+      close();
+      void navigate(paths.run(run));
+    },
   };
 }
 
@@ -64,7 +73,10 @@ function useDryRun(plan: Plan, spec: Spec<'RecoveryRun'>) {
         const status = latest.dryRunRuns.find((one) => one.name === run && !one.isOpen)?.status;
         if (!status) return undefined;
         const forecasts = (status.steps ?? []).flatMap((step) => {
-          const [group, dryRun] = [latest.groups.find((one) => one.id === step.name), latest.dryRuns.find((one) => one.name === step.child)];
+          const [group, dryRun] = [
+            latest.groups.find((one) => one.id === step.name),
+            latest.dryRuns.find((one) => one.name === step.child),
+          ];
           return group && dryRun ? [forecastOf(group, dryRun)] : [];
         });
         return { status, forecasts };
@@ -72,7 +84,10 @@ function useDryRun(plan: Plan, spec: Spec<'RecoveryRun'>) {
       if (!result) throw new Error('The control plane did not respond. Check that it is running, then try again.');
       return result;
     },
-    staleTime: Infinity, gcTime: 0, retry: false, structuralSharing: false,
+    staleTime: Infinity,
+    gcTime: 0,
+    retry: false,
+    structuralSharing: false,
   });
 }
 
@@ -90,28 +105,84 @@ export function RunDialog({ plan }: { plan: Plan }) {
   const unconfirmed = countOf(result?.forecasts ?? [], 'NeedsConfirmation');
   const isRefused = result?.status.state === 'Failed';
   // An emergency run goes on without the groups that fail.
-  const canRun = !!result && (!isRefused || (isEmergency && countOf(result.forecasts, 'Ready') + (force ? unconfirmed : 0) > 0));
-  const request = useRunRequest(plan, { plan: plan.name, type, targetCluster: target, force: force || undefined, reason: reason.trim() || undefined });
+  const canRun =
+    !!result && (!isRefused || (isEmergency && countOf(result.forecasts, 'Ready') + (force ? unconfirmed : 0) > 0));
+  const request = useRunRequest(plan, {
+    plan: plan.name,
+    type,
+    targetCluster: target,
+    force: force || undefined,
+    reason: reason.trim() || undefined,
+  });
   const { forecast } = plan.status;
   return (
-    <ActionDialog title={`Run ${plan.name}`} submitLabel="Run plan" isDanger={isEmergency} isDisabled={!canRun || (isEmergency && !reason.trim())} confirmWith={isEmergency ? plan.name : undefined} {...request}>
-      <SelectField label="Target site" value={target} onChange={setTarget} choices={state.sites.map((site) => ({ value: site.name, label: isDown(site) ? `${site.name} (down)` : site.name, isDisabled: isDown(site) }))} />
-      <RadioField label="Type" value={type} onChange={setType} choices={[
-        { value: 'planned', label: 'Planned', isDisabled: isDown(source), description: isDown(source) ? `Not possible while ${source.name} is down.` : 'Stops and verifies all groups first. If one fails until then, all are rolled back.' },
-        { value: 'emergency', label: 'Emergency', description: `Works without ${source.name}. Writes that were not replicated are lost.` },
-      ]} />
+    <ActionDialog
+      title={`Run ${plan.name}`}
+      submitLabel="Run plan"
+      isDanger={isEmergency}
+      isDisabled={!canRun || (isEmergency && !reason.trim())}
+      confirmWith={isEmergency ? plan.name : undefined}
+      {...request}
+    >
+      <SelectField
+        label="Target site"
+        value={target}
+        onChange={setTarget}
+        choices={state.sites.map((site) => ({
+          value: site.name,
+          label: isDown(site) ? `${site.name} (down)` : site.name,
+          isDisabled: isDown(site),
+        }))}
+      />
+      <RadioField
+        label="Type"
+        value={type}
+        onChange={setType}
+        choices={[
+          {
+            value: 'planned',
+            label: 'Planned',
+            isDisabled: isDown(source),
+            description: isDown(source)
+              ? `Not possible while ${source.name} is down.`
+              : 'Stops and verifies all groups first. If one fails until then, all are rolled back.',
+          },
+          {
+            value: 'emergency',
+            label: 'Emergency',
+            description: `Works without ${source.name}. Writes that were not replicated are lost.`,
+          },
+        ]}
+      />
       {!isDown(source) && (
         <Content component="p">
-          These VMs shut down on {source.name}, and start on {target} in {count(plan.spec.stages.length, 'stage')}. Expected downtime: {forecast ? `about ${duration(forecast.p50Seconds)}, plus the shutdown` : 'not measured yet'}.
+          These VMs shut down on {source.name}, and start on {target} in {count(plan.spec.stages.length, 'stage')}.
+          Expected downtime:{' '}
+          {forecast ? `about ${duration(forecast.p50Seconds)}, plus the shutdown` : 'not measured yet'}.
         </Content>
       )}
       {dryRun.isFetching ? <Checking /> : <ErrorNotice title="The dry run failed" error={dryRun.error} />}
-      {isRefused && !unconfirmed && <Notice tone="danger" title="The dry run found a problem"><Message text={result.status.failure ?? result.status.message ?? ''} /></Notice>}
-      {result?.status.warnings?.map((warning) => <Notice key={warning} tone="warning" title={<Message text={warning} />} />)}
-      {result && result.forecasts.length > 0 && (!isRefused || result.forecasts.some((one) => one.vms.some((vm) => vm.outcome !== 'Ready'))) && (
-        <Preview forecasts={result.forecasts} showDowntime={false} checkAgain={() => void dryRun.refetch()} />
+      {isRefused && !unconfirmed && (
+        <Notice tone="danger" title="The dry run found a problem">
+          <Message text={result.status.failure ?? result.status.message ?? ''} />
+        </Notice>
       )}
-      {unconfirmed > 0 && <PowerOffField source={source} vms={unconfirmed} value={force} onChange={(value) => setConfirmedFor(value ? result : undefined)} />}
+      {result?.status.warnings?.map((warning) => (
+        <Notice key={warning} tone="warning" title={<Message text={warning} />} />
+      ))}
+      {result &&
+        result.forecasts.length > 0 &&
+        (!isRefused || result.forecasts.some((one) => one.vms.some((vm) => vm.outcome !== 'Ready'))) && (
+          <Preview forecasts={result.forecasts} showDowntime={false} checkAgain={() => void dryRun.refetch()} />
+        )}
+      {unconfirmed > 0 && (
+        <PowerOffField
+          source={source}
+          vms={unconfirmed}
+          value={force}
+          onChange={(value) => setConfirmedFor(value ? result : undefined)}
+        />
+      )}
       <ReasonField value={reason} onChange={setReason} isRequired={isEmergency} />
     </ActionDialog>
   );
@@ -121,11 +192,17 @@ export function TestPlanDialog({ plan }: { plan: Plan }) {
   const { state } = useDeployment();
   const [target] = useState(() => defaultTarget(plan, state));
   const [reason, setReason] = useState('');
-  const request = useRunRequest(plan, { plan: plan.name, type: 'test', targetCluster: target, reason: reason.trim() || undefined });
+  const request = useRunRequest(plan, {
+    plan: plan.name,
+    type: 'test',
+    targetCluster: target,
+    reason: reason.trim() || undefined,
+  });
   return (
     <ActionDialog title={`Test ${plan.name}`} submitLabel="Start test" {...request}>
       <Content component="p">
-        Copies of {count(groupsOf(plan, state).length, 'group')} start in an isolated namespace on {target}, stage by stage, and are then removed. Production keeps running, but its writes pause briefly for the snapshots.
+        Copies of {count(groupsOf(plan, state).length, 'group')} start in an isolated namespace on {target}, stage by
+        stage, and are then removed. Production keeps running, but its writes pause briefly for the snapshots.
       </Content>
       <ReasonField value={reason} onChange={setReason} />
     </ActionDialog>

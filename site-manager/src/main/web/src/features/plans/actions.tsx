@@ -17,15 +17,35 @@ export function usePlanActions() {
   const navigate = useNavigate();
   return (plan: Plan): Record<'run' | 'test' | 'edit' | 'delete', Action> => ({
     run: { label: 'Run', unavailable: denial('runPlans'), run: () => open(<RunDialog plan={plan} />) },
-    test: { label: 'Test', unavailable: denial('runPlans') ?? (state.sites.some(isDown) ? 'A test requires both sites.' : undefined), run: () => open(<TestPlanDialog plan={plan} />) },
+    test: {
+      label: 'Test',
+      unavailable: denial('runPlans') ?? (state.sites.some(isDown) ? 'A test requires both sites.' : undefined),
+      run: () => open(<TestPlanDialog plan={plan} />),
+    },
     edit: { label: 'Edit', run: () => void navigate(`${paths.plan(plan.name)}/edit`) },
     delete: {
-      label: 'Delete', isDanger: true, unavailable: denial('editPlans'),
-      run: () => open(
-        <ActionDialog title={`Delete ${plan.name}?`} submitLabel="Delete" isDanger confirmWith={plan.name} command={command('kubectl delete recoveryplan', [plan.name], { namespace: `dr-${name}` })}
-          submit={() => objects.delete(name, 'RecoveryPlan', plan.name, plan.uid)} onSuccess={() => { close(); void navigate(paths.plans); }}>
-          <Content component="p">Its groups stay protected, and its runs are kept. The measurements behind its forecast are lost.</Content>
-        </ActionDialog>),
+      label: 'Delete',
+      isDanger: true,
+      unavailable: denial('editPlans'),
+      run: () =>
+        open(
+          <ActionDialog
+            title={`Delete ${plan.name}?`}
+            submitLabel="Delete"
+            isDanger
+            confirmWith={plan.name}
+            command={command('kubectl delete recoveryplan', [plan.name], { namespace: `dr-${name}` })}
+            submit={() => objects.delete(name, 'RecoveryPlan', plan.name, plan.uid)}
+            onSuccess={() => {
+              close();
+              void navigate(paths.plans);
+            }}
+          >
+            <Content component="p">
+              Its groups stay protected, and its runs are kept. The measurements behind its forecast are lost.
+            </Content>
+          </ActionDialog>,
+        ),
     },
   });
 }

@@ -14,10 +14,18 @@ export function useSiteActions() {
   const { moveTo } = useGroupActions();
   return {
     /** Moves all groups of the other site to this one. */
-    failOverTo: (target: Site): Action => moveTo(target, state.groups.filter((group) => group.activeSite && group.activeSite !== target.name)),
+    failOverTo: (target: Site): Action =>
+      moveTo(
+        target,
+        state.groups.filter((group) => group.activeSite && group.activeSite !== target.name),
+      ),
     replace: (site: Site): Action => ({
-      label: 'Replace site', isDanger: true, run: () => open(<ReplaceSiteDialog site={site} />),
-      unavailable: denial('replaceSite') ?? (isDown(site) || state.unreachable.has(site.name) ? undefined : 'Only a site that is lost can be replaced.'),
+      label: 'Replace site',
+      isDanger: true,
+      run: () => open(<ReplaceSiteDialog site={site} />),
+      unavailable:
+        denial('replaceSite') ??
+        (isDown(site) || state.unreachable.has(site.name) ? undefined : 'Only a site that is lost can be replaced.'),
     }),
   };
 }

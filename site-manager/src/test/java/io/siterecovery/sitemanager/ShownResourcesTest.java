@@ -50,6 +50,24 @@ class ShownResourcesTest {
     }
 
     @Test
+    void lists_get_the_conditions_that_report_a_problem_and_members_that_only_the_status_names() {
+        String group =
+                """
+                {"spec": {}, "status": {"virtualMachines": [{"name": "a", "state": "LeftBehind"}],
+                 "conditions": [{"type": "Reprotecting", "status": "False", "reason": "StandAlone"},
+                                {"type": "SplitBrainSuspected", "status": "False"},
+                                {"type": "FromALaterRelease", "status": "False"}]}}
+                """;
+        resources.apply(resource("ProtectionGroup", "shop", "web", group));
+
+        JsonObject shown = all().getJsonArray(0).getJsonObject(3).getJsonObject("web");
+        assertThat(shown.getJsonObject("conditions").fieldNames())
+                .containsExactly("Reprotecting", "FromALaterRelease");
+        assertThat(shown.getJsonArray("vms")).containsExactly("a");
+        assertThat(shown.getJsonArray("notRecovered")).containsExactly("a");
+    }
+
+    @Test
     void kinds_that_the_console_does_not_display_are_not_sent() {
         assertThat(resources.apply(resource("GroupOwnership", "shop", "web", "{}"))).isEmpty();
         assertThat(resources.apply(resource("Failover", "shop", "request", "{}"))).isEmpty();
