@@ -246,7 +246,7 @@ const steps = {
   async sites(page) {
     await visit(page, 'Sites');
     await row(page, 'cluster2-node1', 'Reporting').waitFor();
-    await see(page, /expires on/);
+    await see(page, /^Expires on/);
     await inspect(page, 'sites');
     await click(page, 'Start maintenance');
     await page.getByLabel('Reason').fill('switch upgrade');
@@ -311,6 +311,7 @@ const steps = {
     await submit(page, 'Approve');
     const report = await download(page, page.getByRole('link', { name: 'Download report' }));
     assert.match(report, /database is consistent/);
+    assert.equal((await stored('cluster3', 'recoveryruns -n dr-prod')).items.length, 1, 'the dry run was deleted');
     await inspect(page, 'run-completed');
     assert.deepEqual(await runningVms('cluster2', 'default'), ['vm-database', 'vm-web-server']);
     await visit(page, 'Recovery plans');

@@ -59,7 +59,7 @@ export const click = (scope, name) => button(scope, name).click();
 
 export const heading = (page, name) => page.getByRole('heading', { name, level: 1 }).waitFor();
 
-export const see = (scope, text) => scope.getByText(text).first().waitFor();
+export const see = (scope, text) => scope.getByText(text).filter({ visible: true }).first().waitFor();
 
 export const row = (scope, ...texts) =>
   texts.reduce((rows, hasText) => rows.filter({ hasText }), scope.getByRole('row')).first();

@@ -32,7 +32,7 @@ record ObjectRoutes(UserClient calls, AccessReviews access, SiteLogins sites) {
                     ResourceKind.RECOVERY_RUN,
                     ResourceKind.RECOVERY_DECISION);
 
-    /** Deleting one of these would erase the history, so only the history limit does. */
+    /** Deleting one of these would erase the history, unless it is a dry run. */
     private static final List<ResourceKind> HISTORY =
             List.of(
                     ResourceKind.FAILOVER,
@@ -109,7 +109,7 @@ record ObjectRoutes(UserClient calls, AccessReviews access, SiteLogins sites) {
         ResourceKind kind = kind(context);
         Collection objects = collection(context, kind, "delete");
         String uid = context.request().getParam("uid");
-        if (HISTORY.contains(kind)) {
+        if (HISTORY.contains(kind) && !isDryRun(objects, context)) {
             throw new IllegalArgumentException(kind.plural() + " are kept as history");
         }
         if (uid == null) {
@@ -120,6 +120,13 @@ record ObjectRoutes(UserClient calls, AccessReviews access, SiteLogins sites) {
                         .put("preconditions", JsonObject.of("uid", uid));
         objects.call(HttpMethod.DELETE, suffix(context), options).orRefuse();
         SiteManager.json(context, 200, new JsonObject());
+    }
+
+    private static boolean isDryRun(Collection objects, RoutingContext context) {
+        return objects.call(HttpMethod.GET, suffix(context), null)
+                .orRefuse()
+                .getJsonObject("spec", new JsonObject())
+                .getBoolean("dryRun", false);
     }
 
     /** The report that {@code pgctl plan report} prints, as a download. */

@@ -68,7 +68,7 @@ function useDryRun(plan: Plan, spec: Spec<'RecoveryRun'>) {
     queryKey: ['plan-dry-run', name, spec, state.sites.map((site) => site.status)],
     queryFn: async () => {
       const run = requestName(`${plan.name}-dry-run`, uniqueSuffix(connection.now()));
-      await objects.create(name, requestManifest('RecoveryRun', name, run, { ...spec, dryRun: true }, session));
+      const created = await objects.create(name, requestManifest('RecoveryRun', name, run, { ...spec, dryRun: true }, session));
       const result = await connection.waitFor((latest) => {
         const status = latest.dryRunRuns.find((one) => one.name === run && !one.isOpen)?.status;
         if (!status) return undefined;
@@ -81,6 +81,7 @@ function useDryRun(plan: Plan, spec: Spec<'RecoveryRun'>) {
         });
         return { status, forecasts };
       }, DRY_RUN_TIMEOUT_MS);
+      void objects.delete(name, 'RecoveryRun', run, created.metadata.uid ?? '').catch(() => {});
       if (!result) throw new Error('The control plane did not respond. Check that it is running, then try again.');
       return result;
     },
