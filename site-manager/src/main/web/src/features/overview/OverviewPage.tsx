@@ -179,15 +179,13 @@ export function OverviewPage() {
         verdict: run.verdict,
         time: <Elapsed from={run.requestedAt} />,
       })),
-    ...state.failovers
-      .filter(isOpen)
-      .map((one) => ({
-        key: one.name,
-        label: one.group,
-        to: paths.failover(one.name),
-        verdict: failoverVerdict(one),
-        time: <Elapsed from={one.requestedAt} />,
-      })),
+    ...state.failovers.filter(isOpen).map((one) => ({
+      key: one.name,
+      label: one.group,
+      to: paths.failover(one.name),
+      verdict: failoverVerdict(one),
+      time: <Elapsed from={one.requestedAt} />,
+    })),
   ];
   // A group remembers its last test even after the TestFailover is deleted.
   const tests = [

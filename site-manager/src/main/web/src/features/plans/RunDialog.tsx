@@ -68,7 +68,10 @@ function useDryRun(plan: Plan, spec: Spec<'RecoveryRun'>) {
     queryKey: ['plan-dry-run', name, spec, state.sites.map((site) => site.status)],
     queryFn: async () => {
       const run = requestName(`${plan.name}-dry-run`, uniqueSuffix(connection.now()));
-      const created = await objects.create(name, requestManifest('RecoveryRun', name, run, { ...spec, dryRun: true }, session));
+      const created = await objects.create(
+        name,
+        requestManifest('RecoveryRun', name, run, { ...spec, dryRun: true }, session),
+      );
       const result = await connection.waitFor((latest) => {
         const status = latest.dryRunRuns.find((one) => one.name === run && !one.isOpen)?.status;
         if (!status) return undefined;

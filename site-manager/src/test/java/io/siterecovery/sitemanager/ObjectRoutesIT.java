@@ -46,12 +46,28 @@ class ObjectRoutesIT {
 
     @BeforeEach
     void start() throws Exception {
-        int port = vertx.createHttpServer().requestHandler(this::answer).listen(0, "127.0.0.1").await(20, TimeUnit.SECONDS).actualPort();
+        int port =
+                vertx.createHttpServer()
+                        .requestHandler(this::answer)
+                        .listen(0, "127.0.0.1")
+                        .await(20, TimeUnit.SECONDS)
+                        .actualPort();
         URI address = URI.create("http://127.0.0.1:" + port);
-        Kubeconfig quorum = new Kubeconfig(address.resolve("/quorum/"), "", new Kubeconfig.Credential.Token(SecretText.of("unused")));
-        Map<String, SiteAddress> sites = Map.of("id-east", new SiteAddress(address.resolve("/east/"), ""));
-        SiteManager manager = new SiteManager(new SiteManagerSettings(address, null, quorum, "127.0.0.1", 0, null, null, sites));
-        vertx.deployVerticle(manager, new DeploymentOptions().setThreadingModel(ThreadingModel.VIRTUAL_THREAD)).await(20, TimeUnit.SECONDS);
+        Kubeconfig quorum =
+                new Kubeconfig(
+                        address.resolve("/quorum/"),
+                        "",
+                        new Kubeconfig.Credential.Token(SecretText.of("unused")));
+        Map<String, SiteAddress> sites =
+                Map.of("id-east", new SiteAddress(address.resolve("/east/"), ""));
+        SiteManager manager =
+                new SiteManager(
+                        new SiteManagerSettings(
+                                address, null, quorum, "127.0.0.1", 0, null, null, sites));
+        vertx.deployVerticle(
+                        manager,
+                        new DeploymentOptions().setThreadingModel(ThreadingModel.VIRTUAL_THREAD))
+                .await(20, TimeUnit.SECONDS);
         url = "http://127.0.0.1:" + manager.port();
     }
 
@@ -64,16 +80,24 @@ class ObjectRoutesIT {
     private void answer(HttpServerRequest request) {
         String path = String.valueOf(request.path());
         String token = String.valueOf(request.getHeader("Authorization")).replace("Bearer ", "");
-        request.body().onSuccess(body -> {
-            calls.add(new Call(path.split("/", -1)[1], request.method().name(), token, body.toString()));
-            if (token.equals("expired")) {
-                request.response().setStatusCode(401).end("{}");
-            } else if (path.endsWith("accessreviews")) {
-                request.response().end("{\"status\": {\"allowed\": true}}");
-            } else {
-                request.response().end(path.endsWith("/prod") ? DEPLOYMENT : STORED);
-            }
-        });
+        request.body()
+                .onSuccess(
+                        body -> {
+                            calls.add(
+                                    new Call(
+                                            path.split("/", -1)[1],
+                                            request.method().name(),
+                                            token,
+                                            body.toString()));
+                            if (token.equals("expired")) {
+                                request.response().setStatusCode(401).end("{}");
+                            } else if (path.endsWith("accessreviews")) {
+                                request.response().end("{\"status\": {\"allowed\": true}}");
+                            } else {
+                                request.response()
+                                        .end(path.endsWith("/prod") ? DEPLOYMENT : STORED);
+                            }
+                        });
     }
 
     @Test
@@ -86,7 +110,11 @@ class ObjectRoutesIT {
         assertThat(send("POST", atEast, "{}", ada).statusCode()).isEqualTo(201);
         assertThat(send("POST", atEast, "{}", logIn("bob-quorum")).statusCode()).isEqualTo(428);
 
-        assertThat(calls).allSatisfy(call -> assertThat(call.server().equals("east")).isEqualTo(call.token().equals("ada-east")));
+        assertThat(calls)
+                .allSatisfy(
+                        call ->
+                                assertThat(call.server().equals("east"))
+                                        .isEqualTo(call.token().equals("ada-east")));
     }
 
     @Test
@@ -107,16 +135,24 @@ class ObjectRoutesIT {
     }
 
     @Test
-    void an_edit_replaces_only_the_spec_and_only_of_the_version_that_the_user_saw() throws Exception {
+    void an_edit_replaces_only_the_spec_and_only_of_the_version_that_the_user_saw()
+            throws Exception {
         String ada = logIn("ada-quorum");
-        String edit = "{\"metadata\": {\"uid\": \"%s\", \"generation\": %d}, \"spec\": {\"priority\": 1}}";
+        String edit =
+                "{\"metadata\": {\"uid\": \"%s\", \"generation\": %d}, \"spec\": {\"priority\": 1}}";
 
-        assertThat(send("PUT", GROUPS + "/web", edit.formatted("u", 1), ada).statusCode()).isEqualTo(409);
-        assertThat(send("PUT", GROUPS + "/web", edit.formatted("other", 2), ada).statusCode()).isEqualTo(409);
-        assertThat(send("PUT", GROUPS + "/web", edit.formatted("u", 2), ada).statusCode()).isEqualTo(200);
+        assertThat(send("PUT", GROUPS + "/web", edit.formatted("u", 1), ada).statusCode())
+                .isEqualTo(409);
+        assertThat(send("PUT", GROUPS + "/web", edit.formatted("other", 2), ada).statusCode())
+                .isEqualTo(409);
+        assertThat(send("PUT", GROUPS + "/web", edit.formatted("u", 2), ada).statusCode())
+                .isEqualTo(200);
 
-        assertThat(calls).filteredOn(call -> call.method().equals("PUT")).extracting(call -> new JsonObject(call.body()).encode())
-                .containsExactly(new JsonObject(STORED).put("spec", JsonObject.of("priority", 1)).encode());
+        assertThat(calls)
+                .filteredOn(call -> call.method().equals("PUT"))
+                .extracting(call -> new JsonObject(call.body()).encode())
+                .containsExactly(
+                        new JsonObject(STORED).put("spec", JsonObject.of("priority", 1)).encode());
     }
 
     @Test
@@ -136,20 +172,33 @@ class ObjectRoutesIT {
 
         assertThat(SiteAddress.parse(setting.formatted("https"))).containsOnlyKeys("a");
         for (String wrong : List.of(setting.formatted("http"), "{}", "[1]", "east")) {
-            assertThatThrownBy(() -> SiteAddress.parse(wrong)).hasMessageContaining(SiteAddress.SETTING);
+            assertThatThrownBy(() -> SiteAddress.parse(wrong))
+                    .hasMessageContaining(SiteAddress.SETTING);
         }
     }
 
     private int logInAtSite(String site, String token, String cookie) throws Exception {
         String body = JsonObject.of("token", token).encode();
-        return send("POST", "/api/deployments/prod/sites/" + site + "/session", body, cookie).statusCode();
+        return send("POST", "/api/deployments/prod/sites/" + site + "/session", body, cookie)
+                .statusCode();
     }
 
     private String logIn(String token) throws Exception {
-        return send("POST", "/api/session", JsonObject.of("token", token).encode(), "none=").headers().firstValue("Set-Cookie").orElseThrow().replaceFirst(";.*", "");
+        return send("POST", "/api/session", JsonObject.of("token", token).encode(), "none=")
+                .headers()
+                .firstValue("Set-Cookie")
+                .orElseThrow()
+                .replaceFirst(";.*", "");
     }
 
-    private HttpResponse<String> send(String method, String path, String body, String cookie) throws Exception {
-        return http.send(HttpRequest.newBuilder(URI.create(url + path)).header("Origin", url).header("Cookie", cookie).method(method, BodyPublishers.ofString(body)).build(), BodyHandlers.ofString());
+    private HttpResponse<String> send(String method, String path, String body, String cookie)
+            throws Exception {
+        return http.send(
+                HttpRequest.newBuilder(URI.create(url + path))
+                        .header("Origin", url)
+                        .header("Cookie", cookie)
+                        .method(method, BodyPublishers.ofString(body))
+                        .build(),
+                BodyHandlers.ofString());
     }
 }

@@ -13,7 +13,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the life cycle of a deployment in Chromium against the quickstart, with axe on each view. */
+/**
+ * Runs the life cycle of a deployment in Chromium against the quickstart, with axe on each view.
+ */
 class ConsoleE2E {
 
     private static final Path HOME = Path.of("..").toAbsolutePath().normalize();
@@ -32,7 +34,9 @@ class ConsoleE2E {
 
     @Test
     void the_whole_life_cycle_works_without_a_terminal() throws Exception {
-        walk("linstor", "onboard protect protectAtSite editGroup test failBack views sites plan runPlan failBackSelected loseSite recover splitBrain failBackSite deleteGroup replaceSite");
+        walk(
+                "linstor",
+                "onboard protect protectAtSite editGroup test failBack views sites plan runPlan failBackSelected loseSite recover splitBrain failBackSite deleteGroup replaceSite");
         for (Map.Entry<String, String> picture : PICTURES.entrySet()) {
             SiteManagerPage.keepPicture(picture.getValue(), picture.getKey());
         }
@@ -49,18 +53,25 @@ class ConsoleE2E {
         Path log = dir.resolve("quickstart.log");
         Path state = dir.resolve("state");
         Process quickstart =
-                new ProcessBuilder(HOME.resolve("quickstart").toString(), "--storage=" + storage, "--drbd-timeout-seconds=2", "--state=" + state)
+                new ProcessBuilder(
+                                HOME.resolve("quickstart").toString(),
+                                "--storage=" + storage,
+                                "--drbd-timeout-seconds=2",
+                                "--state=" + state)
                         .redirectErrorStream(true)
                         .redirectOutput(log.toFile())
                         .start();
         try {
-            await().atMost(Duration.ofMinutes(5)).until(() -> !quickstart.isAlive() || Files.readString(log).contains(READY));
+            await().atMost(Duration.ofMinutes(5))
+                    .until(() -> !quickstart.isAlive() || Files.readString(log).contains(READY));
             String output = Files.readString(log);
             assertThat(output).contains(READY);
             SiteManagerPage.run(
                     "browser/life-cycle.mjs",
                     Map.of(
-                            "SITE_MANAGER_URL", output.replaceFirst("(?s).*console on (http://[0-9.:]+).*", "$1"),
+                            "SITE_MANAGER_URL",
+                                    output.replaceFirst(
+                                            "(?s).*console on (http://[0-9.:]+).*", "$1"),
                             "STATE", state.toString(),
                             "SANDBOX", HOME.resolve("bin/sandbox").toString()),
                     steps.split(" "));

@@ -2,7 +2,6 @@ package io.siterecovery.tests.failover;
 
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -43,7 +43,8 @@ record SiteManagerPage(EmbeddedWorld.Page page, Map<String, String> tokens) {
             Set.of("viewer", "operator", "tenant-admin", "platform-admin");
     private static final Set<String> MOVERS = Set.of("operator", "tenant-admin");
     private static final Set<String> ADMINS = Set.of("tenant-admin");
-    private static final String INVALID_PLAN = "{\"apiVersion\": \"siterecovery.trilio.io/v1alpha1\", \"kind\": \"RecoveryPlan\", \"metadata\": {\"name\": \"no-spec\"}}";
+    private static final String INVALID_PLAN =
+            "{\"apiVersion\": \"siterecovery.trilio.io/v1alpha1\", \"kind\": \"RecoveryPlan\", \"metadata\": {\"name\": \"no-spec\"}}";
     private static final String NO_SUCH_NAME = "none-dry-run-000000-000000000";
     private static final String ORDER =
             "{\"group\": \"group-1\", \"target\": \"dr\", \"dryRun\": true}";
@@ -73,7 +74,9 @@ record SiteManagerPage(EmbeddedWorld.Page page, Map<String, String> tokens) {
 
     private void ask(String role, String cookie, String deployment, List<String> faults) {
         for (DeploymentRoute route : DeploymentRoute.values()) {
-            if (route == DeploymentRoute.REMOVE && role.equals("platform-admin") && !deployment.equals("absent")) {
+            if (route == DeploymentRoute.REMOVE
+                    && role.equals("platform-admin")
+                    && !deployment.equals("absent")) {
                 // Other tests need these deployments. ConsoleE2E removes one.
                 continue;
             }
@@ -81,7 +84,11 @@ record SiteManagerPage(EmbeddedWorld.Page page, Map<String, String> tokens) {
             HttpResponse<InputStream> answer =
                     send(
                             route.method(),
-                            "/" + deployment + route.path().replace(":kind", "recoveryplans").replaceAll(":[a-z]+", NO_SUCH_NAME),
+                            "/"
+                                    + deployment
+                                    + route.path()
+                                            .replace(":kind", "recoveryplans")
+                                            .replaceAll(":[a-z]+", NO_SUCH_NAME),
                             row.body(),
                             cookie,
                             page.url());
