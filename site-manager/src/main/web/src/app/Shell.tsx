@@ -85,6 +85,8 @@ export function Shell({
       mainContainerId={MAIN}
       mainTabIndex={0}
       isContentFilled
+      // Without this callback, the page does not notice a narrow screen, and never slides the sidebar in.
+      onPageResize={() => {}}
       skipToContent={
         <SkipToContent
           href={`#${MAIN}`}

@@ -5,7 +5,7 @@ import { DownloadIcon } from '../../components/icons';
 import type { Column } from '../../components/SimpleTable';
 import { Empty } from '../../components/States';
 import { Status } from '../../components/Status';
-import { Elapsed, GroupLink, NONE, Secondary, Time, User } from '../../components/Text';
+import { Elapsed, GroupLink, Secondary, Time, User } from '../../components/Text';
 import { useDeployment } from '../../feed/context';
 import { downloadCsv } from '../../lib/csv';
 import { elapsedSeconds, type Failover, failoverVerdict } from '../../model/failover';
@@ -74,7 +74,7 @@ export function HistoryTable({ failovers }: { failovers: Failover[] }) {
         <>
           {one.type}
           <Secondary>
-            {one.type === 'Repair' ? 'keeps' : 'to'} {one.to}
+            {one.type === 'Repair' ? 'from' : 'to'} {one.to}
           </Secondary>
         </>
       ),
@@ -82,14 +82,19 @@ export function HistoryTable({ failovers }: { failovers: Failover[] }) {
     {
       title: 'Result',
       sort: (one) => failoverVerdict(one).label,
-      cell: (one) => <Status {...failoverVerdict(one)} detail={one.message} />,
+      width: 25,
+      cell: (one) => (
+        <>
+          <Status {...failoverVerdict(one)} detail={one.message} />
+          {lossOf(one) && <Secondary>Data loss: {lossOf(one)}</Secondary>}
+        </>
+      ),
     },
     {
       title: 'Duration',
       sort: (one) => elapsedSeconds(one) ?? 0,
       cell: (one) => <Elapsed from={one.startedAt} to={one.finishedAt} />,
     },
-    { title: 'Data loss', cell: (one) => lossOf(one) || NONE },
     {
       title: 'Requested by',
       sort: (one) => one.requester ?? '',
@@ -98,7 +103,7 @@ export function HistoryTable({ failovers }: { failovers: Failover[] }) {
           <User name={one.requester} />
           {one.reason && (
             <Secondary>
-              <bdi>{one.reason}</bdi>
+              <bdi>{one.reason.replace(/^RecoveryRun [^\s:]+(: |$)/, '')}</bdi>
             </Secondary>
           )}
         </div>

@@ -20,10 +20,10 @@ export function NextSteps({ lost }: { lost: Site }) {
       <ul className="sr-list">
         <li className="sr-spread">
           <div>
-            If {lost.name} can be repaired, power it on and fail back.
+            If {lost.name} can be repaired, power it on{lost.role === 'primary' && ' and fail back'}.
             <Secondary>Until it has resynced, the VMs have only one copy of their data.</Secondary>
           </div>
-          <ActionButton action={{ ...actions.failOverTo(lost), label: 'Fail back' }} />
+          {lost.role === 'primary' && <ActionButton action={{ ...actions.failOverTo(lost), label: 'Fail back' }} />}
         </li>
         <li className="sr-spread">
           <div>

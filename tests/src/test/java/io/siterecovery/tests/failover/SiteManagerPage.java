@@ -128,7 +128,8 @@ record SiteManagerPage(EmbeddedWorld.Page page, Map<String, String> tokens) {
                 return 401;
             }
             if (everywhere && role.equals("platform-admin")) {
-                return deployment.equals("absent") ? 404 : done;
+                // The onboarding API validates a body before it looks for the deployment.
+                return deployment.equals("absent") && done != 400 ? 404 : done;
             }
             boolean may = roles.contains(role) && deployment.equals("prod");
             return may ? done : denied;
