@@ -262,7 +262,12 @@ export function DataTable<T>({
                 {rowActions && (
                   <Td isActionCell className="sr-no-print">
                     <ActionsColumn
-                      popperProps={{ position: 'end', preventOverflow: true, maxWidth: '20rem' }}
+                      popperProps={{
+                        position: 'end',
+                        preventOverflow: true,
+                        maxWidth: '20rem',
+                        appendTo: () => document.querySelector('main')!,
+                      }}
                       items={rowActions(row).map((action) => ({
                         title: action.label,
                         onClick: action.run,

@@ -134,11 +134,7 @@ function ActivityPanel({
   return (
     <Panel
       title={title}
-      actions={
-        <Link to={to} aria-label={`View all: ${title}`}>
-          View all{items.length > MAX_ITEMS && ` ${number(items.length)}`}
-        </Link>
-      }
+      actions={<Link to={to}>View all{items.length > MAX_ITEMS && ` ${number(items.length)}`}</Link>}
     >
       {items.length === 0 ? (
         <Subtle>{none}</Subtle>
