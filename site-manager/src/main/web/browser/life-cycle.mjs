@@ -433,7 +433,7 @@ const steps = {
   /** Requires a quickstart with `--storage drbd-operator`. */
   async replicate(page) {
     await visit(page, 'Virtual machines');
-    const name = await row(page, 'Not replicated').getByRole('cell').nth(1).innerText();
+    const name = await row(page, 'Not replicated').locator('td').nth(1).innerText();
     await click(row(page, name), 'Protect');
     await inspect(page, 'replicate-dialog');
     await submit(page, 'Restart and replicate');
