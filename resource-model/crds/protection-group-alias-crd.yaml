@@ -438,7 +438,7 @@ spec:
                 - name
             x-kubernetes-validations:
             - rule: has(self.virtualMachines) || has(self.selector)
-              message: virtualMachines or selector is required
+              message: spec.virtualMachines or spec.selector is required
           status:
             description: Most recently observed state.
             type: object

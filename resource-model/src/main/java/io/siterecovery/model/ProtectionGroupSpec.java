@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** The desired state of a group. */
 @Rule(
         value = "has(self.virtualMachines) || has(self.selector)",
-        message = "virtualMachines or selector is required")
+        message = "spec.virtualMachines or spec.selector is required")
 public record ProtectionGroupSpec(
         @Schema(
                         value =
