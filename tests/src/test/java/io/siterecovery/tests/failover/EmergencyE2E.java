@@ -58,6 +58,11 @@ class EmergencyE2E {
             protect(in);
             in.world.drbd().oneMissesSplitBrain();
             in.world.isolate("cluster1");
+            String verdict = "{.status.sites[0].verdict}";
+            await().atMost(TIMEOUT)
+                    .until(
+                            () -> in.quorum.field("pz", "prod", "dr-prod", verdict),
+                            "SiteDown"::equals);
             in.dr.apply(emergency(NAMESPACE, "on-drbds-word", GROUP, false));
             assertThat(refusal(in.dr, NAMESPACE, "on-drbds-word"))
                     .contains(
