@@ -34,11 +34,14 @@ final class Qemu implements AutoCloseable {
      */
     Qemu(Path folder, String name, Path disk, int switchPort, String... more) throws IOException {
         // restrict=on: a guest reaches nothing but the other guests. A new generation ID makes a
-        // resumed kernel reseed its random numbers, of which DRBD makes its UUIDs.
+        // resumed kernel reseed its random numbers, of which DRBD makes its UUIDs. With ioeventfd,
+        // a
+        // guest spins on each line of its log until a busy host runs QEMU's I/O thread.
         String arguments =
                 """
                 -nodefaults -no-user-config -display none -no-reboot -monitor stdio
                 -machine pc -accel tcg,tb-size=64 -m 320 -kernel vmlinuz -initrd initramfs
+                -global virtio-pci.ioeventfd=off
                 -chardev file,id=init,append=on,path=%1$s.console -serial chardev:init
                 -chardev file,id=kernel,append=on,path=%1$s.console
                 -device virtio-serial-pci,max_ports=1 -device virtconsole,chardev=kernel
