@@ -1,6 +1,8 @@
 package io.siterecovery.tests.bench;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.model.ApiGroups;
 import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
 import io.siterecovery.tenants.core.Limits;
 import java.io.IOException;
@@ -61,7 +63,6 @@ final class Fleet implements AutoCloseable {
     static Fleet start(Optional<Path> clusters, int deployments, List<Integer> sizes, Duration boot)
             throws IOException {
         sizes.forEach(size -> Bench.requireRange("--vms", size, 1, MAX_GROUP_SIZE));
-        Bench.requireRange("the number of groups in a deployment", sizes.size(), 1, Limits.GROUPS);
         Bench.requireRange(
                 "the number of VMs in a deployment",
                 sizes.stream().mapToInt(Integer::intValue).sum(),
@@ -79,6 +80,9 @@ final class Fleet implements AutoCloseable {
             }
         }
         try {
+            if (sizes.size() > Limits.GROUPS) {
+                fleet.allowGroups(sizes.size());
+            }
             Duration took = Bench.timed(fleet::protect);
             System.out.printf(
                     "%d groups protected after %d s%n", fleet.groups.size(), took.toSeconds());
@@ -91,7 +95,7 @@ final class Fleet implements AutoCloseable {
 
     /** One deployment on embedded API servers, with guests that boot and stop instantly. */
     static Fleet start(int groups, int vms) throws IOException {
-        Bench.requireRange("--groups", groups, 1, Limits.GROUPS);
+        Bench.requireRange("--groups", groups, 1, Limits.VIRTUAL_MACHINES);
         return start(Optional.empty(), 1, Collections.nCopies(groups, vms), Duration.ZERO);
     }
 
@@ -106,6 +110,22 @@ final class Fleet implements AutoCloseable {
 
     BareApi api(String cluster) {
         return apis.computeIfAbsent(cluster, _ -> new BareApi(world.kubeconfig(cluster)));
+    }
+
+    private void allowGroups(int limit) {
+        for (String deployment : groups.stream().map(Group::deployment).distinct().toList()) {
+            String path = "/api/v1/namespaces/dr-" + deployment;
+            String stored =
+                    api(QUORUM)
+                            .get(path)
+                            .at("/metadata/annotations")
+                            .path(ApiGroups.LIMITS)
+                            .asText();
+            ObjectNode limits = ((ObjectNode) BareApi.parse(stored)).put("groups", limit);
+            ObjectNode patch = limits.objectNode();
+            patch.withObject("/metadata/annotations").put(ApiGroups.LIMITS, limits.toString());
+            api(QUORUM).merge(path, patch.toString()).join();
+        }
     }
 
     private void protect() {
