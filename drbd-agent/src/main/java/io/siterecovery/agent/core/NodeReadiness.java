@@ -4,6 +4,7 @@ import io.siterecovery.agent.core.FormerPrimaries.Hold;
 import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
+import io.siterecovery.events.drbd.ReplicationState;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.Word;
 import java.time.Duration;
@@ -198,12 +199,13 @@ public final class NodeReadiness {
             }
             for (Peer peer : state.peers()) {
                 hosts.add(peer.name());
-                if (!peer.connection().is(ConnectionState.CONNECTED)) {
-                    missing.merge(
-                            name,
-                            peer.name() + " is " + peer.connection().text(),
-                            (one, other) -> one + ", " + other);
-                }
+                obstacle(peer)
+                        .ifPresent(
+                                why ->
+                                        missing.merge(
+                                                name,
+                                                peer.name() + " is " + why,
+                                                (one, other) -> one + ", " + other));
             }
         }
         if (!present.containsAll(names)) {
@@ -219,6 +221,20 @@ public final class NodeReadiness {
             unconfirmed.replicated(names);
         }
         observeNearby();
+    }
+
+    /**
+     * DRBD 9.3.3 drops the connection if a VM opens the disk just as its resync begins, which can
+     * leave every replica Outdated.
+     */
+    private static Optional<String> obstacle(Peer peer) {
+        if (!peer.connection().is(ConnectionState.CONNECTED)) {
+            return Optional.of(peer.connection().text());
+        }
+        return peer.volumes().stream()
+                        .anyMatch(v -> v.replication().is(ReplicationState.WFBIT_MAP_T))
+                ? Optional.of("starting a resync")
+                : Optional.empty();
     }
 
     private void observeNearby() {

@@ -34,6 +34,7 @@ class NodeReadinessTest {
     private static final ConnectionState CONNECTING = ConnectionState.CONNECTING;
 
     private Role peer = SECONDARY;
+    private ReplicationState replication = ReplicationState.ESTABLISHED;
     private final NodeReadiness node = new NodeReadiness("n", T, Duration.ofMinutes(2));
 
     @Test
@@ -50,6 +51,17 @@ class NodeReadinessTest {
         look(T, state("r0", SECONDARY, CONNECTED), state("r1", SECONDARY, CONNECTED));
         assertThat(node.decide(T))
                 .isEqualTo(new DesiredState(false, some(), some(), some(), some(), none()));
+    }
+
+    @Test
+    void it_stays_closed_until_a_resync_has_begun() {
+        begin(Set.of(), "r0");
+        replication = ReplicationState.WFBIT_MAP_T;
+        look(T, state("r0", SECONDARY, CONNECTED));
+        assertThat(node.decide(T).tainted()).isTrue();
+        replication = ReplicationState.SYNC_TARGET;
+        look(T, state("r0", SECONDARY, CONNECTED));
+        assertThat(node.decide(T).tainted()).isFalse();
     }
 
     @Test
@@ -520,14 +532,7 @@ class NodeReadinessTest {
     private Peer peer(String name, ConnectionState connection, DiskState disk) {
         PeerVolume volume =
                 new PeerVolume(
-                        0,
-                        Word.of(ReplicationState.ESTABLISHED),
-                        Word.of(disk),
-                        List.of(),
-                        null,
-                        null,
-                        null,
-                        null);
+                        0, Word.of(replication), Word.of(disk), List.of(), null, null, null, null);
         return new Peer(name, 1, Word.of(connection), Word.of(peer), null, List.of(volume));
     }
 }

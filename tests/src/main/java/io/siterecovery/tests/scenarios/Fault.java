@@ -68,7 +68,7 @@ sealed interface Fault {
 
         @Override
         public void repair(Testbed bed) {
-            bed.world().powerOnNode(node);
+            bed.powerOn(site, node);
         }
     }
 

@@ -92,9 +92,16 @@ final class Groups implements AutoCloseable {
         return groups;
     }
 
+    void cordon(Site site, String node, boolean unschedulable) {
+        ObjectNode patch = KubernetesJson.mapper().createObjectNode();
+        patch.putObject("spec").put("unschedulable", unschedulable);
+        join(cluster(site.cluster()).mergePatch(ResourceKind.NODE, "", node, patch));
+    }
+
     /** For each node without the start-up taint, the boot in which its agent removed it. */
-    Set<String> untaintedBoots(Site site) {
+    Set<String> untaintedBoots(Site site, List<String> nodes) {
         return list(site.cluster(), ResourceKind.NODE, null).stream()
+                .filter(node -> nodes.contains(name(node)))
                 .filter(
                         node ->
                                 !node.at("/spec/taints")

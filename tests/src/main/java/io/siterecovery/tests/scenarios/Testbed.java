@@ -118,7 +118,7 @@ final class Testbed implements AutoCloseable {
     }
 
     void powerOff(Site site) {
-        boots.put(site, groups.untaintedBoots(site));
+        boots.put(site, groups.untaintedBoots(site, site.nodes()));
         world.powerOff(site.cluster());
     }
 
@@ -127,13 +127,28 @@ final class Testbed implements AutoCloseable {
      * nodes. Here it takes until they have, so that a busy machine changes nothing.
      */
     void powerOn(Site site) {
-        Set<String> before = boots.getOrDefault(site, Set.of());
         world.powerOn(site.cluster(), LIMIT);
+        awaitStartupTaint(site, site.nodes(), boots.getOrDefault(site, Set.of()));
+        world.interruptVirtApi(site.cluster(), Duration.ZERO);
+    }
+
+    /** The same order for one node. The cordon stands for a virt-handler that is still starting. */
+    void powerOn(Site site, String node) {
+        Set<String> before = groups.untaintedBoots(site, List.of(node));
+        groups.cordon(site, node, true);
+        world.powerOnNode(node);
+        awaitStartupTaint(site, List.of(node), before);
+        groups.cordon(site, node, false);
+    }
+
+    private void awaitStartupTaint(Site site, List<String> nodes, Set<String> earlierBoots) {
         await().ignoreExceptions()
                 .pollInterval(Duration.ofMillis(500))
                 .atMost(LIMIT)
-                .until(() -> Collections.disjoint(groups.untaintedBoots(site), before));
-        world.interruptVirtApi(site.cluster(), Duration.ZERO);
+                .until(
+                        () ->
+                                Collections.disjoint(
+                                        groups.untaintedBoots(site, nodes), earlierBoots));
     }
 
     /** How often agents have promoted a layout's disk by force. */
