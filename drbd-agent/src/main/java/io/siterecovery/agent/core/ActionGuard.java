@@ -230,17 +230,16 @@ public final class ActionGuard {
         requireSecondary(peer);
         require(
                 Check.LINK_IDLE,
-                peer.volumes().stream().allMatch(volume -> isIdle(state, volume)),
+                peer.volumes().stream().allMatch(ActionGuard::isIdle),
                 "replication to %s is not Established, so a resync may depend on the connection"
                         .formatted(peer.name()));
     }
 
-    /** A resync that has not begun between two complete disks has nothing to lose. */
-    private static boolean isIdle(DrbdResourceState state, DrbdResourceState.PeerVolume link) {
+    /** A resync that has not begun has nothing to lose. */
+    private static boolean isIdle(DrbdResourceState.PeerVolume link) {
         return link.replication().is(ReplicationState.ESTABLISHED)
-                || (link.replication().is(ReplicationState.WFBIT_MAP_S)
-                        && link.peerDisk().is(UP_TO_DATE)
-                        && allVolumes(state, volume -> volume.disk().is(UP_TO_DATE)));
+                || link.replication().is(ReplicationState.WFBIT_MAP_S)
+                || link.replication().is(ReplicationState.WFBIT_MAP_T);
     }
 
     private void resync(DrbdResourceState state, Peer peer, Set<Integer> peersBehind) {

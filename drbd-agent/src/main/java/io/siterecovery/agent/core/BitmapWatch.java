@@ -24,12 +24,18 @@ final class BitmapWatch {
     private boolean verifying;
     private long marked;
 
+    /** The disks are connected and no node can write, so neither can miss anything. */
+    private boolean idle;
+
     /** Marked when the disks connected without a resync, and not yet seen to be cleared. */
     private long carried;
 
     private long forgotten;
 
-    /** The peer's data has replaced the local data, or a VM has used it. */
+    /** Marks that came from the peer's bitmap. They say nothing about what the peer has missed. */
+    private long received;
+
+    /** The peer's data counts: it replaced the local data, a VM used it, or it has the marks. */
     private boolean overtaken;
 
     private boolean newer;
@@ -49,6 +55,9 @@ final class BitmapWatch {
                 && !hasOtherPrimaryDisk(resource, peer, volume)) {
             overtaken &= isVerifyNeeded();
             carried = Math.max(carried, Math.max(before, marked));
+            overtaken |= received > 0 && carried + forgotten <= received;
+        } else if (idle && established && before == 0 && !hasPrimary(resource)) {
+            received = marked;
         }
         overtaken |= peer.said.is(Key.ROLE, Role.PRIMARY) || link.is(Key.REPLICATION, SYNC_TARGET);
         if (verifying && established && complete && isVerifyNeeded()) {
@@ -58,7 +67,9 @@ final class BitmapWatch {
         }
         disconnected = link.is(Key.REPLICATION, OFF);
         verifying = link.is(Key.REPLICATION, VERIFY_S) || link.is(Key.REPLICATION, VERIFY_T);
+        idle = established && !hasPrimary(resource);
         if (marked == 0) {
+            received = 0;
             forgotten += carried;
             carried = 0;
         } else if (!established && !disconnected && !verifying) {
@@ -80,6 +91,12 @@ final class BitmapWatch {
     /** Whether the marked blocks are writes that the peer has missed. */
     boolean isNewer() {
         return newer;
+    }
+
+    private static boolean hasPrimary(ResourceTable.Resource resource) {
+        return resource.said.is(Key.ROLE, Role.PRIMARY)
+                || resource.peers.values().stream()
+                        .anyMatch(peer -> peer.said.is(Key.ROLE, Role.PRIMARY));
     }
 
     /** Such a Primary has its own bitmap for the peer, and that one counts. */

@@ -259,9 +259,12 @@ class ActionGuardTest {
                         c -> c.farVolume = "replication:WFBitMapS peer-disk:UpToDate"),
                 row(
                         RECONNECT,
+                        "waiting for a resync from a complete disk",
+                        c -> c.farVolume = "replication:WFBitMapT peer-disk:UpToDate"),
+                row(
+                        RECONNECT,
                         "waiting for the bitmap of an older disk",
-                        c -> c.farVolume = "replication:WFBitMapS peer-disk:Outdated",
-                        LINK_IDLE),
+                        c -> c.farVolume = "replication:WFBitMapS peer-disk:Outdated"),
                 row(
                         VERIFY,
                         "during a resync",

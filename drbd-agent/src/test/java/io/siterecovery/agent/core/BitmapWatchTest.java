@@ -6,6 +6,8 @@ import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.events.drbd.DrbdResourceState.PeerVolume;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class BitmapWatchTest {
 
@@ -77,6 +79,23 @@ class BitmapWatchTest {
         link("VerifyS", 0);
         link("Established", 48);
         assertThat(volume().newer()).isNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Secondary, 4072,", "Secondary, 4100, true", "Primary, 4072, true"})
+    void marks_from_the_peers_bitmap_do_not_make_this_node_newer(
+            String thirdRole, int kibAtReconnect, Boolean newer) {
+        say("change connection" + THIRD + " role:" + thirdRole);
+        link("Off", 0);
+        connect("Established", 0);
+        link("Established", 4096);
+        link("Off", kibAtReconnect);
+        connect("Established", 0);
+        assertThat(volume().verifyNeeded()).isTrue();
+
+        link("VerifyT", 0);
+        link("Established", 4);
+        assertThat(volume().newer()).isEqualTo(newer);
     }
 
     @Test

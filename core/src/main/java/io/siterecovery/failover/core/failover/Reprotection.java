@@ -76,6 +76,9 @@ public final class Reprotection {
 
     private FailoverState evaluate(Pending pending, FailoverPlan plan) {
         boolean over = now.isAfter(pending.deadline());
+        if (repair.maySoonBeDecided() && !over) {
+            return pending;
+        }
         Optional<Cause> refusal = refusal();
         // Reports from the two ends of a link that is being repaired disagree for a moment.
         if (refusal.isPresent() && (over || !hasBegun())) {

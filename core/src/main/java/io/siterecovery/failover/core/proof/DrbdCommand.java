@@ -98,6 +98,20 @@ public record DrbdCommand(
                 Commands.drbdResync(resource(replica), peer.name()));
     }
 
+    /** Each end may have writes that the other lacks, so an administrator picks one of them. */
+    static DrbdCommand resyncManually(NodeReport replica, Peer peer) {
+        return new DrbdCommand(
+                replica,
+                Optional.empty(),
+                Optional.empty(),
+                Expected.NOTHING,
+                "on %s, only if you want to keep its blocks instead of those on %s: %s"
+                        .formatted(
+                                replica.node(),
+                                peer.name(),
+                                Commands.drbdResync(resource(replica), peer.name())));
+    }
+
     /** Ends {@code StandAlone} toward one peer. */
     static DrbdCommand connect(NodeReport replica, Peer peer) {
         return toward(
@@ -125,6 +139,10 @@ public record DrbdCommand(
                 Optional.empty(),
                 Expected.NOTHING,
                 text(replica, Commands.drbdDiscard(resource(replica))));
+    }
+
+    public boolean dropsLink() {
+        return action.equals(Optional.of(DrbdAction.RECONNECT));
     }
 
     public boolean agentCanRun() {

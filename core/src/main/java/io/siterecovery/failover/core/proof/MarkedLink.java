@@ -42,7 +42,7 @@ record MarkedLink(NodeReport replica, Peer peer) {
      * The next step toward equal disks.
      *
      * @param reports of the resource
-     * @return empty if the step is the other end's, or if both ends have writes of their own
+     * @return empty if the step is the other end's
      */
     Optional<DrbdCommand> repair(List<NodeReport> reports) {
         Optional<MarkedLink> other = otherEnd(reports);
@@ -58,6 +58,9 @@ record MarkedLink(NodeReport replica, Peer peer) {
         boolean peerIsNewer = other.filter(end -> says(end.peer(), PeerVolume::newer)).isPresent();
         if (replica.state().role().is(PRIMARY) || (says(peer, PeerVolume::newer) && !peerIsNewer)) {
             return Optional.of(DrbdCommand.resync(replica, peer));
+        }
+        if (says(peer, PeerVolume::newer)) {
+            return Optional.of(DrbdCommand.resyncManually(replica, peer));
         }
         // Such marks are usually left from a resync of both disks from a third node. If they are
         // not, the node agent notices that the reconnect has cleared them.

@@ -63,6 +63,12 @@ public final class SplitBrainRepair {
         return !undecided.isEmpty();
     }
 
+    /** An agent that runs actions reports its UUIDs a moment after it has lost a peer. */
+    public boolean maySoonBeDecided() {
+        return isUndecided()
+                && undecided.stream().allMatch(r -> r.actions() == AgentActions.ENABLED);
+    }
+
     /** The whole repair, in the order in which an administrator runs it. */
     public List<DrbdCommand> commands() {
         return Stream.of(

@@ -1,14 +1,14 @@
 package io.siterecovery.failover.core.proof;
 
 import static io.siterecovery.events.drbd.ConnectionState.CONNECTED;
-import static io.siterecovery.events.drbd.DiskState.UP_TO_DATE;
 import static io.siterecovery.events.drbd.ReplicationState.ESTABLISHED;
 import static io.siterecovery.events.drbd.ReplicationState.WFBIT_MAP_S;
+import static io.siterecovery.events.drbd.ReplicationState.WFBIT_MAP_T;
 import static io.siterecovery.events.drbd.Role.PRIMARY;
 import static io.siterecovery.events.drbd.Role.SECONDARY;
 
-import io.siterecovery.events.drbd.DrbdAction;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
+import io.siterecovery.events.drbd.DrbdResourceState.PeerVolume;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import java.time.Duration;
@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /** Finds states that DRBD does not leave automatically, with the command that ends each. */
@@ -57,54 +58,68 @@ public record StuckReplicas(Replication replication, Instant now) {
     }
 
     /**
-     * Repairs of links that keep blocks marked out of sync, or on which only one end has started a
-     * resync. At most one for each resource, so that only one link is affected at a time.
+     * Repairs of links on which only one end has started a resync, or that keep blocks marked out
+     * of sync. At most one for each resource, so that only one link is affected at a time. The
+     * first kind has priority, because a verify of the same disk can hang behind it.
      */
     public List<DrbdCommand> staleLinks() {
         Map<String, DrbdCommand> byResource = new LinkedHashMap<>();
-        current()
+        Stream.concat(repairs(this::restartOfResync), repairs(this::repairOfMarks))
                 .forEach(
-                        replica -> {
-                            for (Peer peer : replica.state().peers()) {
-                                repair(replica, peer)
-                                        .ifPresent(
-                                                c ->
-                                                        byResource.putIfAbsent(
-                                                                replica.state().resource(), c));
-                            }
-                        });
+                        repair ->
+                                byResource.putIfAbsent(
+                                        repair.replica().state().resource(), repair));
         return List.copyOf(byResource.values());
     }
 
-    private Optional<DrbdCommand> repair(NodeReport replica, Peer peer) {
-        Optional<DrbdCommand> repair =
-                waitsAlone(replica, peer)
-                        ? Optional.of(DrbdCommand.reconnect(replica, peer))
-                        : MarkedLink.of(replica, peer)
-                                .flatMap(
-                                        link ->
-                                                link.repair(
-                                                        replication.reportsOf(
-                                                                replica.state().resource())));
-        return repair.filter(
-                command ->
-                        !command.action().equals(Optional.of(DrbdAction.RECONNECT))
-                                || isDispensable(replica, peer));
+    private Stream<DrbdCommand> repairs(
+            BiFunction<NodeReport, Peer, Optional<DrbdCommand>> ofLink) {
+        return current()
+                .mapMulti(
+                        (replica, found) -> {
+                            for (Peer peer : replica.state().peers()) {
+                                ofLink.apply(replica, peer)
+                                        .filter(
+                                                repair ->
+                                                        !repair.dropsLink()
+                                                                || isDispensable(replica, peer))
+                                        .ifPresent(found);
+                            }
+                        });
+    }
+
+    private Optional<DrbdCommand> restartOfResync(NodeReport replica, Peer peer) {
+        return waitsAlone(replica, peer)
+                ? Optional.of(DrbdCommand.reconnect(replica, peer))
+                : Optional.empty();
+    }
+
+    private Optional<DrbdCommand> repairOfMarks(NodeReport replica, Peer peer) {
+        return MarkedLink.of(replica, peer)
+                .flatMap(link -> link.repair(replication.reportsOf(replica.state().resource())));
     }
 
     /** DRBD 9.3.3 can wait forever for the bitmap of a peer that sees no reason to send one. */
     private boolean waitsAlone(NodeReport replica, Peer peer) {
         return replica.state().role().is(SECONDARY)
                 && peer.role().is(SECONDARY)
-                && replica.state().volumes().stream().allMatch(v -> v.disk().is(UP_TO_DATE))
-                && peer.volumes().stream().allMatch(v -> v.peerDisk().is(UP_TO_DATE))
-                && peer.volumes().stream().anyMatch(v -> v.replication().is(WFBIT_MAP_S))
+                && peer.volumes().stream().anyMatch(StuckReplicas::awaitsBitmap)
                 && current()
                         .filter(r -> r.state().resource().equals(replica.state().resource()))
-                        .anyMatch(r -> r.node().equals(peer.name()) && writesTo(r, replica.node()));
+                        .filter(r -> r.node().equals(peer.name()))
+                        .flatMap(r -> r.state().peers().stream())
+                        .filter(back -> back.name().equals(replica.node()))
+                        .anyMatch(
+                                back ->
+                                        back.volumes().stream()
+                                                .allMatch(v -> v.replication().is(ESTABLISHED)));
     }
 
-    /** Whether every write still reaches both ends while the link between them is down. */
+    private static boolean awaitsBitmap(PeerVolume link) {
+        return link.replication().is(WFBIT_MAP_S) || link.replication().is(WFBIT_MAP_T);
+    }
+
+    /** Whether the Primary still reaches both ends while the link between them is down. */
     private boolean isDispensable(NodeReport replica, Peer peer) {
         List<NodeReport> replicas =
                 current()
@@ -126,10 +141,7 @@ public record StuckReplicas(Replication replication, Instant now) {
     private static boolean isReplicating(Peer peer) {
         return peer.connection().is(CONNECTED)
                 && peer.volumes().stream()
-                        .allMatch(
-                                v ->
-                                        (v.replication().is(ESTABLISHED) || Replicas.isVerified(v))
-                                                && v.peerDisk().is(UP_TO_DATE));
+                        .allMatch(v -> v.replication().is(ESTABLISHED) || Replicas.isVerified(v));
     }
 
     private Stream<NodeReport> closedPrimaries() {

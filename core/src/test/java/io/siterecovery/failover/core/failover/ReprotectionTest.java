@@ -144,7 +144,8 @@ class ReprotectionTest {
         assertRefused(PENDING, "ManualActionRequired");
         winner.actions = AgentActions.ENABLED;
         winner.to("n1").generation = null;
-        assertRefused(PENDING, "ManualActionRequired");
+        assertThat(judge(PENDING)).as("the agent may still be reading them").isEqualTo(PENDING);
+        assertRefused(new Pending(NOW.minusSeconds(1)), "ManualActionRequired");
     }
 
     @Test

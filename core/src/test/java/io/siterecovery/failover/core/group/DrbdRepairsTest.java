@@ -7,6 +7,7 @@ import static io.siterecovery.failover.core.Fixtures.TARGET;
 import static io.siterecovery.failover.core.Fixtures.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.ReplicationState;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.failover.core.SampleReplica;
@@ -125,7 +126,11 @@ class DrbdRepairsTest extends GroupScene {
                 .containsExactly("on n2: drbdadm invalidate-remote --reset-bitmap=no pvc-1:n1");
 
         one.to("n2").newer = true;
-        assertThat(due()).as("both ends have writes of their own").isEmpty();
+        assertThat(shown("ReadyForFailover").message())
+                .as("both ends have writes of their own")
+                .contains(
+                        "on n1, only if you want to keep its blocks instead of those on n2: drbdadm invalidate-remote --reset-bitmap=no pvc-1:n2");
+        assertThat(new DrbdRepairs(observe()).due()).noneMatch(DrbdCommand::agentCanRun);
     }
 
     @Test
@@ -164,6 +169,30 @@ class DrbdRepairsTest extends GroupScene {
 
         three.to("n2").replication = ReplicationState.WFBIT_MAP_T;
         assertThat(due()).isEmpty();
+    }
+
+    @Test
+    void an_outdated_disk_that_waits_alone_for_its_resync_is_reconnected() {
+        one.role = Role.PRIMARY;
+        one.open = true;
+        one.to("n2").disk = DiskState.OUTDATED;
+        three.to("n2").disk = DiskState.OUTDATED;
+        two.to("n3").replication = ReplicationState.WFBIT_MAP_T;
+        assertThat(due())
+                .containsExactly("on n2: drbdadm disconnect pvc-1:n3 && drbdadm connect pvc-1:n3");
+
+        three.to("n2").replication = ReplicationState.WFBIT_MAP_S;
+        assertThat(due()).isEmpty();
+    }
+
+    @Test
+    void a_stalled_resync_is_restarted_before_another_link_is_verified() {
+        one.to("n2").outOfSync = 4096;
+        one.to("n2").verifyNeeded = true;
+        three.to("n2").replication = ReplicationState.WFBIT_MAP_S;
+        three.to("n2").disk = DiskState.CONSISTENT;
+        assertThat(due())
+                .containsExactly("on n3: drbdadm disconnect pvc-1:n2 && drbdadm connect pvc-1:n2");
     }
 
     @Test

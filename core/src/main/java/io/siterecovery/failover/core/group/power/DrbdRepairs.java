@@ -1,6 +1,5 @@
 package io.siterecovery.failover.core.group.power;
 
-import io.siterecovery.events.drbd.DrbdAction;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
 import io.siterecovery.failover.core.group.model.GroupObservation.Operation;
@@ -74,8 +73,7 @@ public final class DrbdRepairs {
      * verification, and after the transfer a resync could overwrite what a VM has read.
      */
     private static boolean helpsFailover(DrbdCommand repair, Ownership ownership) {
-        return ownership.owner() instanceof Owner.Moving
-                && !repair.action().equals(Optional.of(DrbdAction.RECONNECT));
+        return ownership.owner() instanceof Owner.Moving && !repair.dropsLink();
     }
 
     private List<DrbdCommand> frozenSources(Ownership ownership) {
