@@ -550,6 +550,7 @@ public final class GroupViews {
                         ApiGroups.FENCE),
                 fenceEnforced.apply(cluster),
                 unreleasedNodes(cluster),
+                taints.closed(cluster),
                 new Replications(view, tenant).ofReplacement(cluster));
     }
 }

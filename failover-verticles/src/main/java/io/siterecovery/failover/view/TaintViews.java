@@ -54,6 +54,15 @@ final class TaintViews {
 
     /** Nodes that stay tainted until the control plane releases their DRBD resources. */
     Set<String> unreleased(ClusterId site) {
+        return withStartupTaint(site, UNRELEASED);
+    }
+
+    /** Nodes that have the start-up taint, for any reason. */
+    Set<String> closed(ClusterId site) {
+        return withStartupTaint(site, ApiGroups.NODE_NOT_READY);
+    }
+
+    private Set<String> withStartupTaint(ClusterId site, String prefix) {
         if (!view.hasTaints(site.name(), Set.of(ApiGroups.NODE_NOT_READY))) {
             return Set.of();
         }
@@ -62,7 +71,8 @@ final class TaintViews {
                 .forEach(
                         (name, fact) -> {
                             if (fact instanceof NodeFact node
-                                    && node.taints().stream().anyMatch(UNRELEASED::equals)) {
+                                    && node.taints().stream()
+                                            .anyMatch(taint -> taint.startsWith(prefix))) {
                                 nodes.add(name);
                             }
                         });

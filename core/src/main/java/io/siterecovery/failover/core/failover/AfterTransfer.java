@@ -17,6 +17,7 @@ import io.siterecovery.failover.core.refusal.StartObstacles;
 import io.siterecovery.failover.core.taint.NodeTaint;
 import io.siterecovery.failover.core.taint.TaintRemovalPlan;
 import io.siterecovery.failover.core.taint.TaintSafety;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -31,6 +32,12 @@ import java.util.Set;
  * obstacles to clear.
  */
 final class AfterTransfer {
+
+    /**
+     * A node that starts while the other site is down stays tainted for the agent's {@code
+     * NOT_READY_TIMEOUT}. By default, that would use up the time in which its VMs must start.
+     */
+    private static final Duration STARTUP_TAINT = Duration.ofMinutes(2);
 
     private final FailoverPlan plan;
     private final Observation observed;
@@ -59,7 +66,16 @@ final class AfterTransfer {
     }
 
     StartingVms starting(Optional<TaintRemovalPlan> work) {
-        return new StartingVms(plan, work, observed.stepEnds(observed.target(), plan.limits()));
+        return new StartingVms(plan, work, startDeadline());
+    }
+
+    Instant startDeadline() {
+        return observed.now().plus(startTimeout(observed.target(), plan.limits()));
+    }
+
+    static Duration startTimeout(Observation.Side target, Limits limits) {
+        Duration usual = target.startTimeout(limits.start());
+        return target.closedNodes().isEmpty() ? usual : usual.plus(STARTUP_TAINT);
     }
 
     /** The same plan with a new window, for an instance that has taken over. */
@@ -113,7 +129,7 @@ final class AfterTransfer {
                             plan,
                             s.work(),
                             Optional.of(observed.target().waiting()),
-                            observed.stepEnds(observed.target(), plan.limits())));
+                            startDeadline()));
         }
         if (observed.isPast(s.deadline()) || observed.target().lost()) {
             return failed(

@@ -236,7 +236,7 @@ public final class FailoverPolicy {
                             plan,
                             s.work().map(afterTransfer::withNewWindow),
                             s.waiting(),
-                            observed.stepEnds(observed.target(), plan.limits()));
+                            afterTransfer.startDeadline());
             case RollingBack s -> new RollingBack(plan, s.why(), s.waiting(), rollback.deadline());
         };
     }

@@ -68,7 +68,7 @@ final class FailoverStart {
         Duration usual = observed.limits().start();
         return observed.subject() instanceof Subject.Known(_, var group, _)
                 ? Optional.ofNullable(group.sides().get(plan.target()))
-                        .map(side -> side.startTimeout(usual))
+                        .map(side -> AfterTransfer.startTimeout(side, observed.limits()))
                         .orElse(usual)
                 : usual;
     }

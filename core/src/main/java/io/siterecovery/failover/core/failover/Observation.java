@@ -96,7 +96,7 @@ public record Observation(
      * @param lost the whole site is confirmed to be down, not only its API server
      * @param unverified VMs that the ownership transfer does not cover, and that may be running at
      *     the unreachable other site. They are not started, and {@code vms} does not contain them
-     * @param closedNodes nodes that take no new pods until their disks are released
+     * @param closedNodes nodes that take no new pods because of the start-up taint
      * @param missingPolicies network policies that the VMs have at the other site, and would lack
      *     here
      */

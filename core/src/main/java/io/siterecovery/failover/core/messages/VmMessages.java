@@ -60,7 +60,7 @@ public final class VmMessages {
                 .ifPresent(
                         node ->
                                 hint.append(
-                                        "; node %s accepts no new VMs until its disks are released. For details, run %s"
+                                        "; node %s accepts no new VMs until its node agent removes the start-up taint. For details, run %s"
                                                 .formatted(node, Commands.describeNode(node))));
         return hint.toString();
     }

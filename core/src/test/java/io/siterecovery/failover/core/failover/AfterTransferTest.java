@@ -104,6 +104,15 @@ class AfterTransferTest extends FailoverScene {
                 .endsWith("kubectl describe node n2");
     }
 
+    @Test
+    void vms_get_more_time_to_start_while_a_node_has_the_startup_taint() {
+        world.ownership = GRANTED;
+        Side open = side(Power.DOWN);
+        world.target = new Side(true, open.vms(), open.desired(), false, List.of(), Set.of("n2"));
+        assertThat(decide(new Granting(plan(), CLOSED_AT, Rule.P, LATER)))
+                .isEqualTo(Decision.of(new StartingVms(plan(), NOW.plusSeconds(240))));
+    }
+
     private static Side startingOn(String host) {
         return new Side(
                 true,

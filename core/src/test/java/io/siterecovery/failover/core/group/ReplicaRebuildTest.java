@@ -195,6 +195,7 @@ class ReplicaRebuildTest extends GroupScene {
                         old.fence(),
                         old.fenceEnforced(),
                         Set.of(),
+                        Set.of(),
                         newNodes);
         return ReplicaRebuild.condition(
                 new GroupObservation(

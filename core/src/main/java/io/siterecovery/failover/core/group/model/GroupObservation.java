@@ -140,6 +140,7 @@ public record GroupObservation(
      *     if that is not known
      * @param unreleasedNodes nodes that returned after an outage and stay tainted until the control
      *     plane releases their DRBD resources
+     * @param closedNodes these, and nodes whose agent is still waiting for DRBD after a start
      * @param replacement present if this cluster replaced a lost one: its nodes that have an agent
      */
     public record Site(
@@ -151,6 +152,7 @@ public record GroupObservation(
             Optional<FenceFact> fence,
             Optional<Boolean> fenceEnforced,
             Set<String> unreleasedNodes,
+            Set<String> closedNodes,
             Optional<List<Host>> replacement) {
 
         public Site {
@@ -185,6 +187,7 @@ public record GroupObservation(
                     fence,
                     fenceEnforced,
                     unreleasedNodes,
+                    unreleasedNodes,
                     Optional.empty());
         }
 
@@ -214,6 +217,7 @@ public record GroupObservation(
                     fence,
                     fenceEnforced,
                     unreleasedNodes,
+                    closedNodes,
                     replacement);
         }
 

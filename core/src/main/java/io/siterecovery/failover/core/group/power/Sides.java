@@ -65,7 +65,7 @@ public record Sides(GroupObservation seen) {
                 meant(site),
                 false,
                 unproven,
-                site.unreleasedNodes(),
+                site.closedNodes(),
                 missingPolicies(site.cluster()));
     }
 
