@@ -171,7 +171,8 @@ final class Replications {
 
     private Heartbeat heartbeat(String cluster, String node) {
         return view.heartbeat(cluster, node)
-                .<Heartbeat>map(Replications::toHeartbeat)
+                .map(Replications::toHeartbeat)
+                .<Heartbeat>map(last -> last.withReloadingSince(view.reloadingSince(cluster, node)))
                 .orElse(new Heartbeat.Missing());
     }
 
@@ -308,6 +309,7 @@ final class Replications {
                 heartbeat.incarnation(),
                 heartbeat.appendedAt(),
                 heartbeat.complete(),
-                moduleLoaded);
+                moduleLoaded,
+                Optional.empty());
     }
 }

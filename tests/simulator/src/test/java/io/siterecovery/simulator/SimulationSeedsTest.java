@@ -324,6 +324,18 @@ class SimulationSeedsTest {
         holds(6000461, FaultKind.usual());
     }
 
+    @Test
+    void no_second_replica_is_promoted_while_the_agent_of_the_first_restarts() {
+        holds(7000419, FaultKind.mixed());
+        holds(7001147, FaultKind.mixed());
+    }
+
+    @Test
+    void a_failover_outlasts_the_startup_taint_of_a_surviving_node() {
+        holds(7000455, FaultKind.mixed());
+        holds(7001019, FaultKind.mixed());
+    }
+
     private static void holds(long seed) {
         holds(seed, FaultKind.aroundPlannedOnes());
     }

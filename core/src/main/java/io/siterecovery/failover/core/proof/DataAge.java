@@ -40,11 +40,21 @@ record DataAge(List<NodeReport> sources, Instant now) {
             return false;
         }
         if (others.isEmpty()) {
-            return ones.isEmpty() && wroteWithout(one, other);
+            return ones.isEmpty() && missedWrites(one, other);
         }
-        Duration later = ones.map(at -> Duration.between(at, others.get())).orElse(Duration.ZERO);
+        Duration later =
+                ones.filter(_ -> !mayHaveBeenInSyncLonger(one))
+                        .map(at -> Duration.between(at, others.get()))
+                        .orElse(Duration.ZERO);
         return later.compareTo(NOTICED_WITHIN) > 0
-                || (later.compareTo(NOTICED_WITHIN.negated()) >= 0 && wroteWithout(one, other));
+                || (later.compareTo(NOTICED_WITHIN.negated()) >= 0 && missedWrites(one, other));
+    }
+
+    /**
+     * Two source nodes can disagree. Setting both replicas aside would leave the VM without one.
+     */
+    private boolean missedWrites(NodeReport replica, NodeReport peer) {
+        return wroteWithout(replica, peer) && !wroteWithout(peer, replica);
     }
 
     /**
@@ -112,19 +122,25 @@ record DataAge(List<NodeReport> sources, Instant now) {
                 .orElse(0);
     }
 
+    /**
+     * Whether the replica's agent has restarted, and the source stopped reporting while the replica
+     * was still in sync. {@link #lastInSync(NodeReport)} is then only the earliest possible time.
+     */
+    boolean mayHaveBeenInSyncLonger(NodeReport replica) {
+        return sources.stream().flatMap(source -> lastInSync(replica, source)).findAny().isEmpty()
+                && sources.stream()
+                        .flatMap(source -> peers(source, replica.node()))
+                        .allMatch(peer -> Boolean.TRUE.equals(peer.inSync()));
+    }
+
     /** Both ends of a connection remember this; the agent of one may have restarted since. */
     Optional<Instant> lastInSync(NodeReport replica) {
-        Stream<Instant> here =
-                sources.stream()
-                        .flatMap(source -> peers(replica, source.node()))
-                        .flatMap(peer -> lastInSync(replica, peer));
-        Stream<Instant> there =
-                sources.stream()
-                        .flatMap(
-                                source ->
-                                        peers(source, replica.node())
-                                                .flatMap(peer -> lastInSync(source, peer)));
-        return Stream.concat(here, there).max(Instant::compareTo);
+        return sources.stream()
+                .flatMap(
+                        source ->
+                                Stream.concat(
+                                        lastInSync(replica, source), lastInSync(source, replica)))
+                .max(Instant::compareTo);
     }
 
     private static Stream<Instant> lastInSync(NodeReport report, NodeReport with) {

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Chooses the node on which a disk must accept writes. A VM needs all its disks on one node. */
 final class PromotionPlacement {
@@ -64,14 +65,16 @@ final class PromotionPlacement {
                 Comparator.<NodeReport>comparingLong(report -> -marked(report.node(), disks))
                         .thenComparing(report -> lostAt.getOrDefault(report.node(), Instant.MIN));
         DataAge age = age(resource);
-        return among.stream()
-                .filter(
-                        report ->
-                                among.stream()
-                                        .filter(other -> !DataAge.areConnected(report, other))
-                                        .filter(other -> !age.hasCaughtUp(report, other))
-                                        .noneMatch(other -> recency.compare(other, report) > 0))
-                .toList();
+        Predicate<NodeReport> isLatest =
+                report ->
+                        among.stream()
+                                .filter(other -> !DataAge.areConnected(report, other))
+                                .filter(other -> !age.hasCaughtUp(report, other))
+                                .noneMatch(other -> recency.compare(other, report) > 0);
+        // A restart of the chosen node's agent must not cause a second promotion on another node.
+        Predicate<NodeReport> wasChosen =
+                report -> age.mayHaveBeenInSyncLonger(report) && writable(report.node(), disks) > 0;
+        return among.stream().filter(isLatest.or(wasChosen)).toList();
     }
 
     private long marked(String node, List<String> disks) {

@@ -190,13 +190,22 @@ public record Replication(
         /**
          * @param complete the agent has read everything that DRBD reports in this run of its stream
          * @param moduleLoaded DRBD's module is loaded in the node's kernel
+         * @param reloadingSince if it is not complete: when it last was, as far as is known
          */
         record Received(
-                String incarnation, Instant appendedAt, boolean complete, boolean moduleLoaded)
+                String incarnation,
+                Instant appendedAt,
+                boolean complete,
+                boolean moduleLoaded,
+                Optional<Instant> reloadingSince)
                 implements Heartbeat {
 
             public Received(String incarnation, Instant appendedAt, boolean complete) {
-                this(incarnation, appendedAt, complete, true);
+                this(incarnation, appendedAt, complete, true, Optional.empty());
+            }
+
+            public Received withReloadingSince(Optional<Instant> since) {
+                return new Received(incarnation, appendedAt, complete, moduleLoaded, since);
             }
         }
     }

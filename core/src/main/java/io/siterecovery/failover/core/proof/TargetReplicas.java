@@ -13,6 +13,7 @@ import io.siterecovery.failover.core.proof.Replication.Heartbeat;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.LinkProblem;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +35,8 @@ final class TargetReplicas {
      *     usable
      */
     record Problem(String node, ReplicaIssue issue, boolean isTransient, boolean never) {}
+
+    private static final Duration TO_RELOAD = Duration.ofSeconds(30);
 
     private final Situation at;
     private final String resource;
@@ -123,12 +126,20 @@ final class TargetReplicas {
                                                                         r, unreachable.node())));
     }
 
-    /** An agent may never manage to read DRBD, so it is awaited only if its data is newer. */
+    /**
+     * An agent that is reloading may have crashed after it promoted its disk, and a second
+     * promotion would let the two replicas diverge. It may also never manage to read DRBD, so after
+     * {@link #TO_RELOAD} it is awaited only if its data is newer.
+     */
     private boolean mayReportSoon(NodeReport report) {
         return report.heartbeat() instanceof Heartbeat.Received heartbeat
                 && heartbeat.moduleLoaded()
                 && Freshness.REPORT.isAlive(heartbeat.appendedAt(), at.now())
                 && (heartbeat.complete()
+                        || heartbeat
+                                .reloadingSince()
+                                .filter(at.now().minus(TO_RELOAD)::isBefore)
+                                .isPresent()
                         || usable.stream().allMatch(other -> age.isOlder(other, report)));
     }
 

@@ -90,7 +90,8 @@ class UnreachableHostsTest extends EmergencyScene {
                         last.siteId(),
                         last.node(),
                         last.state(),
-                        new Replication.Heartbeat.Received("run-2", NOW, false, false),
+                        new Replication.Heartbeat.Received(
+                                "run-2", NOW, false, false, Optional.empty()),
                         last.acknowledgedOffset());
 
         Evidence evidence =
@@ -103,6 +104,32 @@ class UnreachableHostsTest extends EmergencyScene {
 
         assertThat(evidence.commands()).isEmpty();
         assertThat(evidence.gaps()).isNotEmpty().allMatch(ProofGap::isTransient);
+    }
+
+    @Test
+    void a_forced_promotion_waits_half_a_minute_for_an_agent_that_is_reloading() {
+        confirmed = true;
+        target.quorum = false;
+        target.mayPromote = false;
+        NodeReport last = third.report("n3", "n1", TARGET);
+        for (int seconds : List.of(5, 29, 31)) {
+            var heartbeat =
+                    new Replication.Heartbeat.Received(
+                            "run-2", NOW, false, true, Optional.of(NOW.minusSeconds(seconds)));
+            Evidence evidence =
+                    judge(
+                            replication(
+                                    source.report("n1", "n2", SOURCE),
+                                    target.report("n2", "n1", TARGET),
+                                    new NodeReport(
+                                            TARGET,
+                                            last.siteId(),
+                                            last.node(),
+                                            last.state(),
+                                            heartbeat,
+                                            last.acknowledgedOffset())));
+            assertThat(evidence.commands()).as("after %d s", seconds).hasSize(seconds > 30 ? 1 : 0);
+        }
     }
 
     @Test

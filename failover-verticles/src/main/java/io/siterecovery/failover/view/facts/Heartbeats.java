@@ -1,6 +1,7 @@
 package io.siterecovery.failover.view.facts;
 
 import io.siterecovery.events.drbd.RoutedBeats;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -10,6 +11,7 @@ final class Heartbeats {
 
     private final Map<String, RoutedBeats> heartbeats = new HashMap<>();
     private final Map<String, Long> acknowledgedOffset = new HashMap<>();
+    private final Map<String, Instant> lastComplete = new HashMap<>();
 
     /** Whether these heartbeats are of other nodes than the last ones of their cluster. */
     boolean hasOtherNodes(RoutedBeats latest) {
@@ -31,6 +33,11 @@ final class Heartbeats {
             String place = latest.cluster() + "/" + entry.getKey();
             RoutedBeats.RoutedBeat last =
                     before == null ? null : before.beats().get(entry.getKey());
+            if (entry.getValue().complete()) {
+                lastComplete.remove(place);
+            } else if (last != null && last.complete()) {
+                lastComplete.put(place, last.appendedAt());
+            }
             if (last != null && entry.getValue().offset() < last.offset()) {
                 // The site's topic was created again, so earlier offsets are not comparable.
                 acknowledgedOffset.remove(place);
@@ -46,6 +53,11 @@ final class Heartbeats {
 
     Optional<RoutedBeats> of(String cluster) {
         return Optional.ofNullable(heartbeats.get(cluster));
+    }
+
+    /** For an agent that is reloading DRBD's state, its last heartbeat before that. */
+    Optional<Instant> reloadingSince(String cluster, String node) {
+        return Optional.ofNullable(lastComplete.get(cluster + "/" + node));
     }
 
     long acknowledgedOffset(String cluster, String node) {

@@ -407,6 +407,10 @@ public final class TenantView {
         return nodes;
     }
 
+    public Optional<Instant> reloadingSince(String cluster, String node) {
+        return heartbeats.reloadingSince(cluster, node);
+    }
+
     public Optional<RoutedBeats> heartbeats(String cluster) {
         return heartbeats.of(cluster);
     }
