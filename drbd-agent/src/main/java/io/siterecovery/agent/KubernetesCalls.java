@@ -222,8 +222,9 @@ final class KubernetesCalls {
         return factory.getKeyManagers();
     }
 
+    /** Only held in memory. PKCS12 would spend 10,000 hash rounds on the key, twice per call. */
     private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
-        KeyStore store = KeyStore.getInstance("PKCS12");
+        KeyStore store = KeyStore.getInstance("JKS");
         store.load(null, null);
         return store;
     }
