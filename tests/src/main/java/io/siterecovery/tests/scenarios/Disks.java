@@ -175,6 +175,27 @@ final class Disks implements AutoCloseable {
         return reconnected;
     }
 
+    /** As {@code drbdadm invalidate-remote} does; the lab has no resource files. */
+    void resync(Layout layout, String from, String to) {
+        status(from)
+                .valueStream()
+                .filter(one -> one.path("name").asText().equals(resource(layout)))
+                .flatMap(one -> one.path("connections").valueStream())
+                .filter(link -> link.path("name").asText().equals(to))
+                .map(link -> link.path("peer-node-id").asText())
+                .forEach(
+                        id ->
+                                drbd.run(
+                                        from,
+                                        List.of(
+                                                "drbdsetup",
+                                                "invalidate-remote",
+                                                resource(layout),
+                                                id,
+                                                "0",
+                                                "--reset-bitmap=no")));
+    }
+
     private static Stream<String> faults(JsonNode resource) {
         Stream<String> disk =
                 Stream.of(resource.at("/devices/0/disk-state").asText())

@@ -64,7 +64,7 @@ final class Suite implements AutoCloseable {
                                 Collectors.groupingBy(r -> r, TreeMap::new, Collectors.counting()));
         System.out.println("    failovers " + failovers);
         results.stream()
-                .filter(r -> r.evidence().lost() > 0 || r.evidence().openTwice())
+                .filter(r -> r.evidence().lost() > 0 || r.evidence().openTwice() || r.manual())
                 .forEach(r -> System.out.println(r.summary()));
         return violations(results);
     }

@@ -41,12 +41,21 @@ final class Trial {
     /**
      * @param violations empty if the layout passed
      * @param failovers the results of its Failovers
+     * @param manual the status asked for a command on a node
      */
     record Result(
-            Layout layout, Evidence evidence, List<String> failovers, List<String> violations) {
+            Layout layout,
+            Evidence evidence,
+            List<String> failovers,
+            boolean manual,
+            List<String> violations) {
 
         String summary() {
-            return "    %-32s%s".formatted(layout.label(), evidence.summary());
+            return "    %-32s%s%s"
+                    .formatted(
+                            layout.label(),
+                            evidence.summary(),
+                            manual ? "; resynced by an administrator" : "");
         }
     }
 
@@ -54,6 +63,7 @@ final class Trial {
     private static final class Abandoned extends RuntimeException {}
 
     private final Testbed bed;
+    private final ManualResyncs resyncs;
     private final Set<String> earlier;
     private final Map<String, JsonNode> failovers = new LinkedHashMap<>();
     private final Map<String, Long> approvals = new HashMap<>();
@@ -64,6 +74,7 @@ final class Trial {
 
     private Trial(Testbed bed) {
         this.bed = bed;
+        resyncs = new ManualResyncs(bed);
         earlier = bed.groups().failovers().stream().map(Groups::name).collect(Collectors.toSet());
         bed.disks().begin();
     }
@@ -99,6 +110,7 @@ final class Trial {
             isolated.add(site);
         }
         faults.push(fault);
+        resyncs.injected(fault);
         fault.inject(bed);
     }
 
@@ -289,6 +301,7 @@ final class Trial {
             return Optional.of(reprotecting.path("message").asText());
         }
         if (!Groups.isTrue(group, "ReadyForFailover")) {
+            resyncs.followAdvice(layout, active.get(), group);
             return Optional.of(
                     Groups.condition(group, "ReadyForFailover").path("message").asText());
         }
@@ -358,6 +371,7 @@ final class Trial {
                 layout,
                 evidence,
                 all.stream().map(f -> f.at("/status/result").asText("Running")).toList(),
+                resyncs.wasNeeded(layout),
                 violations);
     }
 

@@ -105,10 +105,9 @@ public record DrbdCommand(
                 Optional.empty(),
                 Optional.empty(),
                 Expected.NOTHING,
-                "on %s, only if you want to keep its blocks instead of those on %s: %s"
+                "on %s, only to keep its data: %s"
                         .formatted(
                                 replica.node(),
-                                peer.name(),
                                 Commands.drbdResync(resource(replica), peer.name())));
     }
 

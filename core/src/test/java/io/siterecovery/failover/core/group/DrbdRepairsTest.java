@@ -129,7 +129,7 @@ class DrbdRepairsTest extends GroupScene {
         assertThat(shown("ReadyForFailover").message())
                 .as("both ends have writes of their own")
                 .contains(
-                        "on n1, only if you want to keep its blocks instead of those on n2: drbdadm invalidate-remote --reset-bitmap=no pvc-1:n2");
+                        "on n1, only to keep its data: drbdadm invalidate-remote --reset-bitmap=no pvc-1:n2");
         assertThat(new DrbdRepairs(observe()).due()).noneMatch(DrbdCommand::agentCanRun);
     }
 

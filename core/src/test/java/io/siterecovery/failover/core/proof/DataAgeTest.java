@@ -7,6 +7,7 @@ import static io.siterecovery.failover.core.Fixtures.TARGET;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.events.drbd.Role;
+import io.siterecovery.failover.core.SampleReplica;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
