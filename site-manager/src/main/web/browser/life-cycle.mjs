@@ -124,7 +124,13 @@ const steps = {
     await see(page, 'Stage 2');
     await inspect(page, 'group-wizard-order');
     await click(page, 'Next');
+    await page.getByLabel('Network policies').check();
     await inspect(page, 'group-wizard-options');
+    await click(page, 'Next');
+    assert.deepEqual(parse(await page.locator('[data-code=YAML] code').innerText()).spec.include, ['NetworkPolicies']);
+    // The quickstart's control plane lacks the role for them.
+    await click(page, 'Back');
+    await page.getByLabel('Network policies').uncheck();
     await click(page, 'Next');
     await inspect(page, 'group-wizard-review');
     const shown = parse(await page.locator('[data-code=YAML] code').innerText());

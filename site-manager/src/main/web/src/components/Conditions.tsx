@@ -15,6 +15,7 @@ const MEANINGS: Record<string, [string, string]> = {
   MeetsObjective: ['Meets the RTO', 'Misses the RTO'],
   Owned: ['Has an active site', 'Has no active site'],
   PowerContested: ['Power state conflict', 'No power state conflict'],
+  Reachable: ['Reachable by clients', 'Not reachable by clients'],
   ReadyForEmergency: ['Ready for a site loss', 'Not ready for a site loss'],
   ReadyForFailover: ['Ready for a planned failover', 'Not ready for a planned failover'],
   ReplicationHealthy: ['Replication healthy', 'Replication degraded'],

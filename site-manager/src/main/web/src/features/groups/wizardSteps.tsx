@@ -1,4 +1,13 @@
-import { Content, Form, FormSelect, FormSelectOption, Title } from '@patternfly/react-core';
+import {
+  Content,
+  Form,
+  FormGroup,
+  FormSelect,
+  FormSelectOption,
+  HelperText,
+  HelperTextItem,
+  Title,
+} from '@patternfly/react-core';
 import { useDetails } from '../../api/queries';
 import { DataTable } from '../../components/DataTable';
 import { CheckField, RadioField, SelectField } from '../../components/fields';
@@ -158,6 +167,42 @@ export function OrderVms({ members, onChange }: MembersProps) {
   );
 }
 
+const INCLUDED = [
+  ['Namespace', 'Namespace'],
+  ['Services', 'Services'],
+  ['Routes', 'Ingresses and routes'],
+  ['NetworkPolicies', 'Network policies'],
+] as const;
+
+function IncludedResources({
+  value = [],
+  onChange,
+}: {
+  value: GroupSpec['include'];
+  onChange: (value: GroupSpec['include']) => void;
+}) {
+  return (
+    <FormGroup role="group" isStack fieldId="included-resources" label="Also sync to the standby site">
+      {INCLUDED.map(([kind, label]) => (
+        <CheckField
+          key={kind}
+          label={label}
+          value={value.includes(kind)}
+          onChange={(isChecked) => {
+            const kinds = isChecked ? [...value, kind] : value.filter((one) => one !== kind);
+            onChange(kinds.length ? kinds : undefined);
+          }}
+        />
+      ))}
+      <HelperText>
+        <HelperTextItem>
+          Lets clients reach the VMs after a failover. The control plane needs its network role at both sites.
+        </HelperTextItem>
+      </HelperText>
+    </FormGroup>
+  );
+}
+
 export function Options({ spec, onChange }: { spec: GroupSpec; onChange: (changes: Partial<GroupSpec>) => void }) {
   return (
     <Form isWidthLimited onSubmit={(event) => event.preventDefault()}>
@@ -202,6 +247,7 @@ export function Options({ spec, onChange }: { spec: GroupSpec; onChange: (change
           },
         ]}
       />
+      <IncludedResources value={spec.include} onChange={(include) => onChange({ include })} />
       <CheckField
         label="Revert changes to synced resources at the standby site"
         help="Otherwise, such drift is only reported."
