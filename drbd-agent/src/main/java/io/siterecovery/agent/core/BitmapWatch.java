@@ -2,6 +2,7 @@ package io.siterecovery.agent.core;
 
 import static io.siterecovery.events.drbd.ReplicationState.ESTABLISHED;
 import static io.siterecovery.events.drbd.ReplicationState.OFF;
+import static io.siterecovery.events.drbd.ReplicationState.SYNC_SOURCE;
 import static io.siterecovery.events.drbd.ReplicationState.SYNC_TARGET;
 import static io.siterecovery.events.drbd.ReplicationState.VERIFY_S;
 import static io.siterecovery.events.drbd.ReplicationState.VERIFY_T;
@@ -22,6 +23,7 @@ final class BitmapWatch {
 
     private boolean disconnected;
     private boolean verifying;
+    private boolean sending;
     private long marked;
 
     /** The disks are connected and no node can write, so neither can miss anything. */
@@ -65,6 +67,15 @@ final class BitmapWatch {
             carried = 0;
             forgotten = 0;
         }
+        if (sending
+                && established
+                && hasPrimary(resource)
+                && !hasOtherPrimaryDisk(resource, peer, volume)) {
+            // A resync can end without the last writes of a diskless Primary. They stay marked.
+            newer = true;
+            overtaken &= isVerifyNeeded() || peer.said.is(Key.ROLE, Role.PRIMARY);
+        }
+        sending = link.is(Key.REPLICATION, SYNC_SOURCE);
         disconnected = link.is(Key.REPLICATION, OFF);
         verifying = link.is(Key.REPLICATION, VERIFY_S) || link.is(Key.REPLICATION, VERIFY_T);
         idle = established && !hasPrimary(resource);

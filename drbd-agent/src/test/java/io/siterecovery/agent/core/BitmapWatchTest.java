@@ -98,6 +98,18 @@ class BitmapWatchTest {
         assertThat(volume().newer()).isEqualTo(newer);
     }
 
+    @ParameterizedTest
+    @CsvSource({"SyncSource, 4, true", "SyncSource, 0,", "SyncTarget, 4,"})
+    void blocks_that_a_resync_leaves_marked_are_newer_at_its_source(
+            String resync, int kibLeft, Boolean newer) {
+        connect("SyncTarget", 56);
+        link("Established", 0);
+
+        link(resync, 88);
+        link("Established", kibLeft);
+        assertThat(volume().newer()).isEqualTo(newer);
+    }
+
     @Test
     void a_resync_at_the_handshake_needs_no_verify() {
         connect("WFBitMapS", 56);
