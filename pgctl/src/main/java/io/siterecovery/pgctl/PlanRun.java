@@ -51,6 +51,7 @@ final class PlanRun {
                 prompt) {
             // Create all Failovers before watching any, so that they start in priority order.
             Attempts<Group, Started> requests = request(plans);
+            line.update("0 of %d groups finished".formatted(plans.size()));
             return ClusterSurvey.inParallel(
                     plans.stream()
                             .<Callable<GroupResult>>map(
