@@ -36,6 +36,7 @@ import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.platform.Urgency;
 import io.vertx.core.Future;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -56,6 +57,9 @@ public final class Failovers implements Capability {
      * informational.
      */
     private static final int MAX_LEASE_DELETE_ATTEMPTS = 3;
+
+    /** A held failover loses its proof when heartbeats stop, and that causes no event. */
+    private static final Duration HELD_PROOF_AGE = Duration.ofSeconds(1);
 
     private final TenantRuntime runtime;
     private final TenantView view;
@@ -206,6 +210,8 @@ public final class Failovers implements Capability {
                     case Pending pending ->
                             Stream.concat(
                                     Stream.of(pending.requeueAt(now)), statusDue(memory, now));
+                    case FailoverState.Proving proving when proving.held() ->
+                            Stream.of(now.plus(HELD_PROOF_AGE));
                     case Active active ->
                             Stream.of(
                                             Stream.of(active.deadline().plusMillis(1)),

@@ -4,6 +4,7 @@ import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.failover.core.plan.ChildFailover;
 import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.failover.failovers.store.FailoverStore;
 import io.siterecovery.failover.view.GroupViews;
@@ -108,7 +109,7 @@ final class OpenFailovers {
                         .collect(Collectors.toSet());
         groups.forEach(
                 (name, group) -> {
-                    if (heartbeats
+                    if ((heartbeats && !isHeld(name))
                             || names.contains(group)
                             || (contested.contains(group) && hasHold(name))) {
                         concerned.add(name);
@@ -116,6 +117,11 @@ final class OpenFailovers {
                 });
         concerned.removeIf(name -> store.cached(name).isEmpty());
         return concerned;
+    }
+
+    /** Heartbeats cannot change a complete proof, and a run holds hundreds of failovers. */
+    private boolean isHeld(String name) {
+        return store.cached(name).map(ChildFailover::new).filter(ChildFailover::isHeld).isPresent();
     }
 
     private boolean hasHold(String name) {

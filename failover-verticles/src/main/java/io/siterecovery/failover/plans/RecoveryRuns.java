@@ -22,6 +22,7 @@ import io.siterecovery.failover.core.plan.RunObservation.Answer;
 import io.siterecovery.failover.core.plan.RunStart;
 import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.failover.core.request.RequestPolicy.ObjectRef;
+import io.siterecovery.failover.runtime.ChangeWindow;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.facts.Change;
@@ -38,6 +39,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +70,9 @@ public final class RecoveryRuns implements Capability {
 
     /** The unfinished runs, since finished ones may be kept for years. */
     private final Set<String> open = new LinkedHashSet<>();
+
+    /** The runs that are reconciled when their {@link ChangeWindow} ends. */
+    private final Set<String> collecting = new HashSet<>();
 
     /** The effects of each unfinished run, by its UID. */
     private final Map<String, RunEffects> effects = new HashMap<>();
@@ -108,7 +113,25 @@ public final class RecoveryRuns implements Capability {
                                     && test.is(ResourceKind.TEST_FAILOVER));
         }
         if (concernsRuns) {
-            open.forEach(queue::enqueue);
+            open.forEach(this::enqueueAfterWindow);
+        }
+    }
+
+    /** Each group causes several changes, and each of them would rewrite the whole status. */
+    private void enqueueAfterWindow(String name) {
+        int steps =
+                objects.cached(RUN, name).map(run -> run.status().path("steps").size()).orElse(0);
+        Duration window = ChangeWindow.of(steps);
+        if (window.isZero()) {
+            queue.enqueue(name);
+        } else if (collecting.add(name)) {
+            runtime.executor()
+                    .after(
+                            window,
+                            () -> {
+                                collecting.remove(name);
+                                queue.enqueue(name);
+                            });
         }
     }
 

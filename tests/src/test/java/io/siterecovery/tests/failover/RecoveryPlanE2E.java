@@ -322,6 +322,7 @@ class RecoveryPlanE2E {
         assertThat(runs.field("move", "{.status.phase} {.status.message}"))
                 .startsWith("Waiting dba failed: rejected by dba");
         assertThat(FailoverWorld.phase(in.dr, VMS, API)).isEmpty();
+        awaitMetric("site_recovery_runs_waiting{tenant=\"prod\"} 1.0");
         assertThat(runs.decide("alice", "move", "dba", 1, "Retry")).startsWith("Accepted");
         assertThat(runs.decide("dba", "move", "dba", 1, "Approve"))
                 .startsWith("Ignored spec.attempt");
@@ -334,6 +335,9 @@ class RecoveryPlanE2E {
                                 "{.status.requestedBy}: {.status.decisions[*].user}, {.status.suspended[*]}"))
                 .isEqualTo("alice: dba alice dba, default/runner");
         assertThat(server.steps()).containsExactly("drain 1", "balancer 1");
+        awaitMetric("site_recovery_runs_waiting{tenant=\"prod\"} 0.0");
+        awaitMetric(
+                "site_recovery_runs_total{result=\"Completed\",tenant=\"prod\",type=\"planned\"} 1.0");
         allRunAt(in.dr);
     }
 
@@ -424,6 +428,17 @@ class RecoveryPlanE2E {
 
     private String runnerStrategy() {
         return in.dr.field("vm", "runner", OTHER, "{.spec.runStrategy}");
+    }
+
+    private void awaitMetric(String line) {
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(
+                        () ->
+                                assertThat(
+                                                PublicOutputs.scrape(
+                                                        in.world.controlPlane(), "/metrics"))
+                                        .contains(line));
     }
 
     private void killControlPlane() {

@@ -11,7 +11,7 @@ import io.siterecovery.model.ResourceJson;
 import java.util.Optional;
 
 /** What a run reads from one of its Failovers. */
-record ChildFailover(CustomResourceFact fact) {
+public record ChildFailover(CustomResourceFact fact) {
 
     String uid() {
         return fact.meta().uid();
@@ -30,7 +30,7 @@ record ChildFailover(CustomResourceFact fact) {
     }
 
     /** Whether the group is stopped and verified, and stays so. */
-    boolean isHeld() {
+    public boolean isHeld() {
         return is("Held") && !isCancelled();
     }
 
