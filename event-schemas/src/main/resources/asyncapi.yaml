@@ -1621,7 +1621,7 @@ components:
           description: "True if DRBD has connected the disks without copying the blocks that were out of sync. These count in outOfSyncBytes until an online verify has ended"
         newer:
           type: "boolean"
-          description: "True if that verify found differences, and this node has the newer blocks"
+          description: "True if that verify or a resync left differences, and this node has the newer blocks"
     Peer:
       type: "object"
       description: "A connection to a peer node."

@@ -284,7 +284,8 @@ public record DrbdResourceState(
      *     disk and are not connected
      * @param verifyNeeded true if DRBD has connected the disks without copying the blocks that were
      *     out of sync; these count in {@code outOfSyncBytes} until an online verify has ended
-     * @param newer true if that verify found differences, and this node has the newer blocks
+     * @param newer true if that verify or a resync left differences, and this node has the newer
+     *     blocks
      */
     public record PeerVolume(
             int volume,
