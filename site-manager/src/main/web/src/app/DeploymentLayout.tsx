@@ -23,6 +23,8 @@ function LiveDeployment({ name }: { name: string }) {
   const feed = useMemo(() => ({ ...snapshot, connection }), [snapshot, connection]);
   const { state, status, ended } = snapshot;
 
+  // Opens the feed before the first layout, so that the state is transferred meanwhile.
+  useLayoutEffect(() => connection.subscribe(() => undefined), [connection]);
   useEffect(() => rememberDeployment(name), [name]);
   useEffect(() => {
     if (ended?.status === 401) endSession(ended.message);

@@ -81,6 +81,17 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
+test('the first state is shown at once, although the history arrived just before it', () => {
+  stop();
+  connection = new Connection('prod');
+  stop = connection.subscribe(() => {});
+  last().emit('history', { since: 0, gaps: [], groups: {} });
+  vi.advanceTimersByTime(10);
+  last().state(0);
+  vi.advanceTimersByTime(10);
+  expect(connection.snapshot().state?.groups).toHaveLength(1);
+});
+
 test('a page is live once it has the state, and says so if the server falls silent', () => {
   expect(status()).toBe('live');
   const from = connection.now();

@@ -217,8 +217,8 @@ export class Connection {
     this.timers.publish ||= window.setTimeout(
       () => {
         this.timers.publish = 0;
-        this.publishedAt = performance.now();
         if (!this.hasState && !this.current.state) return;
+        this.publishedAt = performance.now();
         const state = stateOf(this.resources);
         if (this.hasState) this.awaitedSince = undefined;
         this.update({
