@@ -65,6 +65,13 @@ public final class GroupObjects {
                 .onSuccess(response -> updateView(e.cluster(), group, response));
     }
 
+    /** Reads a group's object at a site into the view. */
+    public Future<?> refresh(ClusterId site, GroupId group) {
+        return ports.cluster(site.name())
+                .get(ResourceKind.PROTECTION_GROUP, group.namespace(), group.name())
+                .onSuccess(found -> found.ifPresent(object -> updateView(site, group, object)));
+    }
+
     public Future<?> recordOrigin(GroupId group, GroupEffect.RecordOrigin e) {
         ObjectNode patch = JsonNodeFactory.instance.objectNode();
         ObjectNode metadata = patch.putObject("metadata");

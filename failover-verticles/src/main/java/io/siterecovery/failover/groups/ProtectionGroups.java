@@ -3,6 +3,7 @@ package io.siterecovery.failover.groups;
 import static io.vertx.core.Future.await;
 
 import io.siterecovery.events.cluster.FactKey;
+import io.siterecovery.failover.adapter.GroupObjects;
 import io.siterecovery.failover.adapter.OwnershipStore;
 import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
@@ -56,6 +57,7 @@ public final class ProtectionGroups implements Capability {
     private final GroupEffects effects;
     private final PowerEvents events;
     private final OwnershipStore ownerships;
+    private final GroupObjects groupObjects;
     private final RecentDecisions decisions;
     private final ReconcileQueue<GroupId> actions;
     private final ReconcileQueue<GroupAt> calls;
@@ -81,6 +83,7 @@ public final class ProtectionGroups implements Capability {
                         services.groupObjects());
         this.events = new PowerEvents(services.ports(), services.deferred());
         this.ownerships = services.ownerships();
+        this.groupObjects = services.groupObjects();
         this.decisions = new RecentDecisions(services.decisions());
 
         this.actions = runtime.queue(views::urgency, this::reconcile);
@@ -191,6 +194,9 @@ public final class ProtectionGroups implements Capability {
                 && !isOwnershipUnchanged(group, observed)) {
             return Optional.empty();
         }
+        if (stopsActiveSite(wanted, observed) && !isSpecUnchanged(observed)) {
+            return Optional.empty();
+        }
         if (wanted.stream().anyMatch(GroupEffect.Unfence.class::isInstance)) {
             prefetched.put(group, new Prefetch(runtime.now(), ownerships.read(group)));
         }
@@ -236,6 +242,29 @@ public final class ProtectionGroups implements Capability {
                         ? before.result()
                         : ownerships.read(group);
         return await(answer).map(ObservedOwnership::ownership).equals(decidedOn);
+    }
+
+    private static boolean stopsActiveSite(List<GroupEffect> wanted, GroupObservation observed) {
+        return observed.ownership().flatMap(o -> o.ownership().lock()).isEmpty()
+                && wanted.stream()
+                        .anyMatch(
+                                e ->
+                                        e instanceof PatchVm vm
+                                                && vm.power() == Power.STOP
+                                                && vm.site().equals(observed.activeSite()));
+    }
+
+    /**
+     * An instance that takes over just after a failover can see the new ownership together with the
+     * {@code desiredState: stopped} from when the site was on standby.
+     */
+    private boolean isSpecUnchanged(GroupObservation observed) {
+        ClusterId site = observed.activeSite().orElseThrow();
+        await(groupObjects.refresh(site, observed.group()));
+        GroupObservation current = observe(observed.group());
+        return current.site(site)
+                .flatMap(current::specAt)
+                .equals(observed.site(site).flatMap(observed::specAt));
     }
 
     private static boolean starts(GroupEffect effect) {

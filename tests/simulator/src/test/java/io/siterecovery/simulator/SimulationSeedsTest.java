@@ -336,6 +336,11 @@ class SimulationSeedsTest {
         holds(7001019, FaultKind.mixed());
     }
 
+    @Test
+    void an_instance_that_takes_over_after_a_failover_does_not_stop_its_vms() {
+        holds(9001071, FaultKind.usual());
+    }
+
     private static void holds(long seed) {
         holds(seed, FaultKind.aroundPlannedOnes());
     }
