@@ -5,9 +5,12 @@ import static io.vertx.core.Future.await;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.siterecovery.model.SecretText;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.json.DecodeException;
@@ -86,6 +89,15 @@ final class OidcLogin {
     private record Pending(String nonce, String verifier, String redirect) {}
 
     private record Response(int status, String body) {
+
+        /** Must run on the request's context, or the body can arrive before it has a reader. */
+        static Future<Response> to(HttpClientRequest request, String body) {
+            return request.send(body).compose(Response::read);
+        }
+
+        private static Future<Response> read(HttpClientResponse head) {
+            return head.body().map(text -> new Response(head.statusCode(), text.toString()));
+        }
 
         /** Empty if the body is not a JSON object. */
         JsonObject json() {
@@ -275,17 +287,7 @@ final class OidcLogin {
             response =
                     await(
                             client.request(options.setTimeout(TIMEOUT_MS))
-                                    .compose(request -> request.send(body))
-                                    .compose(
-                                            head ->
-                                                    head.body()
-                                                            .map(
-                                                                    text ->
-                                                                            new Response(
-                                                                                    head
-                                                                                            .statusCode(),
-                                                                                    text
-                                                                                            .toString()))));
+                                    .compose(request -> Response.to(request, body)));
         } catch (Exception e) {
             // await throws the connection's IOException undeclared.
             URI proxy = issuer.proxy();

@@ -10,6 +10,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
@@ -190,19 +191,7 @@ final class UserClient {
                         : "application/json";
         return server.client()
                 .request(request(server, token, method, path).setTimeout(timeoutMs))
-                .compose(
-                        request ->
-                                body == null
-                                        ? request.send()
-                                        : request.putHeader("Content-Type", type)
-                                                .send(body.toBuffer()))
-                .compose(
-                        response ->
-                                response.body()
-                                        .map(
-                                                text ->
-                                                        new Response(
-                                                                response.statusCode(), json(text))))
+                .compose(request -> send(request, type, body))
                 .otherwise(
                         e ->
                                 new Response(
@@ -214,6 +203,17 @@ final class UserClient {
                                                                 server.name(),
                                                                 e,
                                                                 server.caSetting()))));
+    }
+
+    /** Must run on the request's context, or the body can arrive before it has a reader. */
+    private static Future<Response> send(
+            HttpClientRequest request, String type, @Nullable JsonObject body) {
+        Future<HttpClientResponse> sent =
+                body == null
+                        ? request.send()
+                        : request.putHeader("Content-Type", type).send(body.toBuffer());
+        return sent.compose(
+                head -> head.body().map(text -> new Response(head.statusCode(), json(text))));
     }
 
     private static RequestOptions request(

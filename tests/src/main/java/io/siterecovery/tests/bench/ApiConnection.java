@@ -61,8 +61,8 @@ final class ApiConnection implements AutoCloseable {
                     .compose(
                             request ->
                                     request.putHeader("Content-Type", contentType)
-                                            .send(Buffer.buffer(body)))
-                    .compose(ApiConnection::success)
+                                            .send(Buffer.buffer(body))
+                                            .compose(ApiConnection::success))
                     .await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
             throw new IllegalStateException(method + " " + path + " failed", e);
@@ -73,8 +73,7 @@ final class ApiConnection implements AutoCloseable {
     void watch(String path, Consumer<Buffer> bytes) {
         try {
             watcher.request(request(HttpMethod.GET, path))
-                    .compose(request -> request.send())
-                    .onSuccess(response -> response.handler(bytes::accept))
+                    .compose(request -> request.send().map(head -> head.handler(bytes::accept)))
                     .await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
             throw new IllegalStateException("failed to watch " + path, e);
