@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.proof;
 
+import static io.siterecovery.events.drbd.ConnectionState.CONNECTED;
 import static io.siterecovery.events.drbd.DiskState.DISKLESS;
 import static io.siterecovery.events.drbd.DiskState.UP_TO_DATE;
 
@@ -24,8 +25,11 @@ record RemainingReplication(Replication all, TargetReplicas replicas) {
         LostPeers lostPeers = replicas.lostPeers();
         Stream<String> passedOver =
                 replicas.hasEnoughUsable()
-                        ? Stream.concat(
-                                replicas.problems().stream().map(Problem::node), resyncing())
+                        ? Stream.of(
+                                        replicas.problems().stream().map(Problem::node),
+                                        resyncing(),
+                                        isolated())
+                                .flatMap(nodes -> nodes)
                         : replicas.hostsWithPermanentProblems().stream();
         Set<String> out =
                 Stream.of(
@@ -53,6 +57,23 @@ record RemainingReplication(Replication all, TargetReplicas replicas) {
                         .map(NodeReport::node)
                         .toList();
         return incomplete.size() < replicas.usable().size() ? incomplete.stream() : Stream.empty();
+    }
+
+    /**
+     * Nodes that have lost every peer and cannot write, while a usable replica still has the
+     * source.
+     */
+    private Stream<String> isolated() {
+        if (replicas.usable().stream().noneMatch(replicas::isConnectedToSource)) {
+            return Stream.empty();
+        }
+        return replicas.usable().stream()
+                .filter(r -> !replicas.acceptsWrites(r))
+                .filter(
+                        r ->
+                                r.state().peers().stream()
+                                        .noneMatch(p -> p.connection().is(CONNECTED)))
+                .map(NodeReport::node);
     }
 
     private boolean isComplete(NodeReport report) {

@@ -116,7 +116,7 @@ final class TargetReplicas {
                                 report ->
                                         report.hasDisk()
                                                 && !reporting.contains(report)
-                                                && mayReportSoon(report))
+                                                && (mayReportSoon(report) || isUpAndNewer(report)))
                         .anyMatch(
                                 unreachable ->
                                         usable.stream()
@@ -140,7 +140,19 @@ final class TargetReplicas {
                                 .reloadingSince()
                                 .filter(at.now().minus(TO_RELOAD)::isBefore)
                                 .isPresent()
-                        || usable.stream().allMatch(other -> age.isOlder(other, report)));
+                        || isNewest(report));
+    }
+
+    /** Only the agent has failed if a source node is still connected to the host. */
+    private boolean isUpAndNewer(NodeReport report) {
+        return isNewest(report)
+                && at.replication().reportsOf(resource, at.source()).stream()
+                        .filter(source -> source.isCurrentAt(at.now(), Freshness.PROOF))
+                        .anyMatch(source -> LostPeers.isConnected(source, report.node()));
+    }
+
+    private boolean isNewest(NodeReport report) {
+        return usable.stream().allMatch(other -> age.isOlder(other, report));
     }
 
     /**
@@ -148,7 +160,9 @@ final class TargetReplicas {
      * usable and is enough.
      */
     boolean isTransient(Problem flaw) {
-        return flaw.isTransient() || mayOneBecomeUsable(_ -> true);
+        return flaw.isTransient()
+                || mayOneBecomeUsable(_ -> true)
+                || (hasEnoughUsable() && mayNewerHostReturn());
     }
 
     /** Whether another node has only transient problems, such as a late report. */
@@ -386,7 +400,7 @@ final class TargetReplicas {
         return reporting.stream().anyMatch(this::isConnectedToSource);
     }
 
-    private boolean isConnectedToSource(NodeReport here) {
+    boolean isConnectedToSource(NodeReport here) {
         return at.replication().reportsOf(resource, at.source()).stream()
                 .filter(s -> disks(s).findAny().isPresent())
                 .anyMatch(s -> LostPeers.isConnected(here, s.node()));

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
+import io.siterecovery.events.drbd.Role;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import java.util.ArrayList;
@@ -70,6 +71,25 @@ class CutOffReplicasTest extends EmergencyScene {
 
         third.heardAt = NOW.minusSeconds(60);
         assertThat(judge().commands()).singleElement().asString().startsWith("on n2: ");
+    }
+
+    @Test
+    void the_older_data_is_not_promoted_while_the_source_still_reaches_the_other_host() {
+        target.quorum = false;
+        target.mayPromote = false;
+        third.heardAt = NOW.minusSeconds(60);
+        source.role = Role.SECONDARY;
+        source.heardAt = NOW;
+        assertThat(judge(primaryWroteToN3Only()).commands()).isEmpty();
+        assertThat(judge(primaryWroteToN3Only()).gaps())
+                .isNotEmpty()
+                .allMatch(ProofGap::isTransient);
+
+        source.heardAt = NOW.minusSeconds(60);
+        assertThat(judge(primaryWroteToN3Only()).commands())
+                .singleElement()
+                .asString()
+                .startsWith("on n2: ");
     }
 
     @Test

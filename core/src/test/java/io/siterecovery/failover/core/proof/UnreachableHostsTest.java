@@ -77,6 +77,22 @@ class UnreachableHostsTest extends EmergencyScene {
     }
 
     @Test
+    void an_isolated_host_is_skipped_only_if_no_vm_can_start_there() {
+        theSourceIsStoppedAndConnected();
+        confirmed = true;
+        three = true;
+        third.connection = ConnectionState.CONNECTING;
+        third.inSync = false;
+        third.lastInSync = NOW.minusSeconds(60);
+        assertMissing("n3");
+
+        third.disk = DiskState.CONSISTENT;
+        third.quorum = false;
+        third.mayPromote = false;
+        assertThat(judge().missing()).isEmpty();
+    }
+
+    @Test
     void a_host_without_drbd_does_not_end_the_wait_for_an_agent_that_restarts() {
         theSourceIsStoppedAndConnected();
         confirmed = true;
