@@ -2,6 +2,7 @@ package io.siterecovery.simulator.oracle;
 
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.world.Group;
 import io.siterecovery.simulator.world.Guest;
@@ -53,9 +54,24 @@ final class RecoveryRules {
                 || users.hasUnlisted(machine)
                 || users.hasUnmarked(machine)
                 || users.hasDeletedPvcOf(machine)
+                || wasLostBeforeSync(machine, site)
                 || world.guests(machine).anyMatch(guest -> isInTheWay(guest, site))
                 || machine.claims().stream()
                         .anyMatch(pvc -> world.disk(machine, pvc).wasImpairedAt(site, since));
+    }
+
+    /** A PVC is missing at the site, and the only site that has it is unreachable. */
+    private boolean wasLostBeforeSync(Machine machine, String site) {
+        return !world.hears(site.equals(World.EAST) ? World.WEST : World.EAST)
+                && machine.claims().stream()
+                        .anyMatch(
+                                pvc ->
+                                        world.at(site)
+                                                .get(
+                                                        ResourceKind.PERSISTENT_VOLUME_CLAIM,
+                                                        machine.namespace(),
+                                                        pvc)
+                                                .isEmpty());
     }
 
     /** A guest at the other site that does not shut down, or that cannot be told to. */
