@@ -16,3 +16,7 @@
 ---
 {{ include "drbd-agent.roles" (dict "root" . "file" "files/agent/own-node.yaml") }}
 {{- end }}
+{{- if semverCompare ">=1.30.0-0" .Capabilities.KubeVersion.Version }}
+---
+{{ include "drbd-agent.roles" (dict "root" . "file" "files/agent/startup-taint.yaml") }}
+{{- end }}

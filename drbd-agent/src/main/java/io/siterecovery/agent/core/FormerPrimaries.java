@@ -198,18 +198,6 @@ final class FormerPrimaries {
         return isCutOff || lacksReplica ? Optional.of(Hold.CUT_OFF) : Optional.empty();
     }
 
-    /** Resources whose last Primary since the agent started was a node of this site. */
-    Set<String> inUseHere() {
-        return resources.entrySet().stream()
-                .filter(
-                        entry ->
-                                !entry.getValue().primaries.isEmpty()
-                                        && entry.getValue().primaries.stream()
-                                                .allMatch(sites::isOurs))
-                .map(Map.Entry::getKey)
-                .collect(Collectors.toSet());
-    }
-
     /** Whether every other replica is at the other site, so no node of this site has newer data. */
     boolean isOnlyReplicaHere(String name) {
         Observations seen = resources.get(name);

@@ -238,9 +238,6 @@ public final class NodeReadiness {
     }
 
     private void observeNearby() {
-        if (!open) {
-            unconfirmed.confirm(former.inUseHere());
-        }
         if (complete) {
             nearby.observe(latest);
             lastHere.observe(latest, open);

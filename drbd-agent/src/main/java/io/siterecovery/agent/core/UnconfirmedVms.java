@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  * over while the site was down.
  *
  * <p>DRBD cannot always tell: the VM may not have opened its disk at the other site yet, and a node
- * without a replica sees no peer at all. So a VM is confirmed only if one of its disks is in use at
- * this site, or was released.
+ * without a replica sees no peer at all. So a VM is confirmed only if one of its disks is in use on
+ * an untainted node of this site, or was released. A Primary alone proves nothing: on a tainted
+ * node, a pod that was already scheduled opens the disk although its guest may not start.
  */
 final class UnconfirmedVms {
 
@@ -63,7 +64,7 @@ final class UnconfirmedVms {
         replicated.addAll(resources);
     }
 
-    /** Adds resources that are in use at this site or released; {@code *} stands for all. */
+    /** Adds resources that were released; {@code *} stands for all. */
     void confirm(Set<String> resources) {
         confirmed.addAll(resources);
     }

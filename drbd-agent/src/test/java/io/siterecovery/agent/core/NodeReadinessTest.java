@@ -459,12 +459,16 @@ class NodeReadinessTest {
     }
 
     @Test
-    void a_rebooted_node_opens_without_a_release_if_drbd_shows_the_vm_at_this_site() {
+    void a_rebooted_node_stays_tainted_although_a_scheduled_pod_has_opened_the_disk() {
         begin(Set.of(), "r0");
         node.nodeRebooted();
         node.surveyed(survey(Set.of(), Set.of("r0")), T);
         look(T, state("r0", PRIMARY, CONNECTED));
-        assertThat(node.decide(T).tainted()).isFalse();
+        assertThat(node.decide(T).tainted()).isTrue();
+        assertThat(node.decide(T).unreleased()).isEqualTo(some("r0"));
+
+        node.surveyed(survey(Set.of("r0"), Set.of("r0")), LIMIT);
+        assertThat(node.decide(LIMIT).tainted()).as("in use on an untainted node").isFalse();
     }
 
     @Test

@@ -320,7 +320,8 @@ public final class Schedule {
         return oracle.end().open().isEmpty()
                 && !oracle.end().anyLocked()
                 && oracle.end().unrepaired().isEmpty()
-                && world.agents().keySet().stream().noneMatch(world.hosts()::isStartingUp);
+                && world.agents().keySet().stream().noneMatch(world.hosts()::isStartingUp)
+                && Stream.of(World.EAST, World.WEST).noneMatch(world.hosts()::waitsForSlowGuest);
     }
 
     private boolean failed() {

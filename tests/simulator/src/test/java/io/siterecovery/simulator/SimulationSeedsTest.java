@@ -23,6 +23,11 @@ class SimulationSeedsTest {
     }
 
     @Test
+    void a_vm_that_was_scheduled_onto_a_dead_node_does_not_start_when_the_node_returns() {
+        holds(9104245, FaultKind.usual());
+    }
+
+    @Test
     void a_copy_whose_deletion_was_missed_is_made_again() {
         holds(29844, FaultKind.usual());
     }
@@ -328,6 +333,16 @@ class SimulationSeedsTest {
     void no_second_replica_is_promoted_while_the_agent_of_the_first_restarts() {
         holds(7000419, FaultKind.mixed());
         holds(7001147, FaultKind.mixed());
+    }
+
+    @Test
+    void a_newer_replica_is_awaited_while_only_its_agent_is_down() {
+        holds(9102464, FaultKind.mixed());
+    }
+
+    @Test
+    void an_isolated_replica_does_not_block_one_that_still_reaches_the_source() {
+        holds(9101824, FaultKind.mixed());
     }
 
     @Test

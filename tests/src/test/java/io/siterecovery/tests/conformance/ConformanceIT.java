@@ -45,6 +45,11 @@ class ConformanceIT {
     }
 
     @Test
+    void the_startup_taint_holds_back_scheduled_vms() throws Exception {
+        StartupTaintPolicy.check(embedded.target());
+    }
+
+    @Test
     void readme_shows_the_rows() throws Exception {
         Path readme = Path.of("..", "sandbox", "README.md");
         String text = Files.readString(readme);

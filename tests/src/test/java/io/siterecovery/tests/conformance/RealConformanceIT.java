@@ -21,7 +21,8 @@ class RealConformanceIT {
     Stream<DynamicTest> rows() throws Exception {
         RealCluster cluster = RealCluster.start("cluster1", dir.resolve("cluster"));
         Target target = new Target(cluster.administrator("admin"), dir.resolve("kubectl"));
-        return Suite.rows().stream()
+        Row policy = Row.of("admission", "the start-up taint", StartupTaintPolicy::check);
+        return Stream.concat(Suite.rows().stream(), Stream.of(policy))
                 .filter(row -> row.sinceMinor() <= target.minor())
                 .filter(row -> !row.title().endsWith(STREAMING_LIST))
                 .map(row -> DynamicTest.dynamicTest(row.title(), () -> row.check().run(target)))

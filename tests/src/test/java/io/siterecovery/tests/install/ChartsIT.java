@@ -235,6 +235,13 @@ class ChartsIT {
     }
 
     @Test
+    void the_startup_taint_has_its_policy_where_kubernetes_supports_it() throws Exception {
+        String policy = "policyName: startup-taint.siterecovery.trilio.io";
+        assertThat(rendered("drbd-agent", "--kube-version", "1.30.0")).contains(policy);
+        assertThat(rendered("drbd-agent", "--kube-version", "1.29.0")).doesNotContain(policy);
+    }
+
+    @Test
     void the_drbd_operator_adapts_to_the_cluster_and_refuses_wrong_ports() throws Exception {
         String chart = CHARTS + "drbd-operator";
         helm.out("lint", "--strict", chart);

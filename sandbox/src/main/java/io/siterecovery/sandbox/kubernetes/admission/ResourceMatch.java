@@ -21,7 +21,9 @@ record ResourceMatch(JsonNode match) {
         if (any(match.path("excludeResourceRules"), write)) {
             return false;
         }
-        return selects(match.path("objectSelector"), write.subject())
+        JsonNode selector = match.path("objectSelector");
+        JsonNode before = write.before();
+        return (selects(selector, write.subject()) || (before != null && selects(selector, before)))
                 && (namespaceObject.isMissingNode()
                         || selects(match.path("namespaceSelector"), namespaceObject));
     }

@@ -127,6 +127,12 @@ public final class Hosts {
                 .isPresent();
     }
 
+    /** Whether a node of the site is tainted while a guest there is still shutting down. */
+    public boolean waitsForSlowGuest(String site) {
+        return world.layout().nodes(site).stream().anyMatch(node -> isOn(node) && !isOpen(node))
+                && world.kubeVirt(site).guests().anyMatch(guest -> guest.stubborn && !guest.off);
+    }
+
     boolean isOpen(String node) {
         return isOn(node)
                 && Optional.ofNullable(startupTaints.get(node))

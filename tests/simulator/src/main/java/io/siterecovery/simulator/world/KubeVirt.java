@@ -18,6 +18,9 @@ public final class KubeVirt {
 
     private static final long WRITES = 400 * EventQueue.MILLI;
 
+    /** virt-launcher exits if its guest has not started after about this time. */
+    private static final long LAUNCHER_TIMEOUT = 300 * EventQueue.SECOND;
+
     private final ApiServer server;
     private final Scheduler scheduler;
     private final Volumes volumes;
@@ -257,6 +260,20 @@ public final class KubeVirt {
                 events.after(random.around(2 * EventQueue.SECOND), () -> open(guest));
                 return;
             }
+        }
+        boot(guest, events.micros() + LAUNCHER_TIMEOUT);
+    }
+
+    /** The pod holds the disks open while it waits. */
+    private void boot(Guest guest, long deadline) {
+        if (!starting(guest) || guest.running) {
+            return;
+        }
+        if (scheduler.deniesBoot(guest.node, tolerated(guest.machine))) {
+            Runnable next =
+                    events.micros() < deadline ? () -> boot(guest, deadline) : () -> off(guest);
+            events.after(EventQueue.SECOND, next);
+            return;
         }
         guest.running = true;
         guest.hasRun = true;

@@ -1,10 +1,12 @@
 package io.siterecovery.simulator.world;
 
+import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /** The nodes of a cluster on which a VM with these disks may start. */
@@ -40,7 +42,7 @@ final class Scheduler {
     List<String> eligibleNodes(Collection<DrbdResource> disks, Collection<String> tolerated) {
         List<String> able =
                 nodes.stream()
-                        .filter(node -> isOpen(node, tolerated))
+                        .filter(node -> blockingTaints(node, tolerated).findAny().isEmpty())
                         .filter(node -> disks.stream().allMatch(disk -> disk.hasDiskOn(node)))
                         .filter(node -> !shunned.contains(node))
                         .toList();
@@ -56,10 +58,16 @@ final class Scheduler {
         return best.isEmpty() ? able : best;
     }
 
-    private boolean isOpen(String node, Collection<String> tolerated) {
+    /** Whether the agent's admission policy keeps a VM that is already scheduled from booting. */
+    boolean deniesBoot(String node, Collection<String> tolerated) {
+        return blockingTaints(node, tolerated).anyMatch(ApiGroups.NODE_NOT_READY::equals);
+    }
+
+    private Stream<String> blockingTaints(String node, Collection<String> tolerated) {
         return server.get(ResourceKind.NODE, "", node).stream()
                 .flatMap(n -> StreamSupport.stream(n.at("spec", "taints").spliterator(), false))
                 .filter(taint -> taint.path("effect").asText().equals("NoSchedule"))
-                .allMatch(taint -> tolerated.contains(taint.path("key").asText()));
+                .map(taint -> taint.path("key").asText())
+                .filter(key -> !tolerated.contains(key));
     }
 }
