@@ -138,7 +138,8 @@ public final class TenantWork {
                         policies,
                         new FenceWrites(ports, view),
                         new GroupObjects(ports, view),
-                        new DrbdRequests(ports, new DrbdActionLog(ports, this::defer)),
+                        new DrbdRequests(
+                                ports, new DrbdActionLog(ports, this::defer), ownerships::read),
                         this::defer,
                         this::everythingChanged);
         ProtectionGroups groups = new ProtectionGroups(services);

@@ -68,7 +68,10 @@ public final class SampleServices {
                 new FencePolicies(tenant),
                 new FenceWrites(ports, view),
                 new GroupObjects(ports, view),
-                new DrbdRequests(ports, new DrbdActionLog(ports, Runnable::run)),
+                new DrbdRequests(
+                        ports,
+                        new DrbdActionLog(ports, Runnable::run),
+                        new OwnershipStore(cluster, tenant.namespace(), view)::read),
                 Runnable::run,
                 () -> {});
     }

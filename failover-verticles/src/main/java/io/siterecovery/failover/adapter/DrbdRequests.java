@@ -10,9 +10,11 @@ import io.siterecovery.events.drbd.DrbdActionResult;
 import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.proof.DrbdCommand;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.runtime.Ports;
+import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -20,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,6 +56,7 @@ public final class DrbdRequests {
         final Duration backoff;
         Instant wantedAt;
         Instant sentAt;
+        boolean logged;
         @Nullable Instant endedAt;
 
         Attempt(DrbdActionRequest request, ActionOrigin origin, Duration backoff) {
@@ -66,12 +70,17 @@ public final class DrbdRequests {
 
     private final Ports ports;
     private final DrbdActionLog log;
+    private final Function<GroupId, Future<Optional<ObservedOwnership>>> storedOwnership;
     private final Map<GroupId, Map<Target, Attempt>> attempts = new HashMap<>();
     private long issued;
 
-    public DrbdRequests(Ports ports, DrbdActionLog log) {
+    public DrbdRequests(
+            Ports ports,
+            DrbdActionLog log,
+            Function<GroupId, Future<Optional<ObservedOwnership>>> storedOwnership) {
         this.ports = ports;
         this.log = log;
+        this.storedOwnership = storedOwnership;
     }
 
     /** Requests the commands that a node agent can run. Does not wait for Kafka. */
@@ -138,7 +147,9 @@ public final class DrbdRequests {
             return startAttempt(command, origin, observed, MIN_BACKOFF);
         }
         last.wantedAt = now;
-        boolean isSame = isSame(last, command, origin);
+        boolean isSame =
+                isSame(last, command, origin)
+                        && last.request.epoch() == epoch(observed.ownership());
         boolean isRunning = last.endedAt == null && result(last, command.replica()).isPresent();
         if (isRunning || isHalfDone(last, command, now)) {
             return last;
@@ -157,7 +168,7 @@ public final class DrbdRequests {
         }
         if (now.isBefore(ended) && now.isAfter(last.sentAt.plus(RESEND_AFTER))) {
             last.sentAt = now;
-            publish(command.replica().siteId(), last.request);
+            send(last, command.replica().siteId(), observed);
         }
         return last;
     }
@@ -201,17 +212,43 @@ public final class DrbdRequests {
                         observed.group().namespace(),
                         observed.group().name(),
                         origin.uid(),
-                        observed.ownership().map(o -> o.ownership().epoch()).orElse(0L),
+                        epoch(observed.ownership()),
                         command.expected(),
                         now,
                         now.plus(VALID_FOR),
                         origin.confirmedBy().orElse(null));
-        publish(replica.siteId(), request);
-        log.requested(observed, origin, request);
-        return new Attempt(request, origin, backoff);
+        Attempt attempt = new Attempt(request, origin, backoff);
+        send(attempt, replica.siteId(), observed);
+        return attempt;
     }
 
-    private void publish(String siteId, DrbdActionRequest request) {
+    /**
+     * Reads the epoch from the API server first. After a pause, an instance can see current DRBD
+     * reports with an old ownership, and an agent knows only the epochs of its earlier requests.
+     */
+    private void send(Attempt attempt, String siteId, GroupObservation observed) {
+        DrbdActionRequest request = attempt.request;
+        storedOwnership
+                .apply(observed.group())
+                .compose(
+                        stored -> {
+                            if (epoch(stored) != request.epoch()) {
+                                return Future.failedFuture("the group's ownership has changed");
+                            }
+                            if (!attempt.logged) {
+                                attempt.logged = true;
+                                log.requested(observed, attempt.origin, request);
+                            }
+                            return publish(siteId, request);
+                        })
+                .onFailure(e -> warn(request, e));
+    }
+
+    private static long epoch(Optional<ObservedOwnership> observed) {
+        return observed.map(o -> o.ownership().epoch()).orElse(0L);
+    }
+
+    private Future<Long> publish(String siteId, DrbdActionRequest request) {
         EventHeaders headers =
                 new EventHeaders(
                         request.id(),
@@ -222,16 +259,16 @@ public final class DrbdRequests {
                         request.deployment(),
                         null,
                         request.operation());
-        ports.writer()
-                .publish(Topics.siteActions(siteId), request.key(), request, headers)
-                .onFailure(
-                        e ->
-                                LOG.atWarn()
-                                        .addKeyValue("tenant", request.deployment())
-                                        .addKeyValue("correlationid", request.operation())
-                                        .addKeyValue("node", request.node())
-                                        .addKeyValue("reason", String.valueOf(e.getMessage()))
-                                        .log("failed to send DRBD action"));
+        return ports.writer().publish(Topics.siteActions(siteId), request.key(), request, headers);
+    }
+
+    private static void warn(DrbdActionRequest request, Throwable cause) {
+        LOG.atWarn()
+                .addKeyValue("tenant", request.deployment())
+                .addKeyValue("correlationid", request.operation())
+                .addKeyValue("node", request.node())
+                .addKeyValue("reason", String.valueOf(cause.getMessage()))
+                .log("failed to send DRBD action");
     }
 
     private static Optional<DrbdActionResult> result(Attempt attempt, NodeReport replica) {

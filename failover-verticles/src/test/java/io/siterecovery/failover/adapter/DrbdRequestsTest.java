@@ -19,6 +19,7 @@ import io.siterecovery.failover.core.SampleReplica;
 import io.siterecovery.failover.core.group.GroupScene;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.power.DrbdRepairs;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.proof.AgentActions;
 import io.siterecovery.failover.core.proof.DrbdCommand;
 import io.siterecovery.failover.runtime.Ports;
@@ -39,9 +40,11 @@ class DrbdRequestsTest extends GroupScene {
     private final List<DrbdActionRequest> sent = new ArrayList<>();
     private final List<String> events = new ArrayList<>();
     private final DrbdRequests requests;
+    private Future<Optional<ObservedOwnership>> stored;
 
     DrbdRequestsTest() {
         settled();
+        stored = Future.succeededFuture(observe().ownership());
         leftover.role = Role.PRIMARY;
         leftover.reportedAt = NOW.minusSeconds(60);
         KubernetesApi cluster = SampleServices.answering(KubernetesApi.class, (_, _) -> null);
@@ -66,7 +69,7 @@ class DrbdRequestsTest extends GroupScene {
                         cluster,
                         writer,
                         new ManualTime(NOW));
-        requests = new DrbdRequests(ports, new DrbdActionLog(ports, _ -> {}));
+        requests = new DrbdRequests(ports, new DrbdActionLog(ports, _ -> {}), _ -> stored);
     }
 
     @Test
@@ -141,6 +144,28 @@ class DrbdRequestsTest extends GroupScene {
         assertThat(at(1)).isPresent();
         assertThat(at(62)).as("nothing is remembered").isEmpty();
         assertThat(events).containsExactly("DRBDActionRequested", "DRBDActionSucceeded");
+    }
+
+    @Test
+    void nothing_is_sent_until_the_api_server_confirms_the_epoch() {
+        ObservedOwnership seen = observe().ownership().orElseThrow();
+        stored =
+                Future.succeededFuture(
+                        Optional.of(
+                                new ObservedOwnership(
+                                        seen.uid(),
+                                        seen.resourceVersion(),
+                                        seen.ownership().grant(TARGET))));
+        at(0);
+        stored = Future.failedFuture("unreachable");
+        at(4);
+        assertThat(sent).isEmpty();
+        assertThat(events).isEmpty();
+
+        stored = Future.succeededFuture(observe().ownership());
+        at(8);
+        assertThat(sent).hasSize(1);
+        assertThat(events).containsExactly("DRBDActionRequested");
     }
 
     @Test
