@@ -158,7 +158,7 @@ public final class TenantWork {
                         new NetworkWatcher(services, watches),
                         definitions,
                         new Selectors(services, watches),
-                        new MemberRemovals(services),
+                        new MemberRemovals(services, definitions::isSyncing),
                         new Requests(services),
                         new TestFailovers(services),
                         new ProtectionRequests(services),

@@ -99,6 +99,10 @@ public final class Definitions implements Capability {
         queue.close();
     }
 
+    public boolean isSyncing(GroupId group) {
+        return queue.isRunning(group);
+    }
+
     public Findings findings(GroupId group) {
         return findings.getOrDefault(group, Findings.NONE);
     }

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +47,7 @@ public final class MemberRemovals implements Capability {
     private final MemberRemovalEffects effects;
     private final PowerEvents events;
     private final OwnershipStore ownerships;
+    private final Predicate<GroupId> isSyncing;
     private final ReconcileQueue<GroupId> queue;
     private final Map<GroupId, Instant> goneSince = new HashMap<>();
     private final Map<GroupId, Instant> lastRemoval = new HashMap<>();
@@ -56,7 +58,8 @@ public final class MemberRemovals implements Capability {
      */
     private final Map<GroupId, Set<String>> unfinished = new HashMap<>();
 
-    public MemberRemovals(DeploymentServices services) {
+    public MemberRemovals(DeploymentServices services, Predicate<GroupId> isSyncing) {
+        this.isSyncing = isSyncing;
         this.runtime = services.runtime();
         this.views = services.views();
         this.effects =
@@ -145,6 +148,11 @@ public final class MemberRemovals implements Capability {
         }
         if (answer.steps().isEmpty() || !runtime.mayActFor(group, observed.ownership())) {
             return answer.requeueAt();
+        }
+        // A sync that began before the removal can still create a copy, which must find its fence.
+        if (isSyncing.test(group)
+                && answer.steps().stream().anyMatch(Step.UnfenceLast.class::isInstance)) {
+            return Optional.of(runtime.now().plus(BETWEEN_STEPS));
         }
         Set<Used> inUse = await(effects.inUse(group, answer.steps()));
         if (!isOwnershipUnchanged(group, observed)) {

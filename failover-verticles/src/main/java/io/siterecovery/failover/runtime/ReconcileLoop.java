@@ -65,6 +65,10 @@ public final class ReconcileLoop {
         return !running && !enqueued && timer == null;
     }
 
+    boolean isRunning() {
+        return running;
+    }
+
     public void close() {
         closed = true;
         cancelTimer();

@@ -62,6 +62,11 @@ public final class ReconcileQueue<K> {
         return urgency.apply(key).during(() -> step.run(key));
     }
 
+    public boolean isRunning(K key) {
+        ReconcileLoop loop = queue.get(key);
+        return loop != null && loop.isRunning();
+    }
+
     /** Removes the loops of all other subjects. */
     public void retainOnly(Set<K> keys) {
         queue.entrySet()

@@ -74,7 +74,7 @@ class MemberRemovalsTest {
                 "{\"virtualMachines\": [{\"name\": \"other\"}]}");
         machine("east", Map.of(), null);
         machine("west", Map.of(ApiGroups.COPY_OF, "east-uid"), Instant.EPOCH);
-        MemberRemovals departures = new MemberRemovals(services);
+        MemberRemovals departures = new MemberRemovals(services, _ -> false);
         departures.enqueue(GROUP);
         time.pass(Duration.ofMinutes(1));
         assertThat(patched).as("the copy is still being deleted").isEmpty();
