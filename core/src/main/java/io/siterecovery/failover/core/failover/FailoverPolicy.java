@@ -20,6 +20,7 @@ import io.siterecovery.failover.core.messages.VmMessages;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.failover.core.ownership.Ownership.DesiredPower;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.proof.Freshness;
 import io.siterecovery.failover.core.refusal.Cause;
@@ -133,7 +134,7 @@ public final class FailoverPolicy {
                             new FailureCause.SourceLost(
                                     plan.group(), plan.source(), plan.target()));
             case Closing s -> awaitFence(s, ownership);
-            case StoppingVms s -> awaitStop(s);
+            case StoppingVms s -> awaitStop(s, ownership);
             case Proving s ->
                     inCurrentTopics(s, s.proofFrom(), () -> verificationSteps.verify(s, ownership));
             case AwaitingOperator s ->
@@ -314,7 +315,7 @@ public final class FailoverPolicy {
     }
 
     /** GroupPolicy stops the VMs, because this step is stored. */
-    private Decision awaitStop(StoppingVms s) {
+    private Decision awaitStop(StoppingVms s, Ownership ownership) {
         boolean down =
                 observed.source().allStopped()
                         || (plan.isEmergency() && !observed.source().reachable());
@@ -347,8 +348,12 @@ public final class FailoverPolicy {
             effects.add(new ReadTopicEnds());
         }
         // VMs are stopped first. The group's desiredState follows, for users and tools that read
-        // it.
-        boolean writesDesiredState = !observed.desiredStateWritten() && !plan.isRecall();
+        // it. If the group was stopped already, another value is a user's edit, which a rollback
+        // would not restore.
+        boolean writesDesiredState =
+                !observed.desiredStateWritten()
+                        && !plan.isRecall()
+                        && !ownership.hasPendingState(DesiredPower.STOPPED);
         if (!down && writesDesiredState && !observed.source().allAre(Power.UP)) {
             effects.add(new SetDesiredState(plan.source(), false));
         }

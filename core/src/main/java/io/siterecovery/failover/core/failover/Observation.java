@@ -200,6 +200,14 @@ public record Observation(
             return reachable && vms.stream().allMatch(v -> v.isFencedWith(claim));
         }
 
+        /** Whether a running VM has a fencing token of an earlier epoch. */
+        boolean hasTokenBefore(long epoch) {
+            return vms.stream()
+                    .filter(vm -> !vm.keptOff())
+                    .flatMap(vm -> vm.token().stream())
+                    .anyMatch(token -> token.epoch() < epoch);
+        }
+
         /** Whether all VMs run except those that cannot start before one of these hosts is back. */
         boolean waitsOnlyFor(Set<String> hosts) {
             return reachable

@@ -86,7 +86,11 @@ final class Rollback {
             return rolledBack(s, Optional.empty());
         }
         if (observed.source().allRunning()) {
-            return rolledBack(s, Optional.of(observed.source().notUp(plan.group())));
+            // Until its token is renewed, a delayed write of this failover can still stop a VM.
+            return observed.source().hasTokenBefore(current.ownership().epoch())
+                            && !observed.isPast(s.deadline())
+                    ? Decision.of(s)
+                    : rolledBack(s, Optional.of(observed.source().notUp(plan.group())));
         }
         if (observed.source().beginsNextBootStep(s.waiting())) {
             return Decision.of(

@@ -62,7 +62,19 @@ class UnfinishedFailoverTest extends FailoverScene {
         world.source = side(Power.DOWN);
         assertThat(decide(UNDO).effects()).containsExactly(new SetDesiredState(SOURCE, true));
         world.source = side(Power.UP);
+        assertThat(decide(UNDO))
+                .as("a delayed stop would still succeed")
+                .isEqualTo(Decision.of(UNDO));
+        assertThat(decide(new RollingBack(plan(), UNDO.why(), PAST)).next())
+                .isInstanceOf(Failed.class);
+
+        world.source = new Side(true, List.of(runningWithNewToken()));
         assertRolledBack(decide(UNDO), "x; rolled back to cluster1, where all VMs are running");
+    }
+
+    private static Observation.Vm runningWithNewToken() {
+        var token = CLOSED.grant(SOURCE).fencingToken("prod", plan().group());
+        return new Observation.Vm("vm", true, Power.UP, Optional.of(token), Optional.empty());
     }
 
     private static void assertRolledBack(Decision decision, String message) {
@@ -98,7 +110,7 @@ class UnfinishedFailoverTest extends FailoverScene {
     @Test
     void an_undo_does_not_wait_for_a_vm_that_does_not_exist() {
         world.ownership = CLOSED.grant(SOURCE);
-        world.source = new Side(true, List.of(vm("vm", Power.UP, ""), nowhere("typo")));
+        world.source = new Side(true, List.of(runningWithNewToken(), nowhere("typo")));
         assertThat(decide(UNDO).next()).isInstanceOf(Failed.class);
     }
 
@@ -108,6 +120,13 @@ class UnfinishedFailoverTest extends FailoverScene {
         world.source = new Side(true, side(Power.DOWN).vms(), DesiredPower.STOPPED, false);
         Decision close = decide(new Closing(plan(), LATER));
         Ownership closed = ((WriteOwnership) close.effects().getFirst()).next();
+        world.ownership = closed;
+        world.source = side(Power.BETWEEN);
+        assertThat(decide(new StoppingVms(plan(), LATER)).effects())
+                .as("a user has set the group to running")
+                .noneMatch(SetDesiredState.class::isInstance);
+
+        world.source = side(Power.DOWN);
         world.ownership = closed.grant(SOURCE);
         Decision undone = decide(UNDO);
         assertThat(undone.effects()).isEmpty();
