@@ -67,8 +67,10 @@ public final class SampleReplica {
     private final Map<String, Link> links = new LinkedHashMap<>();
     public String resource = RESOURCE;
     public Role role = Role.SECONDARY;
+    public DiskState disk = DiskState.UP_TO_DATE;
     public boolean open;
     public boolean quorum = true;
+    public boolean forcedQuorum;
     public String suspended = "no";
     public String incarnation = "run-1";
     public AgentActions actions = AgentActions.ENABLED;
@@ -103,17 +105,10 @@ public final class SampleReplica {
                         false,
                         quorum && role == Role.SECONDARY,
                         10101,
-                        List.of(
-                                new Volume(
-                                        0,
-                                        Word.of(DiskState.UP_TO_DATE),
-                                        quorum,
-                                        open,
-                                        1L << 30,
-                                        0L)),
+                        List.of(new Volume(0, Word.of(disk), quorum, open, 1L << 30, 0L)),
                         links.entrySet().stream().map(l -> peer(l.getKey(), l.getValue())).toList(),
                         new Options("majority", "suspend-io"),
-                        false);
+                        forcedQuorum);
         return new NodeReport(
                 cluster,
                 cluster.equals(SOURCE) ? "site1" : "site2",

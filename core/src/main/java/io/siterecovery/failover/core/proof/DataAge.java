@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -23,14 +24,26 @@ import java.util.stream.Stream;
  * DRBD reports it as {@code Consistent} or, without a quorum option, even {@code UpToDate}.
  *
  * @param sources the last reports of the site that wrote, however old they are
+ * @param sourcesOfVm the same for all disks of the VM; lazy, because finding them scans the group
  */
-record DataAge(List<NodeReport> sources, Instant now) {
+record DataAge(List<NodeReport> sources, Supplier<List<NodeReport>> sourcesOfVm, Instant now) {
 
     /**
      * With default settings DRBD notices a dead peer after 7 to 14 s, and each node at another
      * moment.
      */
     static final Duration NOTICED_WITHIN = Duration.ofSeconds(15);
+
+    static DataAge of(EmergencyProof.Situation at, String resource) {
+        Replication all = at.replication();
+        return new DataAge(
+                all.reportsOf(resource, at.source()),
+                () ->
+                        all.usedWith(resource).stream()
+                                .flatMap(disk -> all.reportsOf(disk, at.source()).stream())
+                                .toList(),
+                at.now());
+    }
 
     /** Whether the first replica certainly lacks writes that the second one has. */
     boolean isOlder(NodeReport one, NodeReport other) {
@@ -51,10 +64,12 @@ record DataAge(List<NodeReport> sources, Instant now) {
     }
 
     /**
-     * Two source nodes can disagree. Setting both replicas aside would leave the VM without one.
+     * Two source nodes can disagree, and so can two disks, because each connection times out by
+     * itself. Setting both nodes aside would leave the VM without one.
      */
     private boolean missedWrites(NodeReport replica, NodeReport peer) {
-        return wroteWithout(replica, peer) && !wroteWithout(peer, replica);
+        return wroteWithout(sources, replica, peer)
+                && !wroteWithout(sourcesOfVm.get(), peer, replica);
     }
 
     /**
@@ -88,8 +103,8 @@ record DataAge(List<NodeReport> sources, Instant now) {
      * Whether the last Primary, or a source node that is still reporting, had lost the first
      * replica while still replicating all writes to the second one.
      */
-    private boolean wroteWithout(NodeReport one, NodeReport other) {
-        return sources.stream()
+    private boolean wroteWithout(List<NodeReport> writers, NodeReport one, NodeReport other) {
+        return writers.stream()
                 .filter(
                         source ->
                                 source.state().role().is(PRIMARY)
@@ -124,13 +139,14 @@ record DataAge(List<NodeReport> sources, Instant now) {
 
     /**
      * Whether the replica's agent has restarted, and the source stopped reporting while the replica
-     * was still in sync. {@link #lastInSync(NodeReport)} is then only the earliest possible time.
+     * still got its writes. {@link #lastInSync(NodeReport)} is then only the earliest possible
+     * time.
      */
     boolean mayHaveBeenInSyncLonger(NodeReport replica) {
         return sources.stream().flatMap(source -> lastInSync(replica, source)).findAny().isEmpty()
                 && sources.stream()
                         .flatMap(source -> peers(source, replica.node()))
-                        .allMatch(peer -> Boolean.TRUE.equals(peer.inSync()));
+                        .allMatch(DataAge::getsAllWrites);
     }
 
     /** Both ends of a connection remember this; the agent of one may have restarted since. */

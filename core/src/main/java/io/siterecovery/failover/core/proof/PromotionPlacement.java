@@ -33,11 +33,7 @@ final class PromotionPlacement {
     /** Prefers the node that can already write most disks of the VM, so the choice is stable. */
     Optional<NodeReport> bestFor(String resource) {
         List<NodeReport> fit = replicas(resource).usable();
-        List<String> disks =
-                at.replication().of(at.replication().vmsOf(resource)).volumes().stream()
-                        .flatMap(volume -> volume.resource().stream())
-                        .distinct()
-                        .toList();
+        List<String> disks = at.replication().usedWith(resource);
         List<NodeReport> withAll =
                 fit.stream()
                         .filter(
@@ -49,7 +45,8 @@ final class PromotionPlacement {
                                                                         .isPresent()))
                         .toList();
         List<String> counted = withAll.isEmpty() ? List.of(resource) : disks;
-        return onHostsOfVms(latest(resource, withAll.isEmpty() ? fit : withAll, counted)).stream()
+        return onHostsOfVms(latest(resource, withAll.isEmpty() ? fit : withAll, counted), counted)
+                .stream()
                 .min(
                         Comparator.<NodeReport>comparingLong(
                                         report -> -writable(report.node(), counted))
@@ -82,7 +79,7 @@ final class PromotionPlacement {
     }
 
     private DataAge age(String resource) {
-        return new DataAge(at.replication().reportsOf(resource, at.source()), at.now());
+        return DataAge.of(at, resource);
     }
 
     private long writable(String node, List<String> disks) {
@@ -119,8 +116,21 @@ final class PromotionPlacement {
         return lostAt;
     }
 
-    private List<NodeReport> onHostsOfVms(List<NodeReport> fit) {
-        List<NodeReport> there = fit.stream().filter(r -> hosts.contains(r.node())).toList();
+    /** A host that is cut off from a node that was chosen earlier is not promoted as well. */
+    private List<NodeReport> onHostsOfVms(List<NodeReport> fit, List<String> disks) {
+        Predicate<NodeReport> wouldDiverge =
+                host ->
+                        fit.stream()
+                                .filter(other -> !DataAge.areConnected(host, other))
+                                .anyMatch(
+                                        other ->
+                                                writable(other.node(), disks)
+                                                        > writable(host.node(), disks));
+        List<NodeReport> there =
+                fit.stream()
+                        .filter(r -> hosts.contains(r.node()))
+                        .filter(wouldDiverge.negate())
+                        .toList();
         return there.isEmpty() ? fit : there;
     }
 }

@@ -254,6 +254,16 @@ public record Replication(
                 unreportedPeers);
     }
 
+    /** All resources of the VMs that use this one. */
+    List<String> usedWith(String resource) {
+        Set<String> vms = vmsOf(resource);
+        return volumes.stream()
+                .filter(volume -> vms.contains(volume.vm()))
+                .flatMap(volume -> volume.resource().stream())
+                .distinct()
+                .toList();
+    }
+
     public List<NodeReport> reportsOf(String resource, ClusterId cluster) {
         return reportsOf(resource).stream().filter(r -> r.cluster().equals(cluster)).toList();
     }

@@ -62,7 +62,7 @@ final class TargetReplicas {
                 register(report);
             }
         }
-        this.age = new DataAge(at.replication().reportsOf(resource, at.source()), at.now());
+        this.age = DataAge.of(at, resource);
         this.lostPeers = new LostPeers(at, resource, reporting);
         reporting.forEach(this::assess);
         setOlderOnesAside();

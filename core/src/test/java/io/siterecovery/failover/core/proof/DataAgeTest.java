@@ -22,10 +22,15 @@ class DataAgeTest {
         primary.role = Role.PRIMARY;
         primary.to("n2").down(CONNECTING);
         secondary.to("n3").down(CONNECTING);
-        assertThat(new DataAge(List.of(primary.report()), NOW).isOlder(two, three)).isTrue();
+        var first = List.of(primary.report());
+        var all = List.of(primary.report(), secondary.report());
+        assertThat(new DataAge(first, () -> first, NOW).isOlder(two, three)).isTrue();
 
-        DataAge both = new DataAge(List.of(primary.report(), secondary.report()), NOW);
+        DataAge both = new DataAge(all, () -> all, NOW);
         assertThat(both.isOlder(two, three)).isFalse();
         assertThat(both.isOlder(three, two)).isFalse();
+        assertThat(new DataAge(first, () -> all, NOW).isOlder(two, three))
+                .as("another disk of the VM disagrees")
+                .isFalse();
     }
 }

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.Role;
+import io.siterecovery.failover.core.SampleReplica;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.proof.Replication.Heartbeat;
 import io.siterecovery.failover.core.proof.Replication.Host;
@@ -238,21 +239,24 @@ class UnreachableHostsTest extends EmergencyScene {
     }
 
     @Test
-    void people_type_where_kubevirt_has_put_the_vm() {
-        target.quorum = false;
-        target.mayPromote = false;
+    void the_node_of_the_vm_is_promoted_unless_it_is_cut_off_from_one_that_can_write() {
+        SampleReplica writable = new SampleReplica(TARGET, "n2", "n3");
+        SampleReplica host = new SampleReplica(TARGET, "n3", "n2");
+        writable.forcedQuorum = true;
+        host.quorum = false;
         Replication observed =
-                replication(
-                        source.report("n1", "n2", SOURCE),
-                        third.report("n2", "n1", TARGET),
-                        target.report("n3", "n1", TARGET));
-        source.heardAt = NOW.minusSeconds(900);
+                replication(source.report("n1", "n2", SOURCE), writable.report(), host.report());
         assertThat(EmergencyProof.commandsAt(TARGET, observed, Set.of(), NOW)).isEmpty();
         assertThat(EmergencyProof.commandsAt(TARGET, observed, Set.of("n2"), NOW)).isEmpty();
         assertThat(EmergencyProof.commandsAt(TARGET, observed, Set.of("n3"), NOW))
                 .singleElement()
                 .asString()
                 .contains("on n3: drbdadm primary --force pvc-1");
+
+        writable.to("n3").down(ConnectionState.CONNECTING);
+        host.to("n2").down(ConnectionState.CONNECTING);
+        observed = replication(source.report("n1", "n2", SOURCE), writable.report(), host.report());
+        assertThat(EmergencyProof.commandsAt(TARGET, observed, Set.of("n3"), NOW)).isEmpty();
     }
 
     @Test
