@@ -356,6 +356,38 @@ class SimulationSeedsTest {
         holds(9001071, FaultKind.usual());
     }
 
+    @Test
+    void a_copy_that_is_created_while_its_vm_leaves_the_group_stays_fenced() {
+        holds(9204794, FaultKind.mixed());
+    }
+
+    @Test
+    void an_instance_that_was_paused_during_a_failover_does_not_demote_the_new_primary() {
+        holds(9201147, FaultKind.usual());
+    }
+
+    @Test
+    void a_delayed_stop_has_no_effect_after_a_rollback() {
+        holds(9204997);
+    }
+
+    @Test
+    void a_rollback_keeps_a_start_that_a_user_requested_during_the_failover() {
+        holds(9201863);
+    }
+
+    @Test
+    void only_one_of_two_disconnected_nodes_is_promoted_for_a_vm() {
+        holds(9201723, FaultKind.mixed());
+        holds(9201070, FaultKind.mixed());
+        holds(9204291, FaultKind.mixed());
+    }
+
+    @Test
+    void a_quorum_that_is_lost_after_the_transfer_is_regained() {
+        holds(9204975, FaultKind.mixed());
+    }
+
     private static void holds(long seed) {
         holds(seed, FaultKind.aroundPlannedOnes());
     }

@@ -28,7 +28,9 @@ public record Decision(FailoverState next, List<Effect> effects) {
                     // reporting.
                     case StoppingVms s -> s.plan().isEmergency();
                     case RollingBack s -> s.plan().isEmergency();
-                    case Pending _, Closing _, RemovingTaints _, StartingVms _, Finished _ -> false;
+                    // A report of a lost quorum may count only after the next heartbeat.
+                    case StartingVms s -> s.plan().isConfirmed();
+                    case Pending _, Closing _, RemovingTaints _, Finished _ -> false;
                 };
         return readsAgents
                 || effects.stream().anyMatch(Effect.RequestDrbdActions.class::isInstance)
