@@ -73,7 +73,7 @@ public record Divergence(NodeReport loser, Peer toWinner, Peer toLoser) {
         return Stream.of(toWinner, toLoser)
                 .flatMap(peer -> Stream.ofNullable(peer.lastInSyncAt()))
                 .min(Instant::compareTo)
-                .map(noticed -> noticed.minus(DataAge.NOTICED_WITHIN));
+                .map(noticed -> noticed.minus(SiteLink.NOTICED_WITHIN));
     }
 
     /** Whether a VM may still write to the loser. */
