@@ -6,6 +6,7 @@ import io.siterecovery.agent.core.NodeReadiness;
 import io.siterecovery.agent.core.NodeReadiness.DesiredState;
 import io.siterecovery.agent.core.NodeReadiness.Memory;
 import io.siterecovery.agent.core.SiteSurvey;
+import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.engine.EventQueue;
@@ -136,7 +137,9 @@ final class StartupTaint {
                         .filter(
                                 own ->
                                         own.resource.replicas().stream()
-                                                .noneMatch(other -> other.up && !other.equals(own)))
+                                                .filter(other -> other.up && !other.equals(own))
+                                                .allMatch(
+                                                        other -> other.disk == DiskState.OUTDATED))
                         .map(own -> own.resource.name())
                         .filter(name -> world.groupOf(name).filter(this::isActiveHere).isPresent())
                         .collect(Collectors.toSet());
