@@ -75,11 +75,18 @@ final class BitmapWatch {
             newer = true;
             overtaken &= isVerifyNeeded() || peer.said.is(Key.ROLE, Role.PRIMARY);
         }
+        // Writes for an Outdated peer are only marked, so its cleared bitmap may never be seen
+        // empty.
+        boolean markedAnew =
+                established
+                        && !disconnected
+                        && marked != before
+                        && link.is(Key.PEER_DISK, DiskState.OUTDATED);
         sending = link.is(Key.REPLICATION, SYNC_SOURCE);
         disconnected = link.is(Key.REPLICATION, OFF);
         verifying = link.is(Key.REPLICATION, VERIFY_S) || link.is(Key.REPLICATION, VERIFY_T);
         idle = established && !hasPrimary(resource);
-        if (marked == 0) {
+        if (marked == 0 || markedAnew) {
             received = 0;
             forgotten += carried;
             carried = 0;

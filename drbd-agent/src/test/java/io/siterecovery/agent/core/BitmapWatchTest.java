@@ -111,6 +111,18 @@ class BitmapWatchTest {
     }
 
     @Test
+    void a_resync_of_later_marks_for_an_outdated_peer_does_not_cover_the_cleared_ones() {
+        connect("Established", 56);
+        say("change peer-device" + PEER + " volume:0 peer-disk:Outdated");
+        link("Established", 80);
+        link("SyncSource", 80);
+        say("change peer-device" + PEER + " volume:0 peer-disk:UpToDate");
+        link("Established", 0);
+
+        assertThat(volume().verifyNeeded()).isTrue();
+    }
+
+    @Test
     void a_resync_at_the_handshake_needs_no_verify() {
         connect("WFBitMapS", 56);
         link("Established", 0);

@@ -49,6 +49,9 @@ public final class ReplicaMessages {
                             .formatted(
                                     template(LinkProblem.OUT_OF_SYNC).formatted(i.node(), i.peer()),
                                     i.command());
+            case ReplicaIssue.AllOutdated i ->
+                    "all replicas are Outdated but equal (to clear this, stop the group and run %s)"
+                            .formatted(i.command());
             case ReplicaIssue.VolumeFailed i ->
                     "the disk of volume %d on %s has failed%s"
                             .formatted(

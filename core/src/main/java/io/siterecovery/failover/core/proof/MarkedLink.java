@@ -2,6 +2,7 @@ package io.siterecovery.failover.core.proof;
 
 import static io.siterecovery.events.drbd.ConnectionState.CONNECTED;
 import static io.siterecovery.events.drbd.DiskState.CONSISTENT;
+import static io.siterecovery.events.drbd.DiskState.OUTDATED;
 import static io.siterecovery.events.drbd.DiskState.UP_TO_DATE;
 import static io.siterecovery.events.drbd.ReplicationState.ESTABLISHED;
 import static io.siterecovery.events.drbd.Role.PRIMARY;
@@ -29,8 +30,17 @@ record MarkedLink(NodeReport replica, Peer peer) {
                                 .allMatch(
                                         v ->
                                                 v.replication().is(ESTABLISHED)
-                                                        && isComplete(v.peerDisk()));
+                                                        && (isComplete(v.peerDisk())
+                                                                || isLeftOut(replica, v)));
         return marked ? Optional.of(new MarkedLink(replica, peer)) : Optional.empty();
+    }
+
+    /**
+     * After a reconnect, DRBD 9.3.3 can keep a peer's former state. The Primary then only marks its
+     * writes, although the peer calls itself UpToDate.
+     */
+    private static boolean isLeftOut(NodeReport replica, PeerVolume link) {
+        return replica.state().role().is(PRIMARY) && link.peerDisk().is(OUTDATED);
     }
 
     /** Both disks become Consistent when they lose their Primary and the quorum. */
@@ -45,6 +55,10 @@ record MarkedLink(NodeReport replica, Peer peer) {
      * @return empty if the step is the other end's
      */
     Optional<DrbdCommand> repair(List<NodeReport> reports) {
+        // A verify of an Outdated disk never ends.
+        if (peer.volumes().stream().anyMatch(link -> isLeftOut(replica, link))) {
+            return Optional.of(DrbdCommand.resync(replica, peer));
+        }
         Optional<MarkedLink> other = otherEnd(reports);
         if (needsVerify(peer)) {
             return Optional.of(DrbdCommand.verify(replica, peer));

@@ -4,6 +4,7 @@ import static io.siterecovery.events.drbd.ConnectionState.CONNECTED;
 import static io.siterecovery.events.drbd.ConnectionState.STAND_ALONE;
 import static io.siterecovery.events.drbd.DiskState.DISKLESS;
 import static io.siterecovery.events.drbd.DiskState.DUNKNOWN;
+import static io.siterecovery.events.drbd.DiskState.OUTDATED;
 import static io.siterecovery.events.drbd.DiskState.UP_TO_DATE;
 import static io.siterecovery.events.drbd.ReplicationState.ESTABLISHED;
 import static io.siterecovery.events.drbd.ReplicationState.VERIFY_S;
@@ -173,6 +174,27 @@ public final class Replicas {
                     .ifPresent(faults::add);
         }
         return faults;
+    }
+
+    /**
+     * DRBD 9.3.3 can outdate its last good replica if a VM opens the disk as a resync begins. A
+     * forced promotion is safe only if no replica that could have newer data is missing.
+     */
+    public Optional<Fault> allOutdated(ClusterId activeSite) {
+        return reportingWithDisk(activeSite).stream()
+                .filter(this::isOutdatedLikeAllPeers)
+                .findFirst()
+                .map(report -> DrbdCommand.regainQuorum(report, _ -> true).text())
+                .map(command -> permanent(new ReplicaIssue.AllOutdated(command)));
+    }
+
+    private boolean isOutdatedLikeAllPeers(NodeReport report) {
+        Predicate<Peer> isEqual =
+                peer ->
+                        link(report, peer).isEmpty()
+                                && volumeAt(peer).orElseThrow().peerDisk().is(OUTDATED);
+        return report.disk(number).orElseThrow().disk().is(OUTDATED)
+                && dataPeers(report).stream().allMatch(isEqual);
     }
 
     private static Optional<Fault> incomplete(String node, Volume disk) {

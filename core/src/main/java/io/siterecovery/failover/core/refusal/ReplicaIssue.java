@@ -100,6 +100,9 @@ public sealed interface ReplicaIssue {
     /** Blocks stay marked out of sync until an administrator runs the command. */
     record NeedsRepair(String node, String peer, String command) implements ReplicaIssue {}
 
+    /** All replicas are connected and have the same data, but DRBD lets no VM use it. */
+    record AllOutdated(String command) implements ReplicaIssue {}
+
     record VolumeFailed(String node, int volume, boolean peerHasData) implements ReplicaIssue {}
 
     /**

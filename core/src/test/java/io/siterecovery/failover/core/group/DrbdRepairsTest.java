@@ -7,6 +7,7 @@ import static io.siterecovery.failover.core.Fixtures.TARGET;
 import static io.siterecovery.failover.core.Fixtures.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.ReplicationState;
 import io.siterecovery.events.drbd.Role;
@@ -159,6 +160,41 @@ class DrbdRepairsTest extends GroupScene {
         assertThat(due()).containsExactly(resync);
         one.actions = AgentActions.MANUAL;
         assertThat(shown("ReadyForFailover").message()).contains(resync);
+    }
+
+    @Test
+    void a_connected_peer_that_the_primary_takes_for_outdated_is_resynced_and_then_verified() {
+        one.to("n2").disk = DiskState.OUTDATED;
+        one.to("n2").outOfSync = 4096;
+        one.to("n2").verifyNeeded = true;
+        assertThat(due()).isEmpty();
+
+        one.role = Role.PRIMARY;
+        one.open = true;
+        assertThat(due())
+                .containsExactly("on n1: drbdadm invalidate-remote --reset-bitmap=no pvc-1:n2");
+
+        one.to("n2").disk = DiskState.UP_TO_DATE;
+        assertThat(due()).containsExactly("on n1: drbdadm verify --start=0 pvc-1:n2");
+    }
+
+    @Test
+    void a_forced_promotion_is_advised_only_if_all_replicas_are_outdated_and_equal() {
+        List.of(one, two, three).forEach(replica -> replica.disk = DiskState.OUTDATED);
+        one.to("n2").disk = DiskState.OUTDATED;
+        assertThat(shown("ReplicationHealthy").message()).doesNotContain("--force");
+
+        one.to("n3").disk = DiskState.OUTDATED;
+        assertThat(shown("ReplicationHealthy").message())
+                .contains("stop the group and run on n1: drbdadm primary --force pvc-1");
+        assertThat(due()).isEmpty();
+
+        one.to("n3").outOfSync = 4096;
+        assertThat(shown("ReplicationHealthy").message()).doesNotContain("--force");
+
+        one.to("n3").outOfSync = 0;
+        one.to("n3").connection = ConnectionState.CONNECTING;
+        assertThat(shown("ReplicationHealthy").message()).doesNotContain("--force");
     }
 
     @Test

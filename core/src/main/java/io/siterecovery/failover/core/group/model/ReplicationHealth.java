@@ -146,6 +146,7 @@ public final class ReplicationHealth {
      */
     private List<Fault> faults(Replicas replicas) {
         List<Fault> faults = new ArrayList<>();
+        activeSite.flatMap(replicas::allOutdated).ifPresent(faults::add);
         for (ClusterId site : sites) {
             faults.addAll(replicas.unreachableNodes(site));
             faults.addAll(replicas.incompleteDisks(site));
