@@ -51,6 +51,7 @@ public final class SampleReplica {
         public long outOfSync;
         public boolean verifyNeeded;
         public boolean newer;
+        public boolean writesInFlight;
         public @Nullable Generation generation;
         public @Nullable Instant lastInSync;
 
@@ -146,7 +147,7 @@ public final class SampleReplica {
                 List.of(volume),
                 "C",
                 false,
-                up,
+                up && !link.writesInFlight,
                 link.lastInSync);
     }
 }

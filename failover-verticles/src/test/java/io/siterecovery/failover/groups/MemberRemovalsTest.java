@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
+import io.siterecovery.events.cluster.FenceFact;
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.events.cluster.ReachabilityFact;
 import io.siterecovery.events.cluster.VirtualMachineFact;
@@ -33,6 +34,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -52,11 +54,7 @@ class MemberRemovalsTest {
                     new Decisions.Core(),
                     time);
 
-    /**
-     * Its definition does not name the VM any more, so no fact about that VM concerns the group.
-     */
-    @Test
-    void a_vm_that_left_its_group_is_released_as_soon_as_its_copy_is_gone() throws Exception {
+    MemberRemovalsTest() throws Exception {
         for (String site : List.of("east", "west", FactKey.QUORUM)) {
             view.apply(
                     FactKey.reachability(site),
@@ -72,6 +70,30 @@ class MemberRemovalsTest {
         resource(
                 new FactKey("east", ResourceKind.PROTECTION_GROUP.qualified(), "shop", "web"),
                 "{\"virtualMachines\": [{\"name\": \"other\"}]}");
+    }
+
+    @Test
+    void a_vm_without_a_copy_stays_fenced_until_the_running_sync_has_ended() {
+        view.apply(
+                new FactKey("west", ResourceKind.CONFIG_MAP.qualified(), "shop", ApiGroups.FENCE),
+                new FenceFact(
+                        new ObjectMeta("uid", "1", 1, Instant.EPOCH, null, Map.of()),
+                        Map.of("old", HELD.fencingToken("prod", GROUP).toString())));
+        AtomicBoolean syncing = new AtomicBoolean(true);
+        new MemberRemovals(services, _ -> syncing.get()).enqueue(GROUP);
+        time.pass(Duration.ofSeconds(5));
+        assertThat(patched).isEmpty();
+
+        syncing.set(false);
+        time.pass(Duration.ofSeconds(1));
+        assertThat(patched).contains(ApiGroups.FENCE);
+    }
+
+    /**
+     * Its definition does not name the VM any more, so no fact about that VM concerns the group.
+     */
+    @Test
+    void a_vm_that_left_its_group_is_released_as_soon_as_its_copy_is_gone() {
         machine("east", Map.of(), null);
         machine("west", Map.of(ApiGroups.COPY_OF, "east-uid"), Instant.EPOCH);
         MemberRemovals departures = new MemberRemovals(services, _ -> false);
@@ -121,6 +143,9 @@ class MemberRemovalsTest {
     private @Nullable Object answer(String method, Object[] arguments) {
         return switch (method) {
             case "name" -> "east";
+            case String m
+                    when m.equals("get") && arguments[0].equals(ResourceKind.VIRTUAL_MACHINE) ->
+                    Future.succeededFuture(Optional.empty());
             case "get" ->
                     Future.succeededFuture(
                             Optional.of(
@@ -129,7 +154,7 @@ class MemberRemovalsTest {
                                                     .convertValue(
                                                             Ownerships.write(GROUP, HELD),
                                                             Map.class))));
-            case "mergePatch" -> {
+            case "mergePatch", "patch" -> {
                 patched.add((String) arguments[2]);
                 yield Future.succeededFuture(object(Map.of("runStrategy", "Halted")));
             }

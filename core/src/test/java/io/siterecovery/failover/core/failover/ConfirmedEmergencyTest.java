@@ -133,6 +133,18 @@ class ConfirmedEmergencyTest extends FailoverScene {
                         undone -> assertThat(undone.deadline()).isEqualTo(NOW.plusSeconds(120)));
     }
 
+    @Test
+    void a_confirmed_failover_follows_the_heartbeats_until_its_vms_run() {
+        Decision confirmed =
+                Decision.of(new FailoverState.StartingVms(confirmed(), Optional.empty(), LATER));
+        Decision planned =
+                Decision.of(new FailoverState.StartingVms(plan(), Optional.empty(), LATER));
+        world.source = side(Power.DOWN);
+
+        assertThat(confirmed.awaitsHeartbeats(world.observe())).isTrue();
+        assertThat(planned.awaitsHeartbeats(world.observe())).isFalse();
+    }
+
     private static FailoverPlan confirmed() {
         return new FailoverPlan(
                 plan().uid(),

@@ -49,7 +49,7 @@ class SplitBrainTest extends GroupScene {
         DivergedData data = Objects.requireNonNull(divergence());
         assertThat(data.cluster()).isEqualTo("cluster1");
         assertThat(data.bytes()).isEqualTo(968 * 1024);
-        assertThat(data.since()).as("before DRBD noticed").isBefore(NOW.minusSeconds(614));
+        assertThat(data.since()).as("before DRBD noticed").isBefore(NOW.minusSeconds(621));
         assertThat(data.until()).isAfter(NOW);
         assertThat(data.nodes()).containsExactly("n1");
 
