@@ -36,7 +36,7 @@ final class DeploymentFeed {
     private static final long POLL_INTERVAL_MS = 2_000;
 
     /** How long the stream stays open after the last viewer has left, because most come back. */
-    private static final long LINGER_MS = 10_000;
+    static final long LINGER_MS = 10_000;
 
     private static final int HEARTBEATS_BETWEEN_CHECKS = 30;
     private static final Set<String> DETAILED =
@@ -68,7 +68,8 @@ final class DeploymentFeed {
      */
     private @Nullable Boolean controlPlaneRunning;
 
-    private long timer;
+    private long heartbeatTimer = -1;
+    private long lingerTimer = -1;
     private int heartbeats;
 
     DeploymentFeed(
@@ -88,7 +89,8 @@ final class DeploymentFeed {
             if (upstream == null) {
                 lastEventAt = clock.millis();
             }
-            timer = vertx.setPeriodic(HEARTBEAT_MS, _ -> heartbeat());
+            vertx.cancelTimer(lingerTimer);
+            heartbeatTimer = vertx.setPeriodic(HEARTBEAT_MS, _ -> heartbeat());
         }
         String retry = viewer.isPolling() ? "retry: " + POLL_INTERVAL_MS + "\n\n" : "";
         send(viewer, FeedPart.of(retry + heartbeatText()));
@@ -105,8 +107,8 @@ final class DeploymentFeed {
 
     private void leave(FeedReader viewer) {
         if (viewers.remove(viewer) && viewers.isEmpty()) {
-            vertx.cancelTimer(timer);
-            vertx.setTimer(LINGER_MS, _ -> close());
+            vertx.cancelTimer(heartbeatTimer);
+            lingerTimer = vertx.setTimer(LINGER_MS, _ -> close());
         }
     }
 

@@ -405,6 +405,18 @@ class SiteManagerIT {
     }
 
     @Test
+    void a_browser_that_polls_keeps_the_stream_open_beyond_the_linger_time() throws Exception {
+        String cookie = logIn("ada", url);
+        await().during(Duration.ofMillis(DeploymentFeed.LINGER_MS).plusSeconds(1))
+                .atMost(TIMEOUT)
+                .until(
+                        () ->
+                                get("/api/deployments/prod/feed?brief=true", cookie).statusCode()
+                                        == 200);
+        assertThat(upstreams).hasSize(1);
+    }
+
+    @Test
     void a_browser_that_takes_it_gets_the_state_compressed() throws Exception {
         HttpRequest request =
                 HttpRequest.newBuilder(URI.create(url + "/api/deployments/prod/feed?brief=true"))
