@@ -204,7 +204,7 @@ final class SnapshotController {
         for (JsonNode claim : site.list(OperatorSite.claims(namespace))) {
             String of = claim.at("/metadata/name").asText();
             if (claim.at("/spec/dataSource/name").asText().equals(name)
-                    && restored.add(namespace + "/" + of)) {
+                    && !restored.contains(namespace + "/" + of)) {
                 String volume = OperatorSite.volumeOf(namespace, of);
                 String content =
                         site.read(
@@ -224,6 +224,7 @@ final class SnapshotController {
                         claim.at("/spec/volumeMode").asText("Block"),
                         claim.at("/spec/storageClassName").asText(),
                         Map.of("driver", DrbdOperator.PLAIN_DRIVER, "volumeHandle", volume));
+                restored.add(namespace + "/" + of);
             }
         }
     }
