@@ -117,6 +117,26 @@ final class TestPlanner {
         return site.flatMap(s -> disks.missingReports(s, test.now()));
     }
 
+    /** What a new group or member still lacks. Its replication can be healthy before that. */
+    static Optional<String> pendingSetup(GroupObservation observed) {
+        if (observed.definition().isPresent()
+                && observed.ownership().stream()
+                        .allMatch(o -> o.ownership().owner() instanceof Owner.Unclaimed)) {
+            return Optional.of("waiting for the group to get an active site");
+        }
+        return site(observed).flatMap(observed::site).flatMap(TestPlanner::pendingSync);
+    }
+
+    private static Optional<String> pendingSync(Site standby) {
+        return standby.members().stream()
+                .filter(member -> member.vm().isEmpty())
+                .findFirst()
+                .map(
+                        vm ->
+                                "waiting for VM %s to be synced to %s"
+                                        .formatted(vm.name(), standby.cluster().name()));
+    }
+
     Plan plan(TestContext test) {
         ClusterId where = site(test.observed()).orElseThrow();
         Site site = test.observed().site(where).orElseThrow();

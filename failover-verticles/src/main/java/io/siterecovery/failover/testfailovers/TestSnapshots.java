@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,9 @@ final class TestSnapshots {
      * How long clusters, node agents or storage may be unreachable before the test is abandoned.
      */
     private static final Duration UNREACHABLE_TIMEOUT = Duration.ofMinutes(1);
+
+    /** How long a test waits for a new group or member to be set up at the standby site. */
+    private static final Duration SETUP_TIMEOUT = Duration.ofMinutes(1);
 
     private final TestStore store;
     private final TestDisks disks;
@@ -88,6 +92,12 @@ final class TestSnapshots {
             return Optional.of(test.now().plus(RECHECK));
         }
         unreportedSince.remove(test.id());
+        Optional<String> pending = TestPlanner.pendingSetup(test.observed());
+        Instant startedAt = Objects.requireNonNullElse(test.status().startedAt(), Instant.EPOCH);
+        if (pending.isPresent() && test.now().isBefore(startedAt.plus(SETUP_TIMEOUT))) {
+            return progress.enter(
+                    test, test.status().in(TestFailoverPolicy.SNAPSHOTS, pending.get()));
+        }
         Optional<String> refusal = missing.or(() -> planner.refusal(test));
         if (refusal.isPresent()) {
             return progress.abandon(test, refusal.get());

@@ -104,13 +104,15 @@ class ProtectionE2E {
         String guest = vms.guest("web-server");
         long before = vms.writes().of("ledger/web-server");
         in.dr.apply(TEST);
-        in.dr.ok(
+        in.dr.run(
                 "wait",
-                "--for=jsonpath={.status.phase}=Succeeded",
+                "--for=jsonpath={.status.result}",
                 "tfo/validate-ledger",
                 "-n",
                 NAMESPACE,
-                "--timeout=120s");
+                "--timeout=280s");
+        assertThat(in.dr.field("tfo", "validate-ledger", NAMESPACE, "{.status.phase}: {.status}"))
+                .startsWith("Succeeded:");
         assertThat(vms.writes().of("dr-test-isolated/web-server")).isGreaterThanOrEqualTo(before);
         assertThat(vms.guest("web-server")).isEqualTo(guest);
         in.dr.ok("delete", "tfo", "validate-ledger", "-n", NAMESPACE, "--timeout=60s");

@@ -84,6 +84,43 @@ class RehearsalE2E {
     }
 
     @Test
+    void a_test_waits_for_a_vm_that_is_not_synced_yet() {
+        pause(true);
+        try {
+            in.dr.ok("delete", "vm", "vm-web-server", "--timeout=60s");
+            in.dr.ok(
+                    "wait",
+                    "--for=jsonpath={.status.state}=Failed",
+                    "pg/web-tier",
+                    "--timeout=120s");
+            in.dr.apply(PRINTED);
+            await().atMost(TIMEOUT).until(() -> message().contains("VM"));
+            assertThat(message())
+                    .isEqualTo("waiting for VM vm-web-server to be synced to cluster2");
+        } finally {
+            pause(false);
+        }
+        reaches("Succeeded");
+        in.dr.ok("delete", "testfailover", "validate-web-tier", "--timeout=60s");
+    }
+
+    private String message() {
+        return in.dr.field("tfo", "validate-web-tier", "default", "{.status.message}");
+    }
+
+    private void pause(boolean paused) {
+        in.primary.ok(
+                "patch",
+                "pg",
+                "web-tier",
+                "--type=merge",
+                "-p",
+                "{\"spec\":{\"paused\":%s}}".formatted(paused));
+        in.dr.ok(
+                "wait", "--for=jsonpath={.spec.paused}=" + paused, "pg/web-tier", "--timeout=120s");
+    }
+
+    @Test
     void pgctl_tries_a_group_out_and_removes_the_copies() {
         PgctlPrompt pgctl = new PgctlPrompt(in.world);
         Kubectl.Answer answer = pgctl.type("test web-tier -n default");
