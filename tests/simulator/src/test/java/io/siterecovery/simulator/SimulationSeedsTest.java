@@ -367,6 +367,11 @@ class SimulationSeedsTest {
     }
 
     @Test
+    void a_link_that_fails_just_after_a_vm_has_stopped_loses_no_write() {
+        holds(9401355, FaultKind.usual());
+    }
+
+    @Test
     void a_delayed_stop_has_no_effect_after_a_rollback() {
         holds(9204997);
     }

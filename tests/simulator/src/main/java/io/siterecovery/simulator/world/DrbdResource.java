@@ -294,7 +294,8 @@ public final class DrbdResource {
                 () -> {
                     if (link.epoch == epoch) {
                         link.inFlight--;
-                        if (link.dead) {
+                        // DRBD completes a close only when its peers have confirmed all writes.
+                        if (link.dead && link.owner.open) {
                             link.unsent++;
                         } else if (link.established()) {
                             link.peer.written++;
