@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Decides whether an agent may run a request, from the node's own state just before it acts.
@@ -149,7 +150,7 @@ public final class ActionGuard {
                     case DEMOTE -> () -> demote(state);
                     case RECONNECT -> () -> peer(state).ifPresent(peer -> reconnect(state, peer));
                     case CONNECT -> () -> peer(state).ifPresent(this::connect);
-                    case VERIFY -> () -> peer(state).ifPresent(this::requireEstablished);
+                    case VERIFY -> () -> peer(state).ifPresent(peer -> verify(state, peer));
                     case RESYNC ->
                             () ->
                                     peer(state)
@@ -240,6 +241,19 @@ public final class ActionGuard {
         return link.replication().is(ReplicationState.ESTABLISHED)
                 || link.replication().is(ReplicationState.WFBIT_MAP_S)
                 || link.replication().is(ReplicationState.WFBIT_MAP_T);
+    }
+
+    /** DRBD also starts a verify of other disks, but never finishes it. */
+    private void verify(DrbdResourceState state, Peer peer) {
+        requireEstablished(peer);
+        require(
+                Check.DISK_USABLE,
+                Stream.concat(
+                                state.volumes().stream().map(Volume::disk),
+                                peer.volumes().stream().map(DrbdResourceState.PeerVolume::peerDisk))
+                        .allMatch(disk -> disk.is(UP_TO_DATE) || disk.is(CONSISTENT)),
+                "the disk on this node or on %s is neither UpToDate nor Consistent"
+                        .formatted(peer.name()));
     }
 
     private void resync(DrbdResourceState state, Peer peer, Set<Integer> peersBehind) {

@@ -269,7 +269,15 @@ class ActionGuardTest {
                         VERIFY,
                         "during a resync",
                         c -> c.farVolume = "replication:SyncSource peer-disk:Inconsistent",
-                        LINK_IDLE),
+                        LINK_IDLE,
+                        DISK_USABLE),
+                row(
+                        VERIFY,
+                        "a third node resyncs the peer",
+                        c -> c.farVolume = "replication:Established peer-disk:Inconsistent",
+                        DISK_USABLE),
+                row(VERIFY, "Outdated", c -> c.device = "disk:Outdated", DISK_USABLE),
+                row(VERIFY, "Consistent", c -> c.device = "disk:Consistent"),
                 row(
                         RESYNC,
                         "this end is Primary",

@@ -7,6 +7,7 @@ import static io.siterecovery.events.drbd.ReplicationState.WFBIT_MAP_T;
 import static io.siterecovery.events.drbd.Role.PRIMARY;
 import static io.siterecovery.events.drbd.Role.SECONDARY;
 
+import io.siterecovery.events.drbd.DrbdAction;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.events.drbd.DrbdResourceState.PeerVolume;
 import io.siterecovery.failover.core.ownership.ClusterId;
@@ -79,10 +80,7 @@ public record StuckReplicas(Replication replication, Instant now) {
                         (replica, found) -> {
                             for (Peer peer : replica.state().peers()) {
                                 ofLink.apply(replica, peer)
-                                        .filter(
-                                                repair ->
-                                                        !repair.dropsLink()
-                                                                || isDispensable(replica, peer))
+                                        .filter(repair -> mayRunNow(repair, replica, peer))
                                         .ifPresent(found);
                             }
                         });
@@ -119,8 +117,20 @@ public record StuckReplicas(Replication replication, Instant now) {
         return link.replication().is(WFBIT_MAP_S) || link.replication().is(WFBIT_MAP_T);
     }
 
-    /** Whether the Primary still reaches both ends while the link between them is down. */
-    private boolean isDispensable(NodeReport replica, Peer peer) {
+    /**
+     * The Primary must not depend on a link that is dropped. And a verify between two Secondaries
+     * never ends if the Primary begins to resync one of them.
+     */
+    private boolean mayRunNow(DrbdCommand repair, NodeReport replica, Peer peer) {
+        boolean verifiesSecondaries =
+                repair.action().equals(Optional.of(DrbdAction.VERIFY))
+                        && !isPrimary(replica)
+                        && !peer.role().is(PRIMARY);
+        return !(repair.dropsLink() || verifiesSecondaries)
+                || primaryReachesBothEnds(replica, peer);
+    }
+
+    private boolean primaryReachesBothEnds(NodeReport replica, Peer peer) {
         List<NodeReport> replicas =
                 current()
                         .filter(r -> r.state().resource().equals(replica.state().resource()))

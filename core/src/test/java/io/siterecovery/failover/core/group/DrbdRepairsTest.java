@@ -135,6 +135,20 @@ class DrbdRepairsTest extends GroupScene {
     }
 
     @Test
+    void two_secondaries_are_verified_only_after_the_primary_has_resynced_them() {
+        one.role = Role.PRIMARY;
+        one.open = true;
+        two.to("n3").outOfSync = 4096;
+        two.to("n3").verifyNeeded = true;
+        assertThat(due()).containsExactly("on n2: drbdadm verify --start=0 pvc-1:n3");
+
+        one.to("n3").replication = ReplicationState.SYNC_SOURCE;
+        assertThat(due()).isEmpty();
+        one.to("n3").down(CONNECTING);
+        assertThat(due()).isEmpty();
+    }
+
+    @Test
     void a_failover_gets_its_disks_verified_until_the_transfer_but_no_link_dropped() {
         moving(FailoverStep.STOPPING_VMS);
         one.to("n2").outOfSync = 4096;
