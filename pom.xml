@@ -192,8 +192,12 @@
           <configuration>
             <trimStackTrace>false</trimStackTrace>
             <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED -Dkeystore.pkcs12.keyPbeIterationCount=1 ${quick.start} ${huge.pages} @{coverage.agent}</argLine>
-            <!-- Most test processes exit before early JIT compilation pays off. -->
-            <environmentVariables><SITE_RECOVERY_JAVA_OPTIONS>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=1 ${quick.start}</SITE_RECOVERY_JAVA_OPTIONS></environmentVariables>
+            <environmentVariables>
+              <!-- Most test processes exit before early JIT compilation pays off. -->
+              <SITE_RECOVERY_JAVA_OPTIONS>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=1 ${quick.start}</SITE_RECOVERY_JAVA_OPTIONS>
+              <!-- A launcher that rebuilds deletes the libraries that parallel tests are using. -->
+              <SITE_RECOVERY_SKIP_BUILD>1</SITE_RECOVERY_SKIP_BUILD>
+            </environmentVariables>
             <groups>${integration.tests}</groups>
             <includes>
               <include>**/*IT.java</include>

@@ -29,7 +29,6 @@ class DrillE2E {
                                 "--state=" + state)
                         .redirectErrorStream(true)
                         .redirectOutput(log.toFile());
-        command.environment().put("SITE_RECOVERY_SKIP_BUILD", "1");
         Process quickstart = command.start();
         try {
             await().atMost(Duration.ofMinutes(5))
@@ -104,7 +103,6 @@ class DrillE2E {
                                 "--output=json",
                                 "--kubeconfig=" + state.resolve("cluster3.kubeconfig"))
                         .redirectErrorStream(true);
-        events.environment().put("SITE_RECOVERY_SKIP_BUILD", "1");
         assertThat(
                         new String(
                                 events.start().getInputStream().readAllBytes(),

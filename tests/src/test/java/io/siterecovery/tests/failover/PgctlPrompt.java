@@ -34,7 +34,6 @@ final class PgctlPrompt {
         List<String> command = new ArrayList<>(List.of("../bin/pgctl"));
         command.addAll(List.of(words.split(" ", -1)));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-        builder.environment().put("SITE_RECOVERY_SKIP_BUILD", "1");
         builder.environment().put("PGCTL_HOME", home.toString());
         try {
             Process process = builder.start();

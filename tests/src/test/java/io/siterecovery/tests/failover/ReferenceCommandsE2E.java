@@ -259,7 +259,6 @@ class ReferenceCommandsE2E {
         environment.put("JAVA_HOME", System.getProperty("java.home"));
         environment.put("SHELL", "/bin/sh");
         environment.put("TERM", "dumb");
-        environment.put("SITE_RECOVERY_SKIP_BUILD", "1");
         environment.put("KUBECONFIG_CLUSTER1", home + "/.kube/config-cluster1");
         environment.put("KUBECONFIG_QUORUM", home + "/.kube/config-quorum");
         environment.put("HANGS", WorkloadPlayers.HANGS);

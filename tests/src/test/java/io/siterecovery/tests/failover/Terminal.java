@@ -24,7 +24,6 @@ final class Terminal {
     /** There is no terminal to ask on, so flags give the answer yes. */
     private static final String PROLOGUE =
             """
-        export SITE_RECOVERY_SKIP_BUILD=1
         pgctl() {
             case $1 in
                 failover) command pgctl "$@" --force --accept-loss ;;
