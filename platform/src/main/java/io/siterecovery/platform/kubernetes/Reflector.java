@@ -17,7 +17,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -259,19 +260,21 @@ final class Reflector implements Watch {
         return woken.tryAcquire(time.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Calls the handler on its context, and waits until all calls have returned. */
+    /**
+     * Calls the handler on its context, and waits until all calls have returned. An {@link Error}
+     * fails the watch, because the handler would take the objects that it missed for deleted.
+     */
     private void deliver(List<Runnable> calls) throws InterruptedException {
-        CountDownLatch done = new CountDownLatch(1);
         TimeSlice slice = new TimeSlice();
-        context.runOnContext(
-                _ -> {
-                    try {
-                        calls.forEach(each -> slice.run(() -> call(each)));
-                    } finally {
-                        done.countDown();
-                    }
-                });
-        done.await();
+        FutureTask<?> delivery =
+                new FutureTask<>(() -> calls.forEach(each -> slice.run(() -> call(each))), true);
+        context.runOnContext(_ -> delivery.run());
+        try {
+            delivery.get();
+        } catch (ExecutionException e) {
+            throw new KubernetesFailure(
+                    Reason.OTHER, 0, "cannot process the response: " + e.getCause());
+        }
     }
 
     private void call(Runnable callback) {

@@ -266,6 +266,16 @@ class KubernetesFollowTest extends ClusterScene {
     }
 
     @Test
+    void a_list_that_an_error_interrupts_is_repeated_before_it_counts_as_complete() {
+        server.put("a", "fatal");
+        server.put("b", "1");
+        follow();
+        awaitSeen("lost OTHER");
+        server.put("a", "1");
+        awaitSeen("lost OTHER", "a=1", "b=1", "listed");
+    }
+
+    @Test
     void nothing_is_told_after_close() {
         Watch watch = follow();
         awaitSeen("listed");
@@ -295,6 +305,9 @@ class KubernetesFollowTest extends ClusterScene {
             @Override
             public void observed(GenericKubernetesResource object) {
                 String value = KubernetesJson.tree(object).at("/data/value").asText();
+                if (value.equals("fatal")) {
+                    throw new NoClassDefFoundError("a missing library");
+                }
                 if (value.equals("bad")) {
                     throw new IllegalStateException("a bug in a follower");
                 }
