@@ -243,8 +243,22 @@ public final class GroupObjects {
     }
 
     public Future<GenericKubernetesResource> writeStatus(GroupId group, GroupEffect.WriteStatus e) {
-        FactKey at = key(e.cluster(), group);
-        JsonPatch patch = JsonPatch.create().add("/status", ResourceJson.write(e.status()));
+        return patchStatus(
+                key(e.cluster(), group),
+                JsonPatch.create().add("/status", ResourceJson.write(e.status())));
+    }
+
+    /** Sets {@code status.activeCluster} at the active site, ahead of the rest of the status. */
+    public Future<?> markActive(ClusterId site, GroupId group, Copy observed) {
+        ObjectNode status = ResourceJson.mapper().valueToTree(observed.status());
+        return patchStatus(
+                key(site, group),
+                JsonPatch.create()
+                        .testVersion(observed.meta().resourceVersion())
+                        .add("/status", status.put("activeCluster", site.name())));
+    }
+
+    private Future<GenericKubernetesResource> patchStatus(FactKey at, JsonPatch patch) {
         return ResponseFacts.storeResponse(
                 view,
                 at,

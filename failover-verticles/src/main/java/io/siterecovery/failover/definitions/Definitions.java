@@ -1,5 +1,7 @@
 package io.siterecovery.failover.definitions;
 
+import static io.vertx.core.Future.await;
+
 import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
@@ -13,6 +15,7 @@ import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.reachability.IncludedResources;
 import io.siterecovery.failover.core.group.reachability.KeptAddresses;
 import io.siterecovery.failover.core.group.reachability.NetworkFeatures;
+import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.runtime.ReconcileQueue;
@@ -123,6 +126,7 @@ public final class Definitions implements Capability {
             }
             return Optional.empty();
         }
+        markActive(observed, direction.get().from());
         Optional<Finding> noNamespace = namespaces.ensure(observed, direction.get());
         if (noNamespace.isEmpty()
                 && findings(group).findings().stream()
@@ -184,6 +188,21 @@ public final class Definitions implements Capability {
                         NamespaceLimits.requeueAt(exceeded, runtime.now()))
                 .flatMap(Optional::stream)
                 .min(Comparator.naturalOrder());
+    }
+
+    /**
+     * A synced VM can fail over. From then on, the start-up taint of its site must cover it, and
+     * the node agents go by the group's {@code status.activeCluster} there.
+     */
+    private void markActive(GroupObservation observed, ClusterId site) {
+        observed.site(site)
+                .flatMap(GroupObservation.Site::copy)
+                .filter(copy -> copy.status().activeCluster() == null)
+                .ifPresent(
+                        copy ->
+                                await(
+                                        services.groupObjects()
+                                                .markActive(site, observed.group(), copy)));
     }
 
     /**

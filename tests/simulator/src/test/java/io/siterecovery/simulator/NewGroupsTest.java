@@ -38,9 +38,11 @@ class NewGroupsTest {
         assertThat(decisions(counts)).isLessThan(16);
     }
 
+    /** Statuses per group, without the write of {@code activeCluster} before its first sync. */
     private static double statuses(Map<String, Integer> counts) {
         return (count(counts, "east patch status of ProtectionGroup")
-                        + count(counts, "west patch status of ProtectionGroup"))
+                        + count(counts, "west patch status of ProtectionGroup")
+                        - GROUPS)
                 / (double) GROUPS;
     }
 

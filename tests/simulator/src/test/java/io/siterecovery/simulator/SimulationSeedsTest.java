@@ -372,6 +372,12 @@ class SimulationSeedsTest {
     }
 
     @Test
+    void the_start_up_taint_covers_a_group_whose_site_was_lost_just_after_its_first_sync() {
+        holds(9404807, FaultKind.mixed());
+        holds(9300081, FaultKind.mixed());
+    }
+
+    @Test
     void a_delayed_stop_has_no_effect_after_a_rollback() {
         holds(9204997);
     }
