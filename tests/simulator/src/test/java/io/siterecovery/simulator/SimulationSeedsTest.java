@@ -378,6 +378,11 @@ class SimulationSeedsTest {
     }
 
     @Test
+    void a_removed_vm_that_never_got_a_token_is_halted_when_its_site_returns() {
+        holds(9502830, FaultKind.mixed());
+    }
+
+    @Test
     void a_delayed_stop_has_no_effect_after_a_rollback() {
         holds(9204997);
     }

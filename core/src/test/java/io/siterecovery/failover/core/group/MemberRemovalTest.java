@@ -105,6 +105,18 @@ class MemberRemovalTest {
         assertThat(steps()).noneMatch(Step.Hold.class::isInstance);
     }
 
+    @Test
+    void a_vm_without_a_token_is_halted_at_the_returning_site_only_if_it_has_failed_over() {
+        grantedWhileTheSourceWasLost();
+        there = withClaim(there, "");
+        assertThat(steps()).noneMatch(Step.Hold.class::isInstance);
+
+        here = withClaim(here, ownership.fencingToken("prod", GROUP).toString());
+        assertThat(((Step.Hold) steps().getFirst()).effects())
+                .allMatch(effect -> effect.site().equals(Optional.of(SOURCE)))
+                .hasExactlyElementsOfTypes(GroupEffect.PatchVm.class, GroupEffect.Fence.class);
+    }
+
     private void grantedWhileTheSourceWasLost() {
         ownership =
                 ownership

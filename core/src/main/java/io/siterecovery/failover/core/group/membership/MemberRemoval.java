@@ -283,7 +283,8 @@ public final class MemberRemoval {
         List<GroupEffect> effects = new ArrayList<>();
         Set<String> unfenced = new TreeSet<>();
         for (RemovedVm leaver : observed.removedVms()) {
-            if (!hasMoved(leaver, observed)) {
+            Optional<FencingToken> older = tokenBeforeFailover(leaver, observed);
+            if (older.isEmpty()) {
                 continue;
             }
             if (other.fencedBy(leaver.name()).isEmpty()) {
@@ -292,10 +293,13 @@ public final class MemberRemoval {
             VirtualMachineFact vm = leaver.atStandby().vm().orElseThrow();
             if (!vm.halted()) {
                 // Keep the old token, so that the next reconcile still detects the failover.
-                FencingToken own = leaver.atStandby().claim().orElseThrow();
                 effects.add(
                         new GroupEffect.PatchVm(
-                                other.cluster(), leaver.name(), vm, own, GroupEffect.Power.STOP));
+                                other.cluster(),
+                                leaver.name(),
+                                vm,
+                                older.get(),
+                                GroupEffect.Power.STOP));
             }
         }
         if (!unfenced.isEmpty()) {
@@ -307,17 +311,31 @@ public final class MemberRemoval {
     }
 
     /**
-     * Whether the VM was failed over to the active site. A VM removed before the failover has no
-     * newer token there, and may keep running where it is.
+     * The token at the standby site, if the VM was failed over to the active site. A VM removed
+     * before the failover has no newer token there, and may keep running where it is.
      */
-    private static boolean hasMoved(RemovedVm leaver, Observed observed) {
+    private static Optional<FencingToken> tokenBeforeFailover(RemovedVm leaver, Observed observed) {
         FencingToken ours = claim(observed);
-        Optional<FencingToken> here = leaver.atActive().claim().filter(ours::sameGroup);
-        Optional<FencingToken> there = leaver.atStandby().claim().filter(ours::sameGroup);
-        return here.isPresent()
-                && there.isPresent()
-                && here.get().epoch() > there.get().epoch()
-                && !observed.removedNotRecovered().contains(leaver.name());
+        long epoch =
+                leaver.atActive()
+                        .claim()
+                        .filter(ours::sameGroup)
+                        .map(FencingToken::epoch)
+                        .orElse(0L);
+        if (leaver.atStandby().vm().isEmpty()
+                || observed.removedNotRecovered().contains(leaver.name())) {
+            return Optional.empty();
+        }
+        // The site may have been lost before the VM got a token. It counts as one of the last
+        // epoch.
+        FencingToken assumed =
+                new FencingToken(ours.deployment(), ours.group(), ours.epoch() - 1, ours.term());
+        return Optional.of(leaver.atStandby().claim().orElse(assumed))
+                .filter(
+                        there ->
+                                ours.sameGroup(there)
+                                        && there.epoch() > 0
+                                        && there.epoch() < epoch);
     }
 
     /**
