@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.Node;
-import io.fabric8.kubernetes.api.model.TaintBuilder;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.siterecovery.sandbox.players.ResourceDefinition.Options;
@@ -171,34 +170,25 @@ class WorkloadPlayersIT {
     void a_tainted_node_takes_no_vm_until_the_taint_goes() {
         replicated("disk-3", "alpha");
         soon().until(() -> one.human.nodes().withName("alpha").get() != null);
-        one.human
-                .nodes()
-                .withName("alpha")
-                .edit(
-                        n -> {
-                            n.getSpec()
-                                    .setTaints(
-                                            List.of(
-                                                    new TaintBuilder()
-                                                            .withKey("drbd.linbit.com/lost-quorum")
-                                                            .withEffect("NoSchedule")
-                                                            .build()));
-                            return n;
-                        });
+        // Not one of DRBD's taints, which its agents remove from a healthy node.
+        patchNode(
+                "alpha",
+                """
+                {"metadata": {"labels": {"pool": "tainted"}},
+                 "spec": {"taints": [{"key": "example.com/maintenance", "effect": "NoSchedule"}]}}""");
         one.disk("disk-3");
-        one.vm("vm-3", true, "disk-3");
+        one.vm("vm-3", false, "disk-3");
+        // The scheduler can see the VM before the taint, but never the label without the taint.
+        one.patch(
+                "vm-3",
+                """
+                {"spec": {"running": true,
+                 "template": {"spec": {"nodeSelector": {"pool": "tainted"}}}}}""");
 
         soon().until(() -> one.shown("vm-3").equals("ErrorUnschedulable"));
         soon().until(() -> one.eventReasons("vm-3").contains("Unschedulable"));
 
-        one.human
-                .nodes()
-                .withName("alpha")
-                .edit(
-                        n -> {
-                            n.getSpec().setTaints(List.of());
-                            return n;
-                        });
+        patchNode("alpha", "{\"spec\": {\"taints\": null}}");
         soon().until(() -> one.runs("vm-3") && one.failure("vm-3").isEmpty());
     }
 
@@ -372,6 +362,10 @@ class WorkloadPlayersIT {
 
         one.unfence("vm-f");
         soon().until(() -> one.runs("vm-f"));
+    }
+
+    private static void patchNode(String node, String merge) {
+        one.human.nodes().withName(node).patch(PatchContext.of(PatchType.JSON_MERGE), merge);
     }
 
     private static String ready(PlayersWorld world, String node) {
