@@ -11,6 +11,7 @@ import io.siterecovery.failover.core.definition.Finding;
 import io.siterecovery.failover.core.definition.Findings;
 import io.siterecovery.failover.core.group.membership.SyncDirection;
 import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.InvalidEdit;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.reachability.IncludedResources;
 import io.siterecovery.failover.core.group.reachability.KeptAddresses;
@@ -197,6 +198,7 @@ public final class Definitions implements Capability {
     private void markActive(GroupObservation observed, ClusterId site) {
         observed.site(site)
                 .flatMap(GroupObservation.Site::copy)
+                .or(() -> views.invalidEdit(site, observed.group()).map(InvalidEdit::object))
                 .filter(copy -> copy.status().activeCluster() == null)
                 .ifPresent(
                         copy ->

@@ -25,7 +25,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Writes the validation errors of an invalid ProtectionGroup to its status. */
+/**
+ * Writes the validation errors of an invalid ProtectionGroup to its status. At a site, {@link
+ * GroupStatuses} does so instead if the group has a last valid definition.
+ */
 public final class InvalidGroupReports implements Capability {
 
     private final TenantRuntime runtime;
@@ -79,11 +82,14 @@ public final class InvalidGroupReports implements Capability {
     private Optional<Instant> reconcile() {
         List<Future<?>> running = new ArrayList<>();
         for (InvalidGroup invalid : invalidGroups.all()) {
+            GroupId group = new GroupId(invalid.namespace(), invalid.name());
             // Skip unreachable sites, which would delay the others. Recovery triggers a resync.
-            if (invalid.cluster().map(views::known).orElse(true) && !isReported(invalid)) {
+            if (invalid.cluster().map(views::known).orElse(true)
+                    && invalid.cluster().flatMap(site -> views.invalidEdit(site, group)).isEmpty()
+                    && !isReported(invalid)) {
                 running.add(
                         objects.writeStatus(
-                                new GroupId(invalid.namespace(), invalid.name()),
+                                group,
                                 new WriteStatus(
                                         invalid.cluster(),
                                         invalid.object().meta().resourceVersion(),
@@ -110,6 +116,11 @@ public final class InvalidGroupReports implements Capability {
     }
 
     private boolean isReported(InvalidGroup invalid) {
+        // The last valid definition is gone, unless it is at a site that has not been listed.
+        if (invalid.object().status().has("ownershipEpoch")
+                && views.sites().stream().allMatch(views::known)) {
+            return false;
+        }
         if (!invalid.object()
                 .status()
                 .path("unprotected")

@@ -12,6 +12,7 @@ import io.siterecovery.failover.core.group.membership.SpecReconciliation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
 import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
 import io.siterecovery.failover.core.group.model.GroupObservation.Operation;
+import io.siterecovery.failover.core.group.model.InvalidEdit;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
@@ -206,6 +207,18 @@ final class GroupRegister {
                                 InvalidGroups.fault(copy.spec(), group.namespace(), tenant)
                                         .isEmpty())
                 .map(copy -> copy.isManagedCopy() ? copy : recreated(site, group, copy));
+    }
+
+    Optional<InvalidEdit> invalidEdit(ClusterId site, GroupId group) {
+        return object(site, group)
+                .flatMap(
+                        fact ->
+                                copy(fact)
+                                        .map(
+                                                copy ->
+                                                        new InvalidEdit(
+                                                                site, copy, fault(group, fact))))
+                .filter(edit -> !edit.why().isEmpty() && definition(group).isPresent());
     }
 
     /**

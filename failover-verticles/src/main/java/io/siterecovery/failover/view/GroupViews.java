@@ -18,6 +18,7 @@ import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
 import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
 import io.siterecovery.failover.core.group.model.GroupObservation.Operation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.group.model.InvalidEdit;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.network.NetworkMap;
 import io.siterecovery.failover.core.network.NetworkObservation;
@@ -366,6 +367,10 @@ public final class GroupViews {
     /** The validation error in a group's definition; empty if it is valid. */
     public Optional<String> fault(GroupId group) {
         return register.fault(group);
+    }
+
+    public Optional<InvalidEdit> invalidEdit(ClusterId site, GroupId group) {
+        return register.invalidEdit(site, group);
     }
 
     /** The validation error in an object in {@code dr-<d>}; empty if it is valid. */

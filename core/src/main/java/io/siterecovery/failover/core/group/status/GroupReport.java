@@ -22,6 +22,7 @@ import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
 import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.group.model.InvalidEdit;
 import io.siterecovery.failover.core.group.model.MisplacedMembers;
 import io.siterecovery.failover.core.group.model.ReplicationHealth;
 import io.siterecovery.failover.core.group.power.ActiveSiteSelection;
@@ -258,13 +259,18 @@ public final class GroupReport {
     public List<WriteStatus> statuses(Predicate<Copy> which) {
         List<WriteStatus> writes = new ArrayList<>();
         for (Site site : observed.sites()) {
-            if (site.known()) {
-                site.copy()
-                        .filter(which)
-                        .ifPresent(copy -> write(Optional.of(site.cluster()), copy, site, writes));
-            }
+            site.copy()
+                    .filter(which)
+                    .flatMap(copy -> write(copy, site, Optional.empty()))
+                    .ifPresent(writes::add);
         }
         return writes;
+    }
+
+    /** The group's status with the errors of the edit; empty if it is unchanged. */
+    public Optional<WriteStatus> statusOf(InvalidEdit edit) {
+        return observed.site(edit.site())
+                .flatMap(site -> write(edit.object(), site, Optional.of(edit.why())));
     }
 
     /**
@@ -273,20 +279,18 @@ public final class GroupReport {
      */
     public Optional<ProtectionGroupStatus> ofQuorumCluster(Copy quorum) {
         return primarySite()
-                .map(site -> status(quorum, site))
-                .filter(s -> !same(s, quorum.status()));
+                .map(site -> status(quorum, site, Optional.empty()))
+                .filter(fresh -> !fresh.equals(quorum.status()));
     }
 
-    private void write(
-            Optional<ClusterId> cluster, Copy copy, Site site, List<WriteStatus> writes) {
-        ProtectionGroupStatus fresh = status(copy, site);
-        if (!same(fresh, copy.status())) {
-            writes.add(new WriteStatus(cluster, copy.meta().resourceVersion(), fresh));
+    private Optional<WriteStatus> write(Copy copy, Site site, Optional<String> specFault) {
+        if (!site.known()) {
+            return Optional.empty();
         }
-    }
-
-    private static boolean same(ProtectionGroupStatus fresh, ProtectionGroupStatus stored) {
-        return fresh.equals(stored);
+        String version = copy.meta().resourceVersion();
+        return Optional.of(status(copy, site, specFault))
+                .filter(fresh -> !fresh.equals(copy.status()))
+                .map(fresh -> new WriteStatus(Optional.of(site.cluster()), version, fresh));
     }
 
     private Validation validation(Site site) {
@@ -342,10 +346,11 @@ public final class GroupReport {
                 .flatMap(observed::site);
     }
 
-    private ProtectionGroupStatus status(Copy copy, Site site) {
+    private ProtectionGroupStatus status(Copy copy, Site site, Optional<String> specFault) {
         // VMs beyond the deployment's limit are reported here but do not block a failover, which
         // proceeds without them.
-        Validation validation = validation(site).and(observed.restrictions().refusesMembers());
+        Validation validation =
+                validation(site).and(specFault).and(observed.restrictions().refusesMembers());
         ProtectionGroupStatus before = copy.status();
         Optional<Ownership> ownership = observed.ownership().map(ObservedOwnership::ownership);
         List<MemberStatus> members = memberStatuses.of(site, before);

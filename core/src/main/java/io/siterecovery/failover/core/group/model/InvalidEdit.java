@@ -1,0 +1,12 @@
+package io.siterecovery.failover.core.group.model;
+
+import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
+import io.siterecovery.failover.core.ownership.ClusterId;
+
+/**
+ * An invalid object of a group that stays protected under its last valid definition. No decision
+ * uses its spec, but pgctl and the node agents need its status: it is the only one at its site.
+ *
+ * @param why the validation errors, each with its field path
+ */
+public record InvalidEdit(ClusterId site, Copy object, String why) {}
