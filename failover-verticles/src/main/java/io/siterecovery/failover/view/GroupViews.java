@@ -2,27 +2,16 @@ package io.siterecovery.failover.view;
 
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
-import io.siterecovery.events.cluster.FenceFact;
-import io.siterecovery.events.cluster.ReachabilityFact;
 import io.siterecovery.events.cluster.VirtualMachineDefinition;
 import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.definition.Findings;
 import io.siterecovery.failover.core.diagnosis.Diagnosis;
 import io.siterecovery.failover.core.diagnosis.Outage;
 import io.siterecovery.failover.core.group.membership.MemberRemoval;
-import io.siterecovery.failover.core.group.model.DeploymentRestrictions;
-import io.siterecovery.failover.core.group.model.DrbdTaints;
-import io.siterecovery.failover.core.group.model.ExcessMembers;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
 import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
-import io.siterecovery.failover.core.group.model.GroupObservation.Operation;
-import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.InvalidEdit;
-import io.siterecovery.failover.core.group.model.Member;
-import io.siterecovery.failover.core.network.NetworkMap;
-import io.siterecovery.failover.core.network.NetworkObservation;
-import io.siterecovery.failover.core.network.SiteObjects;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
@@ -30,7 +19,6 @@ import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.plan.ObjectName;
 import io.siterecovery.failover.core.plan.Room;
-import io.siterecovery.failover.core.proof.Replication;
 import io.siterecovery.failover.core.proof.Replication.NodeReport;
 import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.failover.core.taint.NodeTaint;
@@ -38,7 +26,6 @@ import io.siterecovery.failover.core.taint.Taints;
 import io.siterecovery.failover.view.SiteLiveness.ReportingAgent;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
-import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ProtectionGroupSpec.TestSchedule;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.Tenant;
@@ -46,38 +33,29 @@ import io.siterecovery.platform.Urgency;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Builds observations of groups from the facts of a deployment. */
+/** Answers the capabilities' questions about the groups and sites of a deployment. */
 public final class GroupViews {
-
-    /** The last observation of a group, with the versions of the view. */
-    private record CachedObservation(long version, long factsVersion, GroupObservation observed) {}
 
     private final TenantView view;
     private final Tenant tenant;
-    private final Function<ClusterId, Optional<Boolean>> fenceEnforced;
-    private final Function<GroupId, Findings> findings;
     private final Deployment deployment;
     private final GroupRegister register;
     private final GroupMembership rosters;
     private final MemberViews members;
-    private final NewMembers newcomers;
     private final MemberRemovalViews removals;
     private final TaintViews taints;
     private final SiteLiveness liveness;
-    private final NetworkMap networks;
-    private final Map<GroupId, CachedObservation> observations = new HashMap<>();
+    private final GroupObserver observer;
 
     /**
      * @param fenceEnforced whether our admission policy is enforced on a cluster, if known
@@ -90,20 +68,23 @@ public final class GroupViews {
             Function<GroupId, Findings> findings) {
         this.view = view;
         this.tenant = tenant;
-        this.fenceEnforced = fenceEnforced;
-        this.findings = findings;
         this.deployment = new Deployment(view, tenant);
         this.register = new GroupRegister(view, tenant, sites(), deployment);
         this.rosters = new GroupMembership(view, tenant, register);
         this.taints = new TaintViews(view, tenant);
         this.members = new MemberViews(view, rosters, sites(), taints.keys());
-        this.newcomers = new NewMembers(view, tenant, sites());
         this.removals = new MemberRemovalViews(view, register, members, sites());
         this.liveness = new SiteLiveness(view, sites());
-        this.networks =
-                NetworkMap.of(
-                        Objects.requireNonNullElse(tenant.zone().networkMappings(), List.of()),
-                        tenant::ownsNamespace);
+        this.observer =
+                new GroupObserver(
+                        view,
+                        tenant,
+                        deployment,
+                        register,
+                        members,
+                        taints,
+                        fenceEnforced,
+                        findings);
     }
 
     public List<ClusterId> sites() {
@@ -140,12 +121,12 @@ public final class GroupViews {
 
     /** Discards the observations of groups that no longer exist. */
     public void retainOnly(Set<GroupId> groups) {
-        observations.keySet().retainAll(groups);
+        observer.retainOnly(groups);
     }
 
     /** Drops cached results, which would otherwise keep deleted objects in memory. */
     public void dropCaches() {
-        observations.clear();
+        observer.retainOnly(Set.of());
         removals.dropCaches();
         register.dropCaches();
     }
@@ -181,15 +162,7 @@ public final class GroupViews {
         if (!(change instanceof Change.Machines || change instanceof Change.Running)) {
             return 0;
         }
-        return rosters.affected(change).stream().mapToInt(this::size).min().orElse(0);
-    }
-
-    /** Prefers the last observation, because reading the definition compares all its members. */
-    private int size(GroupId group) {
-        CachedObservation last = observations.get(group);
-        return last != null
-                ? last.observed().sites().getFirst().members().size()
-                : register.definition(group).map(d -> d.spec().virtualMachines().size()).orElse(0);
+        return rosters.affected(change).stream().mapToInt(observer::size).min().orElse(0);
     }
 
     /** What a VM needs of a site, and the nodes that accept it. */
@@ -244,7 +217,7 @@ public final class GroupViews {
     }
 
     public boolean isQuorumListed() {
-        return view.reachability(FactKey.QUORUM).filter(ReachabilityFact::complete).isPresent();
+        return observer.isQuorumListed();
     }
 
     public boolean isQuorumUnreachable() {
@@ -423,139 +396,12 @@ public final class GroupViews {
         return removals.of(observed, goneSince, leaving(observed.group()));
     }
 
-    /**
-     * The observation of a group. It is cached per view version, because several capabilities need
-     * it.
-     */
     public GroupObservation observe(GroupId group, String instanceId, Instant now) {
-        CachedObservation last = observations.get(group);
-        if (last != null
-                && last.version() == view.version()
-                && isCurrent(last.observed(), instanceId)) {
-            return last.observed().at(now);
-        }
-        GroupObservation observed =
-                buildObservation(
-                        group,
-                        register.members(group, register.definition(group)),
-                        instanceId,
-                        now);
-        observations.put(
-                group, new CachedObservation(view.version(), view.factsVersion(), observed));
-        return observed;
-    }
-
-    /** Whether the parts that are not in the view are unchanged. */
-    private boolean isCurrent(GroupObservation observed, String instanceId) {
-        return observed.instanceId().equals(instanceId)
-                && observed.definitions().equals(findings.apply(observed.group()))
-                && observed.sites().stream()
-                        .allMatch(s -> s.fenceEnforced().equals(fenceEnforced.apply(s.cluster())));
+        return observer.observe(group, instanceId, now);
     }
 
     /** The observation that a group would have if this VM were its only member. */
     public GroupObservation observeCandidate(GroupId group, String vm, Instant now) {
-        return buildObservation(group, List.of(vm), "", now);
-    }
-
-    private GroupObservation buildObservation(
-            GroupId group, List<String> named, String instanceId, Instant now) {
-        Optional<ObservedOwnership> ownership = ownership(group);
-        boolean held = ownership.filter(GroupRegister::hasActiveSite).isPresent();
-        Optional<Definition> written = register.definition(group);
-
-        ExcessMembers surplus = held ? newcomers.surplus(group, named) : ExcessMembers.NONE;
-        Optional<Definition> definition =
-                written.map(
-                        d ->
-                                new Definition(
-                                        d.at(),
-                                        d.meta(),
-                                        surplus.without(d.spec()),
-                                        register.origin(d)));
-        List<String> present = surplus.without(named);
-        List<Site> sites = sites().stream().map(c -> site(c, group, present)).toList();
-        Replication replication = new Replications(view, tenant).of(sites, ownership);
-        Optional<Operation> operation =
-                ownership.flatMap(o -> o.ownership().lock()).flatMap(register::operation);
-        DrbdTaints closed = taints.of(group, sites, replication);
-        return new GroupObservation(
-                now,
-                tenant.name(),
-                instanceId,
-                group,
-                // While an object is invalid, its last valid definition applies in full.
-                isQuorumListed()
-                        && (written.isPresent()
-                                || !(register.isInvalid(group) || register.awaitsRestore(group))),
-                definition,
-                ownership,
-                operation,
-                sites,
-                replication,
-                operation.filter(Operation::emergency).isPresent()
-                        ? closed.toleratingAll(taints.keys())
-                        : closed,
-                findings.apply(group),
-                view.pastFailovers(group),
-                restrictions(held, present).with(surplus),
-                view.pastTests(group),
-                network(group),
-                view.network().selection(group));
-    }
-
-    private NetworkObservation network(GroupId group) {
-        Map<ClusterId, SiteObjects> objects = new HashMap<>();
-        sites().forEach(site -> objects.put(site, view.network().at(site, group.namespace())));
-        return new NetworkObservation(
-                objects,
-                networks,
-                tenant.granted().network().dnsSuffixes(),
-                view.network().dns(group));
-    }
-
-    /** The restrictions for the group. Usage is counted only if the group may exceed a limit. */
-    private DeploymentRestrictions restrictions(boolean held, List<String> members) {
-        if (held || !tenant.granted().limited()) {
-            return deployment.restrictions();
-        }
-        ActiveGroups all = activeGroups();
-        return deployment.restrictions(all.groups(), all.machines(), members.size());
-    }
-
-    /** Members are the largest part of an observation, and heartbeats do not change them. */
-    private List<Member> members(ClusterId cluster, GroupId group, List<String> names) {
-        return Optional.ofNullable(observations.get(group))
-                .filter(last -> last.factsVersion() == view.factsVersion())
-                .flatMap(last -> last.observed().site(cluster))
-                .map(Site::members)
-                .filter(known -> known.stream().map(Member::name).toList().equals(names))
-                .orElseGet(
-                        () -> {
-                            Set<String> all = new LinkedHashSet<>(names);
-                            return names.stream()
-                                    .map(name -> members.of(cluster, group, name, all))
-                                    .toList();
-                        });
-    }
-
-    private Site site(ClusterId cluster, GroupId group, List<String> names) {
-        Optional<ReachabilityFact> reach = view.reachability(cluster.name());
-        return new Site(
-                cluster,
-                reach.filter(ReachabilityFact::reachable).isPresent(),
-                reach.filter(ReachabilityFact::complete).isPresent(),
-                register.siteCopy(cluster, group),
-                members(cluster, group, names),
-                view.get(
-                        FenceFact.class,
-                        cluster.name(),
-                        ResourceKind.CONFIG_MAP,
-                        group.namespace(),
-                        ApiGroups.FENCE),
-                fenceEnforced.apply(cluster),
-                unreleasedNodes(cluster),
-                taints.closed(cluster),
-                new Replications(view, tenant).ofReplacement(cluster));
+        return observer.observeCandidate(group, vm, now);
     }
 }
