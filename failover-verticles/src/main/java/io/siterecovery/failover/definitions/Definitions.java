@@ -11,7 +11,6 @@ import io.siterecovery.failover.core.definition.Finding;
 import io.siterecovery.failover.core.definition.Findings;
 import io.siterecovery.failover.core.group.membership.SyncDirection;
 import io.siterecovery.failover.core.group.model.GroupObservation;
-import io.siterecovery.failover.core.group.model.InvalidEdit;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.reachability.IncludedResources;
 import io.siterecovery.failover.core.group.reachability.KeptAddresses;
@@ -197,8 +196,7 @@ public final class Definitions implements Capability {
      */
     private void markActive(GroupObservation observed, ClusterId site) {
         observed.site(site)
-                .flatMap(GroupObservation.Site::copy)
-                .or(() -> views.invalidEdit(site, observed.group()).map(InvalidEdit::object))
+                .flatMap(GroupObservation.Site::object)
                 .filter(copy -> copy.status().activeCluster() == null)
                 .ifPresent(
                         copy ->

@@ -184,11 +184,6 @@ final class GroupStatuses {
         pending.keySet().removeIf(at -> at.group().equals(group));
         List<WriteStatus> statuses = early ? decision.statusesOfOriginals() : decision.statuses();
         statuses.forEach(status -> scheduleWrite(group, status));
-        for (ClusterId site : views.sites()) {
-            views.invalidEdit(site, group)
-                    .flatMap(decision.report()::statusOf)
-                    .ifPresent(status -> scheduleWrite(group, status));
-        }
         Optional<Copy> quorumCopy =
                 views.quorumCopy(group).filter(_ -> !views.isQuorumUnreachable());
         quorumCopy

@@ -85,7 +85,7 @@ public final class InvalidGroupReports implements Capability {
             GroupId group = new GroupId(invalid.namespace(), invalid.name());
             // Skip unreachable sites, which would delay the others. Recovery triggers a resync.
             if (invalid.cluster().map(views::known).orElse(true)
-                    && invalid.cluster().flatMap(site -> views.invalidEdit(site, group)).isEmpty()
+                    && invalid.cluster().filter(site -> views.hasInvalidEdit(site, group)).isEmpty()
                     && !isReported(invalid)) {
                 running.add(
                         objects.writeStatus(

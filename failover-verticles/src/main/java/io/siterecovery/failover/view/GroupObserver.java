@@ -224,6 +224,7 @@ final class GroupObserver {
                 fenceEnforced.apply(cluster),
                 taints.unreleased(cluster),
                 taints.closed(cluster),
-                new Replications(view, tenant).ofReplacement(cluster));
+                new Replications(view, tenant).ofReplacement(cluster),
+                register.invalidEdit(cluster, group));
     }
 }

@@ -211,13 +211,7 @@ final class GroupRegister {
 
     Optional<InvalidEdit> invalidEdit(ClusterId site, GroupId group) {
         return object(site, group)
-                .flatMap(
-                        fact ->
-                                copy(fact)
-                                        .map(
-                                                copy ->
-                                                        new InvalidEdit(
-                                                                site, copy, fault(group, fact))))
+                .flatMap(fact -> copy(fact).map(copy -> new InvalidEdit(copy, fault(group, fact))))
                 .filter(edit -> !edit.why().isEmpty() && definition(group).isPresent());
     }
 

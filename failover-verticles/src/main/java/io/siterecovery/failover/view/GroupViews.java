@@ -11,7 +11,6 @@ import io.siterecovery.failover.core.group.membership.MemberRemoval;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
 import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
-import io.siterecovery.failover.core.group.model.InvalidEdit;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
@@ -342,8 +341,9 @@ public final class GroupViews {
         return register.fault(group);
     }
 
-    public Optional<InvalidEdit> invalidEdit(ClusterId site, GroupId group) {
-        return register.invalidEdit(site, group);
+    /** Whether the object at a site is invalid, while a valid definition still applies. */
+    public boolean hasInvalidEdit(ClusterId site, GroupId group) {
+        return register.invalidEdit(site, group).isPresent();
     }
 
     /** The validation error in an object in {@code dr-<d>}; empty if it is valid. */

@@ -32,6 +32,7 @@ class InvalidEditE2E {
 
             in.primary.apply(INVALID);
             eventually(() -> assertThat(fault(in.primary)).contains(FAULT));
+            eventually(() -> assertThat(fault(in.dr)).contains("on cluster1, " + FAULT));
 
             in.world.powerOff("cluster2");
             assertThat(drill.followAdviceUntilAllRunOn(in.primary)).hasSize(1);

@@ -54,7 +54,7 @@ final class GroupCopies {
             return;
         }
         for (Site site : observed.sites()) {
-            if (!site.known() || isWrittenAt(site, definition)) {
+            if (!site.known() || isWrittenAt(site, definition) || site.invalidEdit().isPresent()) {
                 continue;
             }
             ProtectionGroupSpec wanted = definition.spec();

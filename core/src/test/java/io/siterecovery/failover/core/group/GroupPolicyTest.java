@@ -99,6 +99,25 @@ class GroupPolicyTest extends GroupScene {
     }
 
     @Test
+    void an_invalid_copy_is_reported_at_both_sites_and_is_not_created_again() {
+        source.up().marked(AT_SOURCE);
+        target.marked(AT_SOURCE).fenced(AT_SOURCE);
+        target.copied = true;
+        target.specFault = Optional.of("a typo");
+
+        GroupDecision decision = decision();
+        assertThat(decision.actions()).isEmpty();
+        assertThat(decision.statuses())
+                .extracting(write -> write.status().activeCluster())
+                .containsExactly(SOURCE.name(), SOURCE.name());
+        assertThat(decision.statuses())
+                .flatExtracting(write -> write.status().conditions())
+                .filteredOn(condition -> condition.type().equals("ValidationFailed"))
+                .extracting(condition -> condition.message())
+                .containsExactly("on " + TARGET + ", a typo", "a typo");
+    }
+
+    @Test
     void the_other_site_is_fenced_and_stopped_for_each_desired_state() {
         source.up().marked(AT_SOURCE);
         target.copied = true;

@@ -38,6 +38,7 @@ import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
 import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
 import io.siterecovery.failover.core.group.model.GroupObservation.Operation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.group.model.InvalidEdit;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.model.Member.Disk;
 import io.siterecovery.failover.core.group.model.PowerSwitch;
@@ -205,6 +206,7 @@ public abstract class GroupScene {
         boolean exists = true;
         boolean diskElsewhere;
         boolean mistyped;
+        Optional<String> specFault = Optional.empty();
         boolean copied;
         boolean vmRuns;
         boolean agentAnswers;
@@ -311,7 +313,7 @@ public abstract class GroupScene {
                     cluster,
                     known,
                     complete,
-                    copy,
+                    copy.filter(_ -> specFault.isEmpty()),
                     Stream.concat(
                                     (mistyped ? List.of(member(), nobody()) : List.of(member()))
                                             .stream(),
@@ -320,7 +322,10 @@ public abstract class GroupScene {
                     fencedBy.map(
                             c -> new FenceFact(meta("cm", Map.of()), Map.of("vm", c.toString()))),
                     fenceHolds,
-                    unreleasedNodes);
+                    unreleasedNodes,
+                    unreleasedNodes,
+                    Optional.empty(),
+                    specFault.flatMap(why -> copy.map(object -> new InvalidEdit(object, why))));
         }
 
         /** A member whose name no VM has. */

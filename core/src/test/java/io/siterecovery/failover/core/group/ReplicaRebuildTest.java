@@ -196,7 +196,8 @@ class ReplicaRebuildTest extends GroupScene {
                         old.fenceEnforced(),
                         Set.of(),
                         Set.of(),
-                        newNodes);
+                        newNodes,
+                        Optional.empty());
         return ReplicaRebuild.condition(
                 new GroupObservation(
                         observed.now(),

@@ -142,6 +142,7 @@ public record GroupObservation(
      *     plane releases their DRBD resources
      * @param closedNodes these, and nodes whose agent is still waiting for DRBD after a start
      * @param replacement present if this cluster replaced a lost one: its nodes that have an agent
+     * @param invalidEdit present instead of {@code copy} while the object is invalid
      */
     public record Site(
             ClusterId cluster,
@@ -153,7 +154,8 @@ public record GroupObservation(
             Optional<Boolean> fenceEnforced,
             Set<String> unreleasedNodes,
             Set<String> closedNodes,
-            Optional<List<Host>> replacement) {
+            Optional<List<Host>> replacement,
+            Optional<InvalidEdit> invalidEdit) {
 
         public Site {
             members = byName(members);
@@ -188,6 +190,7 @@ public record GroupObservation(
                     fenceEnforced,
                     unreleasedNodes,
                     unreleasedNodes,
+                    Optional.empty(),
                     Optional.empty());
         }
 
@@ -218,7 +221,13 @@ public record GroupObservation(
                     fenceEnforced,
                     unreleasedNodes,
                     closedNodes,
-                    replacement);
+                    replacement,
+                    invalidEdit);
+        }
+
+        /** The group's object at this site, even if its spec is invalid. */
+        public Optional<Copy> object() {
+            return copy.or(() -> invalidEdit.map(InvalidEdit::object));
         }
 
         public Optional<FencingToken> fencedBy(String vm) {

@@ -1,7 +1,6 @@
 package io.siterecovery.failover.core.group.model;
 
 import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
-import io.siterecovery.failover.core.ownership.ClusterId;
 
 /**
  * An invalid object of a group that stays protected under its last valid definition. No decision
@@ -9,4 +8,4 @@ import io.siterecovery.failover.core.ownership.ClusterId;
  *
  * @param why the validation errors, each with its field path
  */
-public record InvalidEdit(ClusterId site, Copy object, String why) {}
+public record InvalidEdit(Copy object, String why) {}

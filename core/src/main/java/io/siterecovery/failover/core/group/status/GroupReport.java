@@ -259,18 +259,13 @@ public final class GroupReport {
     public List<WriteStatus> statuses(Predicate<Copy> which) {
         List<WriteStatus> writes = new ArrayList<>();
         for (Site site : observed.sites()) {
-            site.copy()
-                    .filter(which)
-                    .flatMap(copy -> write(copy, site, Optional.empty()))
-                    .ifPresent(writes::add);
+            if (site.known()) {
+                site.object()
+                        .filter(which)
+                        .ifPresent(copy -> write(Optional.of(site.cluster()), copy, site, writes));
+            }
         }
         return writes;
-    }
-
-    /** The group's status with the errors of the edit; empty if it is unchanged. */
-    public Optional<WriteStatus> statusOf(InvalidEdit edit) {
-        return observed.site(edit.site())
-                .flatMap(site -> write(edit.object(), site, Optional.of(edit.why())));
     }
 
     /**
@@ -279,18 +274,20 @@ public final class GroupReport {
      */
     public Optional<ProtectionGroupStatus> ofQuorumCluster(Copy quorum) {
         return primarySite()
-                .map(site -> status(quorum, site, Optional.empty()))
-                .filter(fresh -> !fresh.equals(quorum.status()));
+                .map(site -> status(quorum, site))
+                .filter(s -> !same(s, quorum.status()));
     }
 
-    private Optional<WriteStatus> write(Copy copy, Site site, Optional<String> specFault) {
-        if (!site.known()) {
-            return Optional.empty();
+    private void write(
+            Optional<ClusterId> cluster, Copy copy, Site site, List<WriteStatus> writes) {
+        ProtectionGroupStatus fresh = status(copy, site);
+        if (!same(fresh, copy.status())) {
+            writes.add(new WriteStatus(cluster, copy.meta().resourceVersion(), fresh));
         }
-        String version = copy.meta().resourceVersion();
-        return Optional.of(status(copy, site, specFault))
-                .filter(fresh -> !fresh.equals(copy.status()))
-                .map(fresh -> new WriteStatus(Optional.of(site.cluster()), version, fresh));
+    }
+
+    private static boolean same(ProtectionGroupStatus fresh, ProtectionGroupStatus stored) {
+        return fresh.equals(stored);
     }
 
     private Validation validation(Site site) {
@@ -346,11 +343,13 @@ public final class GroupReport {
                 .flatMap(observed::site);
     }
 
-    private ProtectionGroupStatus status(Copy copy, Site site, Optional<String> specFault) {
+    private ProtectionGroupStatus status(Copy copy, Site site) {
         // VMs beyond the deployment's limit are reported here but do not block a failover, which
         // proceeds without them.
         Validation validation =
-                validation(site).and(specFault).and(observed.restrictions().refusesMembers());
+                validation(site)
+                        .and(observed.restrictions().refusesMembers())
+                        .and(invalidEdits(copy));
         ProtectionGroupStatus before = copy.status();
         Optional<Ownership> ownership = observed.ownership().map(ObservedOwnership::ownership);
         List<MemberStatus> members = memberStatuses.of(site, before);
@@ -372,6 +371,19 @@ public final class GroupReport {
                 tests.last().orElse(null),
                 RiskRecord.with(before.pastDataAtRisk(), risk, observed.now()),
                 unprotected());
+    }
+
+    /** Every object reports them, because pgctl and the console show only one. */
+    private Optional<String> invalidEdits(Copy reporter) {
+        List<String> faults = new ArrayList<>();
+        for (Site site : observed.sites()) {
+            boolean own = site.object().filter(reporter::equals).isPresent();
+            site.invalidEdit()
+                    .filter(_ -> site.known())
+                    .map(InvalidEdit::why)
+                    .ifPresent(why -> faults.add(own ? why : "on " + site.cluster() + ", " + why));
+        }
+        return faults.stream().reduce((one, other) -> one + "; " + other);
     }
 
     private @Nullable List<UnprotectedVm> unprotected() {
