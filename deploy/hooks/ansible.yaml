@@ -43,6 +43,8 @@ spec:
             - name: ansible
               image: ghcr.io/ansible-community/community-ee-base:latest
               command: [ansible-playbook, /playbooks/playbook.yaml]
+              # Without a request, the hook gets almost no CPU on a node where VMs are booting.
+              resources: {requests: {cpu: 250m}}
               env:
                 - {name: DNS_API, value: "https://dns.example.com"}
               volumeMounts:

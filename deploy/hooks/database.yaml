@@ -25,6 +25,8 @@ spec:
                 - sh
                 - -c
                 - until psql "$DATABASE" -Atc 'show transaction_read_only' | grep -qx off; do sleep 2; done
+              # Without a request, the hook gets almost no CPU on a node where VMs are booting.
+              resources: {requests: {cpu: 100m}}
               env:
                 - {name: PGCONNECT_TIMEOUT, value: "5"}
                 - name: DATABASE

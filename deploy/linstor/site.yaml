@@ -9,6 +9,10 @@ spec:
   podTemplate:
     spec:
       hostNetwork: true
+      # Without a request, the satellite gets almost no CPU beside busy VMs, and attaching a disk can take minutes.
+      containers:
+        - name: linstor-satellite
+          resources: {requests: {cpu: 250m}}
 ---
 apiVersion: piraeus.io/v1
 kind: LinstorSatelliteConfiguration

@@ -24,7 +24,7 @@ image:
   digest: ""
 
 memory: 128Mi
-cpu: 20m
+cpu: 250m
 ownNodePolicy: IfPresent
 drbdActions: false
 hostNetwork: false

@@ -23,7 +23,7 @@ image:
   tag: ""
   digest: ""
 memory: 320Mi
-cpu: 50m
+cpu: 100m
 nodeSelector:
   kubernetes.io/os: linux
 tolerations: []

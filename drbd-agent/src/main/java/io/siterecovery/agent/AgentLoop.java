@@ -47,9 +47,13 @@ final class AgentLoop implements Executor, AutoCloseable {
     }
 
     void every(Duration interval, Runnable task) {
-        ScheduledFuture<?> _ =
-                executor.scheduleWithFixedDelay(
-                        guarded(task), 0, interval.toNanos(), TimeUnit.NANOSECONDS);
+        try {
+            ScheduledFuture<?> _ =
+                    executor.scheduleWithFixedDelay(
+                            guarded(task), 0, interval.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException e) {
+            // Closed.
+        }
     }
 
     /** Runs the tasks that are already queued, then ends. */

@@ -26,9 +26,6 @@ public final class DrbdAgent implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(DrbdAgent.class);
 
-    /** How long the other parts wait for the startup taint. */
-    private static final Duration TAINT_FIRST = Duration.ofSeconds(1);
-
     private static final Duration GUARD_SOON = Duration.ofMillis(100);
 
     /** The topic's history is read after this time, because the first states are more urgent. */
@@ -53,6 +50,7 @@ public final class DrbdAgent implements AutoCloseable {
 
     private boolean dumpPublished;
     private boolean guardPlanned;
+    private volatile boolean closed;
 
     public DrbdAgent(AgentConfig config) {
         this.config = config;
@@ -113,9 +111,18 @@ public final class DrbdAgent implements AutoCloseable {
 
     /** Starts the agent without waiting. It runs until it is closed. */
     public void start() {
-        guard.ifPresentOrElse(
-                first -> loop.execute(() -> first.start(TAINT_FIRST, supervisor::start)),
-                () -> loop.execute(supervisor::start));
+        loop.execute(
+                () ->
+                        guard.ifPresentOrElse(
+                                first -> first.start(this::startReporting), this::startReporting));
+    }
+
+    /** Waits for the startup taint, because on a busy node all of this competes with it for CPU. */
+    private void startReporting() {
+        if (closed) {
+            return;
+        }
+        supervisor.start();
         loop.execute(heartbeats::send);
         poller.start();
         loop.later(HISTORY_AFTER, this::readHistory);
@@ -126,6 +133,7 @@ public final class DrbdAgent implements AutoCloseable {
     /** Stops the child process and discards records that Kafka has not accepted. */
     @Override
     public void close() {
+        closed = true;
         loop.execute(supervisor::stop);
         requests.ifPresent(ActionTopic::close);
         loop.close();

@@ -77,9 +77,19 @@ final class KubernetesCalls {
     }
 
     private final KubernetesAccess access;
+    private final Duration timeout;
 
     KubernetesCalls(KubernetesAccess access) {
+        this(access, MAX);
+    }
+
+    /**
+     * @param timeout for each call. Connecting keeps the usual limit: the kernel does it, so it
+     *     does not depend on this process getting CPU time
+     */
+    KubernetesCalls(KubernetesAccess access, Duration timeout) {
         this.access = access;
+        this.timeout = timeout;
     }
 
     Response get(String path) throws IOException, InterruptedException {
@@ -156,7 +166,7 @@ final class KubernetesCalls {
             HttpRequest.Builder request =
                     client.newHttpRequestBuilder()
                             .uri(access.server().resolve(path).toString())
-                            .timeout(MAX.toMillis(), TimeUnit.MILLISECONDS)
+                            .timeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                             .header("Accept", accept)
                             .header("User-Agent", "drbd-agent")
                             .method(method, contentType, body == null ? null : body.toString());
@@ -183,6 +193,7 @@ final class KubernetesCalls {
                     @Override
                     protected void additionalConfig(OkHttpClient.Builder transport) {
                         transport.followRedirects(false).retryOnConnectionFailure(false);
+                        transport.connectTimeout(MAX).readTimeout(timeout).writeTimeout(timeout);
                     }
                 };
         HttpClient.Builder builder =

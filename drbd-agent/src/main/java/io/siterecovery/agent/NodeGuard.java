@@ -40,6 +40,10 @@ final class NodeGuard implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeGuard.class);
     private static final Duration TICK = Duration.ofSeconds(1);
+
+    /** The first call also loads the HTTP and TLS classes, which takes long on a busy node. */
+    private static final Duration FIRST_ATTEMPT = Duration.ofSeconds(30);
+
     private static final Duration FIRST_RETRY = Duration.ofMillis(200);
     private static final Duration LAST_RETRY = Duration.ofSeconds(10);
     private static final Duration RELEASE_POLL_INTERVAL = Duration.ofSeconds(1);
@@ -69,10 +73,11 @@ final class NodeGuard implements AutoCloseable {
     private final String node;
     private final String bootId;
     private final KubernetesCalls kubernetes;
+    private final KubernetesCalls untilTainted;
     private final AgentLoop loop;
     private final NodeReadiness readiness;
     private final ThreadPoolExecutor calls;
-    private @Nullable Runnable whenClosed;
+    private @Nullable Runnable afterFirstAttempt;
     private @Nullable DesiredState done;
     private @Nullable Warning unsent;
     private Instant lastRead = Instant.EPOCH;
@@ -85,6 +90,7 @@ final class NodeGuard implements AutoCloseable {
         this.node = config.node();
         this.bootId = config.bootId();
         this.kubernetes = new KubernetesCalls(access);
+        this.untilTainted = new KubernetesCalls(access, FIRST_ATTEMPT);
         this.loop = loop;
         this.readiness = new NodeReadiness(node, Instant.now(), config.notReadyLimit());
         this.calls =
@@ -101,11 +107,12 @@ final class NodeGuard implements AutoCloseable {
     /**
      * Starts to enforce the taint.
      *
-     * @param tainted called when the node is known to be tainted, or after the timeout
+     * @param next called once the node is tainted. A node must report also while its API server is
+     *     down, so a failed or overdue first attempt calls it too
      */
-    void start(Duration timeout, Runnable closed) {
-        whenClosed = closed;
-        loop.later(timeout, this::enqueue);
+    void start(Runnable next) {
+        afterFirstAttempt = next;
+        loop.later(FIRST_ATTEMPT, this::firstAttemptEnded);
         loop.every(TICK, this::reconcile);
     }
 
@@ -125,9 +132,9 @@ final class NodeGuard implements AutoCloseable {
         calls.shutdownNow();
     }
 
-    private void enqueue() {
-        Runnable next = whenClosed;
-        whenClosed = null;
+    private void firstAttemptEnded() {
+        Runnable next = afterFirstAttempt;
+        afterFirstAttempt = null;
         if (next != null) {
             next.run();
         }
@@ -170,7 +177,8 @@ final class NodeGuard implements AutoCloseable {
         Warning warning = unsent;
         // A release that is older than the agent's start is ignored, because its age is unknown.
         Set<String> open = done == null ? Set.of() : readiness.held();
-        call(() -> applyToNode(wish, warning, open), warning);
+        KubernetesCalls api = done == null ? untilTainted : kubernetes;
+        call(() -> applyToNode(api, wish, warning, open), warning);
     }
 
     /** Whether an annotation needs no write. */
@@ -192,6 +200,7 @@ final class NodeGuard implements AutoCloseable {
 
     private void ended(Outcome outcome, @Nullable Warning sent) {
         calling = false;
+        loop.execute(this::firstAttemptEnded);
         switch (outcome) {
             case Outcome.Done(NodeObject read, DesiredState wish) -> {
                 Set<String> released = done == null ? Set.of() : read.released();
@@ -212,7 +221,6 @@ final class NodeGuard implements AutoCloseable {
                     unsent = null;
                 }
                 readiness.nodeRead(read.memory(), released);
-                enqueue();
                 reconcile();
             }
             case Outcome.Located(var peers) -> {
@@ -297,18 +305,19 @@ final class NodeGuard implements AutoCloseable {
      *
      * @param held resources that can still be released; a release of others is removed
      */
-    private Outcome applyToNode(DesiredState wish, @Nullable Warning warning, Set<String> held) {
+    private Outcome applyToNode(
+            KubernetesCalls api, DesiredState wish, @Nullable Warning warning, Set<String> held) {
         try {
             Response answer = new Response(0, JsonNodeFactory.instance.missingNode());
             for (int i = 0; i < CONFLICTS; i++) {
-                answer = kubernetes.get("/api/v1/nodes/" + node);
+                answer = api.get("/api/v1/nodes/" + node);
                 if (!answer.succeeded()) {
                     return new Outcome.Failed(answer.reason());
                 }
                 NodeObject read = new NodeObject(answer.body());
                 var patch = read.patch(wish, held, bootId);
                 if (patch.isPresent()) {
-                    answer = kubernetes.patch("/api/v1/nodes/" + node, patch.get());
+                    answer = api.patch("/api/v1/nodes/" + node, patch.get());
                 }
                 if (answer.succeeded()) {
                     if (warning != null) {

@@ -16,6 +16,7 @@ import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
 import io.siterecovery.agent.KubernetesAccess;
 import io.siterecovery.events.Topics;
 import io.siterecovery.sandbox.kubernetes.KubernetesApiServer;
+import io.siterecovery.sandbox.kubernetes.faults.Faults;
 import io.siterecovery.sandbox.players.WorkloadPlayers;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -24,7 +25,11 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.TopicPartition;
 
 /** The environment of node agents: an API server with the agent's own manifests, and a broker. */
 final class AgentCluster implements AutoCloseable {
@@ -63,6 +68,20 @@ final class AgentCluster implements AutoCloseable {
                 }
             }
         }
+    }
+
+    Faults faults() {
+        return server.faults();
+    }
+
+    /** The number of records that agents have sent. */
+    long records() throws InterruptedException, ExecutionException {
+        TopicPartition partition = new TopicPartition(Topics.siteDrbd(SITE), 0);
+        return kafka.admin()
+                .listOffsets(Map.of(partition, OffsetSpec.latest()))
+                .partitionResult(partition)
+                .get()
+                .offset();
     }
 
     void installKubeVirt() {

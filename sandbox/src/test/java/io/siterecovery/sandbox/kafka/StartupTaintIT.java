@@ -14,6 +14,8 @@ import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.siterecovery.agent.AgentConfig;
 import io.siterecovery.agent.DrbdAgent;
 import io.siterecovery.agent.KubernetesAccess;
+import io.siterecovery.sandbox.kubernetes.faults.Fault;
+import io.siterecovery.sandbox.kubernetes.faults.Faults;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -116,6 +118,7 @@ class StartupTaintIT {
 
     @AfterEach
     void stop() {
+        cluster.faults().clear();
         agent.ifPresent(DrbdAgent::close);
         assertThat(taints()).as("taints of others").contains("drbd.linbit.com/lost-quorum");
     }
@@ -124,17 +127,25 @@ class StartupTaintIT {
     void it_is_set_before_the_stream_is_read_and_removed_when_all_is_connected()
             throws IOException {
         dump("Secondary", CONNECTING);
-        long begun = System.nanoTime();
         start(LONG);
         await().atMost(TIMEOUT).until(() -> Files.exists(child.resolve("commands")));
-        // The agent waits one second for a slow API server, then reads the stream all the same.
-        if (Duration.ofNanos(System.nanoTime() - begun).toSeconds() < 1) {
-            assertThat(taints()).contains(NOT_READY);
-        }
-        awaitTainted(true);
+        assertThat(taints()).contains(NOT_READY);
         say("change connection" + CONNECTED);
         awaitTainted(false);
         assertThat(events()).isEmpty();
+    }
+
+    @Test
+    void a_slow_first_attempt_succeeds_before_the_stream_and_kafka_start() throws Exception {
+        dump("Secondary", CONNECTING);
+        // Longer than the agent waits for any later call.
+        Fault slow = new Fault.Latency(Duration.ofSeconds(6));
+        cluster.faults().add(new Faults.Match("patch", "nodes"), slow);
+        long before = cluster.records();
+        start(LONG);
+        await().atMost(TIMEOUT)
+                .until(() -> Files.exists(child.resolve("commands")) || cluster.records() > before);
+        assertThat(taints()).contains(NOT_READY);
     }
 
     @Test

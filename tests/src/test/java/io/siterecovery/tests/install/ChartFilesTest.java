@@ -12,9 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares the generated tables of values with the charts. */
+/** Checks the charts' default values, and compares the generated tables with them. */
 class ChartFilesTest {
 
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
@@ -37,6 +38,30 @@ class ChartFilesTest {
             return;
         }
         assertThat(written).as(HOW).isEqualTo(table);
+    }
+
+    /** A busy node divides its CPU by cgroup weight, and KubeVirt requests 100m for each vCPU. */
+    @ParameterizedTest
+    @CsvSource({
+        "drbd-agent,    /cpu,               2",
+        "site-manager,  /cpu,               1",
+        "site-recovery, /tenantManager/cpu, 1",
+        "site-recovery, /controlPlane/cpu,  2",
+        "site-recovery, /strimzi/cpu,       2"
+    })
+    void a_pod_weighs_at_least_as_much_as_a_small_vm(String chart, String value, int vcpus)
+            throws IOException {
+        Path values = ROOT.resolve("helm").resolve(chart).resolve("values.yaml");
+        String request = new YAMLMapper().readTree(values.toFile()).at(value).asText();
+        assertThat(request).endsWith("m");
+        assertThat(weight(Integer.parseInt(request.replace("m", ""))))
+                .isGreaterThanOrEqualTo(weight(100 * vcpus));
+    }
+
+    /** The kubelet's conversion of a request to {@code cpu.weight}. */
+    private static int weight(int millicores) {
+        int shares = millicores * 1024 / 1000;
+        return 1 + (shares - 2) * 9999 / 262_142;
     }
 
     private static String table(String chart) throws IOException {

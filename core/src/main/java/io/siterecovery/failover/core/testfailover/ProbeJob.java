@@ -84,7 +84,8 @@ public final class ProbeJob {
         command(probe).forEach(command::add);
         container.put("terminationMessagePolicy", "FallbackToLogsOnError");
         ObjectNode resources = container.putObject("resources");
-        resources.putObject("requests").put("cpu", "10m").put("memory", "32Mi");
+        // As much as one vCPU. These pods run beside booting VMs, and have a deadline.
+        resources.putObject("requests").put("cpu", "100m").put("memory", "32Mi");
         resources.putObject("limits").put("cpu", "1").put("memory", "256Mi");
         ObjectNode rights = container.putObject("securityContext");
         rights.put("allowPrivilegeEscalation", false);

@@ -91,6 +91,7 @@ class ProbeJobTest {
         assertThat(pod.at("/securityContext/runAsUser").asLong()).isEqualTo(65534);
         assertThat(pod.at("/hostAliases/0/hostnames/0").asText()).isEqualTo("db");
         assertThat(job.at("/activeDeadlineSeconds").asInt()).isEqualTo(125);
+        assertThat(pod.at("/containers/0/resources/requests/cpu").asText()).isEqualTo("100m");
     }
 
     @Test
