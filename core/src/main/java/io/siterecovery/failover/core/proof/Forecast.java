@@ -27,7 +27,7 @@ public record Forecast<O extends Enum<O>>(O outcome, String why, Optional<Fix> f
 
     /**
      * @param what an imperative that is the same for all disks with this cause
-     * @param command the LINSTOR command for this disk
+     * @param command the shell command for this disk
      */
     public record Fix(String what, String command) {}
 

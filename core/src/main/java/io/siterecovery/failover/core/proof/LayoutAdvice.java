@@ -33,12 +33,18 @@ record LayoutAdvice(String resource, QuorumVotes votes, Nodes active, Nodes stan
     }
 
     private Optional<Fix> unconnected() {
+        // LINSTOR leaves a quorum on that a user has set, and two votes alone freeze each other.
+        boolean lastVote =
+                !votes.isOff()
+                        && votes.count(Kind.DISK, _ -> true) == 2
+                        && votes.count(Kind.TIE_BREAKER, _ -> true) == 1;
         return first(m -> m.kind() == Kind.TIE_BREAKER && !m.connected())
                 .map(
                         node ->
                                 new Fix(
                                         "connect the tie-breaker %s, or remove it".formatted(node),
-                                        "linstor resource delete %s %s".formatted(node, resource)));
+                                        (lastVote ? setQuorum("off") + " && " : "")
+                                                + delete(node)));
     }
 
     /** Tie-breakers count only if the number of disks is even. */
@@ -60,13 +66,23 @@ record LayoutAdvice(String resource, QuorumVotes votes, Nodes active, Nodes stan
         if (votes.count(Kind.DISK, elsewhere) > 0) {
             return Optional.empty();
         }
-        if (votes.count(Kind.TIE_BREAKER, elsewhere) == 0) {
-            return Optional.of(
-                    new Fix(
-                            "add a tie-breaker on a node at a third site",
-                            "linstor resource create --drbd-diskless <node> " + resource));
+        Optional<Fix> strayVote = disklessHost().or(this::standbyVote);
+        if (votes.count(Kind.TIE_BREAKER, elsewhere) > 0) {
+            return strayVote;
         }
-        return disklessHost().or(this::standbyVote);
+        String add = "add a tie-breaker on a LINSTOR satellite at a third site";
+        String create = "linstor resource create --drbd-diskless <node> " + resource;
+        if (!votes.isOff()) {
+            return Optional.of(new Fix(add, create));
+        }
+        // LINSTOR does not override a class that turns quorum off. The vote comes first, and stray
+        // ones go before it, because a quorum with the wrong votes is worse than none.
+        return strayVote.or(
+                () ->
+                        Optional.of(
+                                new Fix(
+                                        add + ", then turn quorum on",
+                                        create + " && " + setQuorum("majority"))));
     }
 
     /** See {@link QuorumEvidence#disklessWriters}. */
@@ -77,28 +93,31 @@ record LayoutAdvice(String resource, QuorumVotes votes, Nodes active, Nodes stan
                                 new Fix(
                                         "run the VM on a node that has a replica, then remove the diskless resource from "
                                                 + node,
-                                        "linstor resource delete %s %s".formatted(node, resource)));
+                                        delete(node)));
     }
 
     private Optional<Fix> standbyVote() {
         return first(standby.and(m -> m.kind() == Kind.TIE_BREAKER))
-                .map(
-                        node ->
-                                new Fix(
-                                        "exclude the diskless node %s from the quorum (LINSTOR 1.34 or later)"
-                                                .formatted(node),
-                                        "linstor resource modify --drbd-client %s %s"
-                                                .formatted(node, resource)));
+                .map(node -> new Fix("remove the diskless resource from " + node, delete(node)));
     }
 
     private Optional<Fix> setting() {
         return votes.setting().equals("majority")
                 ? Optional.empty()
-                : Optional.of(
-                        new Fix(
-                                "set quorum to majority",
-                                "linstor resource-definition set-property %s DrbdOptions/Resource/quorum majority"
-                                        .formatted(resource)));
+                : Optional.of(new Fix("set quorum to majority", setQuorum("majority")));
+    }
+
+    /**
+     * Never on the resource group: linstor-csi creates no more volumes in a group whose property
+     * differs from the storage class.
+     */
+    private String setQuorum(String value) {
+        return "linstor resource-definition set-property %s DrbdOptions/Resource/quorum %s"
+                .formatted(resource, value);
+    }
+
+    private String delete(String node) {
+        return "linstor resource delete %s %s".formatted(node, resource);
     }
 
     private Optional<String> first(Predicate<Member> which) {

@@ -106,6 +106,11 @@ public final class ResourceOutlook {
                         now);
     }
 
+    /** The PVCs that the resource backs. */
+    public List<String> pvcs() {
+        return replication.volumes().stream().map(GroupVolume::pvc).toList();
+    }
+
     public Set<String> vms() {
         return replication.vmsOf(resource);
     }

@@ -85,6 +85,7 @@ public abstract class GroupScene {
     String desired = "running";
     @Nullable String shutdown;
     String placementCount = "2";
+    String driver = "linstor.csi.linbit.com";
     @Nullable String vmPower;
     @Nullable TestSchedule schedule;
     List<LastTest> tests = List.of();
@@ -405,7 +406,7 @@ public abstract class GroupScene {
                     Optional.of(
                             new PersistentVolumeFact(
                                     meta("pv", Map.of()),
-                                    "linstor.csi.linbit.com",
+                                    driver,
                                     "pvc-1",
                                     GROUP.namespace(),
                                     "vm-disk",

@@ -5,6 +5,7 @@ import static io.siterecovery.failover.core.Fixtures.TARGET;
 import static io.siterecovery.failover.core.proof.Layout.NOTICED_AT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.failover.core.group.status.GroupReport;
 import io.siterecovery.failover.core.group.status.SiteLossConditions;
@@ -88,10 +89,35 @@ class SiteLossOutlookTest extends GroupScene {
         "a1 a2 b1,          linstor resource create <node> pvc-1 --storage-pool <pool>",
         "a1 a2:tb b1 t1:tb, linstor resource delete a2 pvc-1",
         "a1 a2:client b1 t1:tb, linstor resource delete a2 pvc-1",
-        "a1 b1 x1:tb,       linstor resource delete x1 pvc-1"
+        "a1 b1 x1:tb,       linstor resource-definition set-property pvc-1 DrbdOptions/Resource/quorum off && linstor resource delete x1 pvc-1"
     })
     void the_message_ends_with_the_command_that_improves_the_layout(String nodes, String command) {
         assertThat(ready(new Layout(nodes)).message()).endsWith(": " + command);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a1 b1,       linstor resource create --drbd-diskless <node> pvc-1 && linstor resource-definition set-property pvc-1 DrbdOptions/Resource/quorum majority",
+        "a1 b1 t1:tb, linstor resource-definition set-property pvc-1 DrbdOptions/Resource/quorum majority",
+        "a1 a2:tb b1, linstor resource delete a2 pvc-1",
+        "a1 b1 b2:tb, linstor resource delete b2 pvc-1",
+        "a1 b1 x1:tb, linstor resource delete x1 pvc-1"
+    })
+    void a_class_that_turns_quorum_off_gets_the_right_votes_and_then_quorum(
+            String nodes, String command) {
+        Layout layout = new Layout(nodes);
+        layout.quorum = "off";
+        assertThat(ready(layout).message()).endsWith(": " + command);
+    }
+
+    @Test
+    void a_disk_of_the_drbd_operator_gets_no_linstor_command() {
+        driver = PersistentVolumeFact.DRBD_OPERATOR;
+        Layout layout = new Layout("a1 b1");
+        layout.quorum = "off";
+        assertThat(ready(layout).message()).endsWith("(quorum is off)");
+        assertThat(ready(new Layout("a1")).message())
+                .endsWith(": kubectl describe drbdvolumes -n production");
     }
 
     @Test
@@ -101,9 +127,9 @@ class SiteLossOutlookTest extends GroupScene {
     }
 
     @Test
-    void a_vote_at_the_standby_site_that_would_freeze_production_is_excluded() {
+    void a_vote_at_the_standby_site_that_would_freeze_production_is_removed() {
         assertThat(tolerates(new Layout("a1 b1 b2:tb t1:tb")).message())
-                .endsWith("linstor resource modify --drbd-client b2 pvc-1");
+                .endsWith("linstor resource delete b2 pvc-1");
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.proof.Forecast;
 import io.siterecovery.failover.core.proof.Forecast.Emergency;
+import io.siterecovery.failover.core.proof.Forecast.Fix;
 import io.siterecovery.failover.core.proof.Forecast.StandbyLoss;
 import io.siterecovery.failover.core.proof.Freshness;
 import io.siterecovery.failover.core.proof.MismatchedVolumes;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +46,7 @@ public final class SiteLossOutlook {
 
     private final Replication replication;
     private final List<ResourceOutlook> resources;
+    private final Set<String> operatorPvcs;
 
     /** Empty while the group has no active site. */
     public static Optional<SiteLossOutlook> of(GroupObservation observed) {
@@ -69,6 +72,12 @@ public final class SiteLossOutlook {
         this.resources =
                 ResourceOutlook.of(
                         replication, active.cluster(), standby.cluster(), observed.now());
+        this.operatorPvcs =
+                Stream.concat(active.members().stream(), standby.members().stream())
+                        .flatMap(member -> member.disks().stream())
+                        .filter(Member.Disk::isOfDrbdOperator)
+                        .map(Member.Disk::claim)
+                        .collect(Collectors.toSet());
     }
 
     /** Absent if the VMs have no disks. */
@@ -147,7 +156,7 @@ public final class SiteLossOutlook {
                 replication.volumes().isEmpty()
                         ? Forecast.of(Emergency.CONFIRMATION_NEEDED, "no disks, so no quorum")
                         : Forecast.of(Emergency.UNATTENDED, ""));
-        resources.forEach(resource -> vms.add(resource.vms(), resource.emergency()));
+        resources.forEach(one -> vms.add(one.vms(), forStorageOf(one, one.emergency())));
         MismatchedVolumes.of(replication)
                 .forEach(
                         gap ->
@@ -183,7 +192,7 @@ public final class SiteLossOutlook {
     public Condition tolerates() {
         VmForecasts<StandbyLoss> vms = new VmForecasts<>();
         vms.add(members(), Forecast.of(StandbyLoss.RUNS_ON, ""));
-        resources.forEach(resource -> vms.add(resource.vms(), resource.standbyLoss()));
+        resources.forEach(one -> vms.add(one.vms(), forStorageOf(one, one.standbyLoss())));
         unresolved()
                 .forEach(v -> vms.add(Set.of(v.vm()), Forecast.of(StandbyLoss.UNKNOWN, why(v))));
         String message =
@@ -205,6 +214,28 @@ public final class SiteLossOutlook {
             case UNKNOWN -> "cannot be assessed";
             case FREEZES -> "would freeze or get I/O errors";
         };
+    }
+
+    /**
+     * LINSTOR does not know the DRBD Operator's disks. They always have two replicas and no quorum,
+     * so nothing avoids the confirmation.
+     */
+    private <O extends Enum<O>> Forecast<O> forStorageOf(
+            ResourceOutlook resource, Forecast<O> forecast) {
+        if (forecast.fix().isEmpty()
+                || resource.pvcs().stream().noneMatch(operatorPvcs::contains)) {
+            return forecast;
+        }
+        Fix check =
+                new Fix(
+                        "check the replicas at both sites",
+                        "kubectl describe drbdvolumes -n " + observed.group().namespace());
+        return new Forecast<>(
+                forecast.outcome(),
+                forecast.why(),
+                Emergency.CONFIRMATION_NEEDED.equals(forecast.outcome())
+                        ? Optional.empty()
+                        : Optional.of(check));
     }
 
     private boolean isActiveSiteDown() {

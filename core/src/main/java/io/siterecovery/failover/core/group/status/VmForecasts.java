@@ -89,7 +89,11 @@ final class VmForecasts<O extends Enum<O>> {
         }
         String what = fixes.getFirst().what();
         List<String> commands =
-                fixes.stream().filter(fix -> fix.what().equals(what)).map(Fix::command).toList();
+                fixes.stream()
+                        .filter(fix -> fix.what().equals(what))
+                        .map(Fix::command)
+                        .distinct()
+                        .toList();
         if (commands.size() == 1) {
             return "\nNext: %s: %s".formatted(what, commands.getFirst());
         }
