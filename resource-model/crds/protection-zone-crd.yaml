@@ -343,6 +343,7 @@ spec:
                       - LinkDown
                       - SiteDown
                       - AgentsDown
+                      - NoDrbd
                       - Unknown
                     since:
                       description: Time when the site entered this status.

@@ -1797,7 +1797,7 @@ components:
           minimum: 0
         stream:
           type: "string"
-          description: "State of the agent's stream: Starting, Following, NoKernelModule, Failing"
+          description: "State of the agent's stream: Starting, Following, NoKernelModule, OldKernelModule, Failing"
         actions:
           type: "string"
           description: "Whether the agent can run DRBD actions; absent for an older agent"
@@ -1867,7 +1867,7 @@ components:
           description: "The site's name in the deployment"
         verdict:
           type: "string"
-          description: "Healthy, ApiOnlyDown, LinkDown, SiteDown, AgentsDown or Unknown"
+          description: "Healthy, ApiOnlyDown, LinkDown, SiteDown, AgentsDown, NoDrbd or Unknown"
         since:
           type: "string"
           format: "date-time"

@@ -36,6 +36,11 @@ export const SITE_STATUS: Record<SiteStatus, Verdict> = {
     label: 'Node agents not reporting',
     detail: 'Failovers to this site are refused. Check the agent pods.',
   },
+  NoDrbd: {
+    tone: 'warning',
+    label: 'DRBD 9 not loaded',
+    detail: 'No node can hold a replica. Load the DRBD 9 kernel module on the storage nodes.',
+  },
   Unknown: {
     tone: 'unknown',
     label: 'Unknown',

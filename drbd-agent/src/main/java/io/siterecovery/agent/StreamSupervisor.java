@@ -138,11 +138,12 @@ final class StreamSupervisor {
     /** State of the stream for heartbeats. */
     String health() {
         if (view.complete()) {
-            return "Following";
+            return versions.hasOldKernel() ? AgentBeat.OLD_KERNEL_MODULE : "Following";
         }
         return switch (lastEnd) {
             case StreamEnd.NoKernelModule _, StreamEnd.ModuleUnloaded _ ->
                     AgentBeat.NO_KERNEL_MODULE;
+            case StreamEnd.OldKernelModule _ -> AgentBeat.OLD_KERNEL_MODULE;
             case null -> "Starting";
             case StreamEnd.NoAccess _,
                     StreamEnd.NotUnderstood _,
@@ -201,7 +202,8 @@ final class StreamSupervisor {
                 delay.none();
             }
             case StreamEnd.NotUnderstood _ -> understood = null;
-            case StreamEnd.NoKernelModule _, StreamEnd.NoAccess _ -> delay.longest();
+            case StreamEnd.NoKernelModule _, StreamEnd.OldKernelModule _, StreamEnd.NoAccess _ ->
+                    delay.longest();
             case StreamEnd.ModuleUnloaded _ -> {
                 understood = null;
                 delay.longest();

@@ -131,6 +131,18 @@ class StreamSupervisorTest {
         assertThat(told).containsKey("r0");
     }
 
+    /** The image has no tools for DRBD 8.4, so not even its version can be read. */
+    @Test
+    void drbd_8_4_is_reported_as_such_until_it_is_replaced() throws IOException {
+        Files.write(
+                child.resolve("failure"),
+                List.of("20", "execvp() failed to exec drbdsetup-84: No such file or directory"));
+        start();
+        awaitHealth("OldKernelModule");
+        Files.delete(child.resolve("failure"));
+        awaitHealth("Following");
+    }
+
     @Test
     void an_unloaded_module_voids_what_was_told() throws IOException {
         start();

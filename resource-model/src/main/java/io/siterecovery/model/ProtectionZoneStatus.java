@@ -127,6 +127,7 @@ public record ProtectionZoneStatus(
                                 "LinkDown",
                                 "SiteDown",
                                 "AgentsDown",
+                                "NoDrbd",
                                 "Unknown"
                             })
                     String verdict,

@@ -16,7 +16,6 @@ public enum EventsArguments {
     DELTAS("events2 --timestamps --statistics", false);
 
     private static final int FIRST_WITH_POLL = 0x091100;
-    private static final int FIRST_KERNEL_WITH_NINE = 0x090000;
 
     private final String arguments;
     private final boolean asksOnStdin;
@@ -34,10 +33,7 @@ public enum EventsArguments {
         boolean oldUtils =
                 versions.utilsCode().isPresent()
                         && versions.utilsCode().getAsInt() < FIRST_WITH_POLL;
-        boolean oldKernel =
-                versions.kernelCode().isPresent()
-                        && versions.kernelCode().getAsInt() < FIRST_KERNEL_WITH_NINE;
-        return oldUtils || oldKernel ? DELTAS : FULL;
+        return oldUtils || versions.hasOldKernel() ? DELTAS : FULL;
     }
 
     public List<String> arguments() {

@@ -10,6 +10,9 @@ public sealed interface StreamEnd {
     /** The kernel has no DRBD module. It may be loaded later. */
     record NoKernelModule(String stderr) implements StreamEnd {}
 
+    /** The kernel has DRBD 8.4, and the drbdsetup for that version is not installed. */
+    record OldKernelModule() implements StreamEnd {}
+
     /**
      * The module is loaded, but this process cannot use DRBD's netlink family. The cause is
      * SELinux, or a module that serves only the host's network namespace.
@@ -51,6 +54,10 @@ public sealed interface StreamEnd {
         if (lower.contains("failed to modprobe drbd") || lower.contains("module drbd not found")) {
             return new NoKernelModule(words);
         }
+        if (lower.contains("failed to exec drbdsetup-84")
+                || lower.contains("without support for drbd kernel code")) {
+            return new OldKernelModule();
+        }
         // drbdsetup has found /proc/drbd before it connects.
         if (lower.contains("could not connect to 'drbd'")) {
             return new NoAccess(words);
@@ -69,6 +76,7 @@ public sealed interface StreamEnd {
         return switch (this) {
             case NoKernelModule(String complaint) ->
                     "the DRBD kernel module is not loaded (" + complaint + ")";
+            case OldKernelModule() -> "DRBD 8.4 is loaded; unload it and load DRBD 9";
             case NoAccess(String complaint) ->
                     "cannot read DRBD state from this container ("
                             + complaint

@@ -22,6 +22,8 @@ public record Versions(Map<String, String> words, OptionalInt utilsCode, Optiona
     /** The first drbd-utils whose {@code show --json} is known to print every option. */
     private static final int FIRST_THAT_SHOWS_DEFAULTS = 0x092200;
 
+    private static final int DRBD_9 = 0x090000;
+
     private static final Pattern LINE =
             Pattern.compile("(?m)^(DRBD[A-Z_]*VERSION(?:_CODE)?)=([0-9A-Za-z.~+-]+)\\s*$");
 
@@ -55,6 +57,11 @@ public record Versions(Map<String, String> words, OptionalInt utilsCode, Optiona
      */
     public boolean showsDefaults() {
         return utilsCode.isPresent() && utilsCode.getAsInt() >= FIRST_THAT_SHOWS_DEFAULTS;
+    }
+
+    /** Whether the loaded module is known to be older than DRBD 9. */
+    public boolean hasOldKernel() {
+        return kernelCode.isPresent() && kernelCode.getAsInt() < DRBD_9;
     }
 
     private static OptionalInt code(@Nullable String text) {

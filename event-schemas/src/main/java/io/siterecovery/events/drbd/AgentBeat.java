@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *     records were pending. The heartbeat was therefore created after that record was appended,
  *     even if it is delivered late. Absent until the first acknowledgement
  * @param stream state of the stream: {@code Starting}, {@code Following}, {@code NoKernelModule},
- *     {@code Failing}
+ *     {@code OldKernelModule}, {@code Failing}
  * @param unparsedLines number of drbdsetup lines that could not be parsed since the agent started
  * @param actions whether the agent can run DRBD actions; absent for an older agent
  * @param startupTaint whether the agent taints its node at start; absent for an older agent
@@ -39,6 +39,9 @@ public record AgentBeat(
      * void.
      */
     public static final String NO_KERNEL_MODULE = "NoKernelModule";
+
+    /** The {@code stream} of a node with DRBD 8.4, which Linux ships under the same name. */
+    public static final String OLD_KERNEL_MODULE = "OldKernelModule";
 
     /** The {@code stream} of an agent that cannot read DRBD's state. Its log says why. */
     public static final String FAILING = "Failing";

@@ -1,6 +1,7 @@
 package io.siterecovery.failover.view;
 
 import io.siterecovery.events.cluster.ReachabilityFact;
+import io.siterecovery.events.drbd.AgentBeat;
 import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.events.drbd.Role;
@@ -11,6 +12,7 @@ import io.siterecovery.failover.core.diagnosis.Diagnosis;
 import io.siterecovery.failover.core.diagnosis.HealthChecks;
 import io.siterecovery.failover.core.diagnosis.HealthChecks.Api;
 import io.siterecovery.failover.core.diagnosis.HealthChecks.Links;
+import io.siterecovery.failover.core.diagnosis.HealthChecks.Modules;
 import io.siterecovery.failover.core.diagnosis.Outage;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.proof.Freshness;
@@ -127,7 +129,7 @@ public final class SiteLiveness {
                                         new Api(r.reachable(), r.since(), unread(r)),
                                         lastHeartbeat(site),
                                         links(site, other(site), now),
-                                        withoutDrbd(site, now),
+                                        modules(site, now),
                                         rejection(site, r).or(view::kafkaOutage)));
     }
 
@@ -147,10 +149,18 @@ public final class SiteLiveness {
                 : site.detail().isEmpty() ? "they are being listed" : site.detail();
     }
 
-    private Set<String> withoutDrbd(ClusterId site, Instant now) {
-        return view.heartbeats(site.name()).stream()
-                .flatMap(latest -> latest.beats().entrySet().stream())
-                .filter(b -> !Replications.toHeartbeat(b.getValue()).moduleLoaded())
+    private Modules modules(ClusterId site, Instant now) {
+        Map<String, RoutedBeat> agents =
+                view.heartbeats(site.name()).map(RoutedBeats::beats).orElse(Map.of());
+        Set<String> missing = inState(agents, AgentBeat.NO_KERNEL_MODULE, now);
+        Set<String> old = inState(agents, AgentBeat.OLD_KERNEL_MODULE, now);
+        return new Modules(
+                missing, old, !agents.isEmpty() && missing.size() + old.size() == agents.size());
+    }
+
+    private static Set<String> inState(Map<String, RoutedBeat> agents, String stream, Instant now) {
+        return agents.entrySet().stream()
+                .filter(b -> stream.equals(b.getValue().stream()))
                 .filter(b -> Freshness.PROOF.isAlive(b.getValue().appendedAt(), now))
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());

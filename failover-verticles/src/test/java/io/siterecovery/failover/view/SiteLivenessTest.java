@@ -1,6 +1,7 @@
 package io.siterecovery.failover.view;
 
 import static io.siterecovery.events.drbd.AgentBeat.NO_KERNEL_MODULE;
+import static io.siterecovery.events.drbd.AgentBeat.OLD_KERNEL_MODULE;
 import static io.siterecovery.events.drbd.ConnectionState.CONNECTED;
 import static io.siterecovery.events.drbd.Role.PRIMARY;
 import static io.siterecovery.failover.core.Fixtures.NOW;
@@ -90,6 +91,26 @@ class SiteLivenessTest {
         view.applyHeartbeats(
                 new RoutedBeats(TARGET.name(), "site", Map.of("n2", alive, "n3", alive)));
         assertThat(diagnosed(SOURCE, now).health()).isEqualTo(SiteHealth.API_ONLY_DOWN);
+    }
+
+    @Test
+    void a_site_where_no_node_has_drbd_9_is_not_healthy_even_without_disks() {
+        reachable(SOURCE.name(), true);
+        reachable(TARGET.name(), true);
+        RoutedBeat missing = new RoutedBeat(1, NOW, "run-1", 0, false, null, NO_KERNEL_MODULE);
+        RoutedBeat old = new RoutedBeat(1, NOW, "run-1", 0, false, null, OLD_KERNEL_MODULE);
+        view.applyHeartbeats(
+                new RoutedBeats(TARGET.name(), "site", Map.of("n2", missing, "n3", old)));
+        assertThat(diagnosed(TARGET, NOW).health()).isEqualTo(SiteHealth.NO_DRBD);
+        assertThat(diagnosed(TARGET, NOW).described())
+                .contains("no node of cluster2 can hold a replica")
+                .contains("not loaded on n2 and DRBD 8.4 is loaded instead of DRBD 9 on n3");
+
+        // The node of an agent that has stopped reporting may still have DRBD 9.
+        RoutedBeat late = new RoutedBeat(1, NOW.minusSeconds(60), "run-1", 1, true, null);
+        view.applyHeartbeats(
+                new RoutedBeats(TARGET.name(), "site", Map.of("n2", missing, "n3", late)));
+        assertThat(diagnosed(TARGET, NOW.plusSeconds(1)).health()).isEqualTo(SiteHealth.HEALTHY);
     }
 
     @Test

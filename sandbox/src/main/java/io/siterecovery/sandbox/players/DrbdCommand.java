@@ -41,6 +41,9 @@ final class DrbdCommand {
             return world.linstor().run(arguments);
         }
         if (program.equals("drbdadm")) {
+            if (world.hasInTreeModule(node)) {
+                return withoutLegacyTool(program);
+            }
             return command.equals("--version")
                     ? new Output(0, world.hasModule(node) ? VERSION : WITHOUT_MODULE, List.of())
                     : administer(world, node, arguments);
@@ -136,6 +139,9 @@ final class DrbdCommand {
 
     /** The output without DRBD: its module is not loaded, or the machine is off. */
     static Output absent(DrbdWorld world, String node) {
+        if (world.hasInTreeModule(node)) {
+            return withoutLegacyTool("drbdsetup");
+        }
         return new Output(
                 20,
                 List.of(),
@@ -145,6 +151,12 @@ final class DrbdCommand {
                                         + " /lib/modules/6.1.0-sandbox",
                                 "Failed to modprobe drbd (No such file or directory)")
                         : List.of("Could not connect to 'drbd' generic netlink family"));
+    }
+
+    /** With DRBD 8.4, each tool hands over to another program before it reads its arguments. */
+    private static Output withoutLegacyTool(String program) {
+        String error = "execvp() failed to exec " + program + "-84: No such file or directory";
+        return new Output(20, List.of(), List.of(error));
     }
 
     /** The last output of an events2 stream that ends. */

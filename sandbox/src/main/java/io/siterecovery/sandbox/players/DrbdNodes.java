@@ -21,6 +21,9 @@ final class DrbdNodes {
         boolean powered = true;
         boolean loaded = true;
 
+        /** DRBD 8.4 is loaded, which the tools in the agent's image cannot use. */
+        boolean inTreeModule;
+
         /** What drbdsetup has configured in this kernel, by resource. */
         final Map<String, ManualReplica> manual = new LinkedHashMap<>();
 

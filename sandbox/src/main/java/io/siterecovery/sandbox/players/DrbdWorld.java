@@ -108,6 +108,7 @@ public final class DrbdWorld implements DrbdHosts {
             }
             kernels.accountWrites();
             kernel.powered = true;
+            kernel.inTreeModule = false;
             kernel.loaded = true;
             kernels.resources.values().forEach(r -> r.on(node).ifPresent(r::boot));
         }
@@ -143,6 +144,20 @@ public final class DrbdWorld implements DrbdHosts {
             }
             kernel.loaded = true;
             kernels.resources.values().forEach(r -> r.on(node).ifPresent(r::boot));
+        }
+    }
+
+    /** Replaces DRBD 9 with the DRBD 8.4 that Linux ships, until {@link #loadModule}. */
+    public void loadInTreeModule(String node) {
+        synchronized (kernels) {
+            unloadModule(node);
+            kernels.nodes.get(node).inTreeModule = true;
+        }
+    }
+
+    boolean hasInTreeModule(String node) {
+        synchronized (kernels) {
+            return kernels.nodes.find(node).filter(n -> n.powered && n.inTreeModule).isPresent();
         }
     }
 

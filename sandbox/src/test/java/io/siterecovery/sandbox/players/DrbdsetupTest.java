@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.siterecovery.agent.core.StreamEnd;
 import io.siterecovery.sandbox.players.ResourceDefinition.Options;
 import io.siterecovery.sandbox.players.ResourceDefinition.Protocol;
 import io.siterecovery.sandbox.players.ResourceDefinition.Quorum;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -168,6 +170,19 @@ class DrbdsetupTest {
         assertThat(events("alpha", "--full").untilDumpEnd())
                 .anyMatch(line -> line.contains("connection:Connected"))
                 .anyMatch(line -> line.contains("disk:UpToDate"));
+    }
+
+    @Test
+    void with_drbd_8_4_it_fails_in_a_way_that_the_agent_recognizes() throws Exception {
+        pair();
+        world.loadInTreeModule("alpha");
+        Process refused = start(command("alpha", "events2", "--full"));
+        List<String> errors = refused.errorReader().lines().toList();
+        assertThat(StreamEnd.of(Optional.of(refused.waitFor()), errors))
+                .isEqualTo(new StreamEnd.OldKernelModule());
+
+        world.loadModule("alpha");
+        assertThat(events("alpha", "--full").untilDumpEnd()).isNotEmpty();
     }
 
     @Test

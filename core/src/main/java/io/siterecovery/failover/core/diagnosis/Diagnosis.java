@@ -6,8 +6,10 @@ import io.siterecovery.failover.core.proof.Freshness;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -140,6 +142,9 @@ public record Diagnosis(
             if (!agentsReporting) {
                 return SiteHealth.AGENTS_DOWN;
             }
+            if (checks.modules().noneUsable() && !(checks.links() instanceof Links.Connected)) {
+                return SiteHealth.NO_DRBD;
+            }
             return checks.links() instanceof Links.Cut && other.api().reachable()
                     ? SiteHealth.LINK_DOWN
                     : SiteHealth.HEALTHY;
@@ -208,10 +213,19 @@ public record Diagnosis(
     }
 
     private static String withoutDrbd(HealthChecks checks) {
-        return checks.withoutDrbd().isEmpty()
-                ? ""
-                : ", but the DRBD kernel module is not loaded on "
-                        + String.join(", ", checks.withoutDrbd().stream().sorted().toList());
+        List<String> faults = new ArrayList<>();
+        if (!checks.modules().missing().isEmpty()) {
+            faults.add(
+                    "the DRBD kernel module is not loaded on " + names(checks.modules().missing()));
+        }
+        if (!checks.modules().old().isEmpty()) {
+            faults.add("DRBD 8.4 is loaded instead of DRBD 9 on " + names(checks.modules().old()));
+        }
+        return faults.isEmpty() ? "" : ", but " + String.join(" and ", faults);
+    }
+
+    private static String names(Set<String> nodes) {
+        return String.join(", ", nodes.stream().sorted().toList());
     }
 
     /** Whether the site is confirmed to be down. */

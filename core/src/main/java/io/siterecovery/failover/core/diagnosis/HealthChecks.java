@@ -12,7 +12,7 @@ import java.util.Set;
  * @param api whether the API server is reachable, and since when
  * @param agents when a node agent of the site last reported
  * @param links the state of the other site's DRBD connections to this site
- * @param withoutDrbd nodes whose agent reports that DRBD's module is not loaded
+ * @param modules the nodes that lack DRBD 9
  * @param outage what keeps the control plane from reaching the API server or the agents
  */
 public record HealthChecks(
@@ -20,14 +20,23 @@ public record HealthChecks(
         Api api,
         Optional<Instant> agents,
         Links links,
-        Set<String> withoutDrbd,
+        Modules modules,
         Optional<Outage> outage) {
-    public HealthChecks {
-        withoutDrbd = Set.copyOf(withoutDrbd);
-    }
 
     public HealthChecks(ClusterId site, Api api, Optional<Instant> agents, Links links) {
-        this(site, api, agents, links, Set.of(), Optional.empty());
+        this(site, api, agents, links, new Modules(Set.of(), Set.of(), false), Optional.empty());
+    }
+
+    /**
+     * @param missing nodes whose agent reports that DRBD's module is not loaded
+     * @param old nodes whose agent reports DRBD 8.4
+     * @param noneUsable whether these are all nodes that have an agent, reporting or not
+     */
+    public record Modules(Set<String> missing, Set<String> old, boolean noneUsable) {
+        public Modules {
+            missing = Set.copyOf(missing);
+            old = Set.copyOf(old);
+        }
     }
 
     /**

@@ -12,6 +12,8 @@ public enum SiteHealth {
     /** The site's API server and node agents are unreachable, and DRBD has no connection to it. */
     SITE_DOWN("SiteDown", "%s is down"),
     AGENTS_DOWN("AgentsDown", "the node agents of %s are down"),
+    /** The site is reachable, but none of its nodes has DRBD 9. */
+    NO_DRBD("NoDrbd", "no node of %s can hold a replica"),
     UNKNOWN("Unknown", "the status of %s is unknown");
 
     private final String value;

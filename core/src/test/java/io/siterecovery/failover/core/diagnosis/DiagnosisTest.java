@@ -9,7 +9,6 @@ import io.siterecovery.failover.core.diagnosis.HealthChecks.Api;
 import io.siterecovery.failover.core.diagnosis.HealthChecks.Links;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -84,7 +83,7 @@ class DiagnosisTest {
                                 observed.api(),
                                 observed.agents(),
                                 observed.links(),
-                                Set.of(),
+                                observed.modules(),
                                 Optional.of(outage)),
                         ALIVE,
                         NOW);
